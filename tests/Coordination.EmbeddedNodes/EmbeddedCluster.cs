@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
+using Coordination.Replication;
 using Coordination.Server;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
@@ -179,6 +180,16 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
             },
             patience.Token);
         return partition!;
+    }
+
+    /// <summary>Waits for a member's replica of a partition. A partition serves as soon as a majority of its replicas exists.</summary>
+    public async Task<PartitionReplica> ReplicaAsync(string name, uint partition)
+    {
+        PartitionReplica? replica = null;
+        await Polling.UntilAsync(
+            () => Task.FromResult((replica = _nodes[name].Foundation.Store.Find(partition)) is not null),
+            TestContext.Current.CancellationToken);
+        return replica!;
     }
 
     public async Task StopAsync(string name)

@@ -40,7 +40,7 @@ public sealed class PartitionCorruptionTests
 
         var damaged = cluster["n3"].MemberId;
         var url = cluster["n3"].ClientUrl;
-        await cluster["n3"].Foundation.Store.Find(1)!.ReadAsync();
+        await (await cluster.ReplicaAsync("n3", 1)).ReadAsync();
         await cluster.StopAsync("n3");
         using (var stores = SharedStateStores.Open(
             Path.Combine(cluster.GetDataDirectory("n3"), "state", "shared"), new StateStoreOptions()))

@@ -32,7 +32,7 @@ public sealed class WitnessTests
 
         var witness = cluster["n3"].MemberId;
         Assert.DoesNotContain(witness, partition.Replicas.Select(static replica => replica.MemberId));
-        Assert.Equal([witness], cluster["n1"].Foundation.Store.Find(partition.Id)!.GetMembers().Witnesses);
+        await UntilWitnessAsync(cluster, partition.Id, witness);
         Assert.All(cluster["n3"].Foundation.Store.Partitions, static replica => Assert.Equal(0, replica.View.KeyCount));
         await AssertWitnessAsync(cluster);
 
@@ -115,7 +115,7 @@ public sealed class WitnessTests
     }
 
     private static Task UntilWitnessAsync(EmbeddedCluster cluster, uint partition, ulong witness) => Polling.UntilAsync(
-        () => Task.FromResult(cluster["n1"].Foundation.Store.Find(partition)!.GetMembers() is { IsCommitted: true, IsJoint: false } group
+        () => Task.FromResult(cluster["n1"].Foundation.Store.Find(partition)?.GetMembers() is { IsCommitted: true, IsJoint: false } group
             && group.Voters.Contains(witness) && group.Witnesses.Contains(witness)),
         Token);
 

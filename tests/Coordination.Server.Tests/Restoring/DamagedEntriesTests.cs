@@ -147,6 +147,7 @@ public sealed class DamagedEntriesTests
     /// <summary>Commits a damaged transaction and an intact put after it, and waits until all members have stopped.</summary>
     private static async Task<string> DamageAsync(EmbeddedCluster cluster, uint partition)
     {
+        await Task.WhenAll(cluster.Names.Select(name => cluster.ReplicaAsync(name, partition)));
         var leader = cluster.Nodes.Single(node => node.Foundation.Store.Find(partition)!.IsLeader);
         var txn = new TxnCommand(new TxnOperation([], [new PutOperation("lost"u8.ToArray(), "nothing"u8.ToArray())], []));
         var put = new PutCommand(new PutOperation("app/after"u8.ToArray(), "1"u8.ToArray()));
