@@ -89,16 +89,21 @@ internal sealed class RemoteWatchFeed : IWatchFeed
             await _requests.WaitAsync(cancellation).ConfigureAwait(false);
             try
             {
-                await _call.RequestStream.WriteAsync(request, cancellation).ConfigureAwait(false);
+                await _call.RequestStream.SendAsync(request, cancellation).ConfigureAwait(false);
             }
             finally
             {
                 _requests.Release();
             }
         }
-        catch (Exception broken) when (CallFailure.IsBrokenStream(broken))
+        catch (RpcException)
         {
-            // The call has ended. The next read returns this.
+            // The member did not accept the call. Ending it lets the next read return.
+            _call.Dispose();
+        }
+        catch (OperationCanceledException)
+        {
+            // The feed is being closed.
         }
     }
 }

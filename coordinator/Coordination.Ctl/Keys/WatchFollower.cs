@@ -54,7 +54,7 @@ internal static class WatchFollower
             server.Watches.Watch(new CallOptions(headers, cancellationToken: cancellationToken));
         try
         {
-            await WriteAsync(stream, new WatchRequest { CreateRequest = request }, cancellationToken);
+            await stream.RequestStream.SendAsync(new WatchRequest { CreateRequest = request }, cancellationToken);
             await stream.ResponseHeadersAsync;
             return stream;
         }
@@ -62,20 +62,6 @@ internal static class WatchFollower
         {
             stream.Dispose();
             throw;
-        }
-    }
-
-    /// <summary>Writes a request. If the connection is broken, the reason follows when the headers of the response are read.</summary>
-    private static async Task WriteAsync(
-        AsyncDuplexStreamingCall<WatchRequest, WatchResponse> stream, WatchRequest request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await stream.RequestStream.WriteAsync(request, cancellationToken);
-        }
-        catch (Exception failure) when (CallFailure.IsBrokenStream(failure) && !cancellationToken.IsCancellationRequested)
-        {
-            // See the summary.
         }
     }
 

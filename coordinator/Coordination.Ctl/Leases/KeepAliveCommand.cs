@@ -1,3 +1,4 @@
+using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
 using Coordination.Protocol.Etcd;
@@ -53,7 +54,7 @@ internal static class KeepAliveCommand
             {
                 using var stream =
                     server.Leases.LeaseKeepAlive(new CallOptions(headers, cancellationToken: limit.Token));
-                await stream.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = lease }, limit.Token);
+                await stream.RequestStream.SendAsync(new LeaseKeepAliveRequest { ID = lease }, limit.Token);
                 return await stream.ResponseStream.MoveNext(limit.Token)
                     ? stream.ResponseStream.Current
                     : throw new RpcException(new Status(StatusCode.Unavailable, "the server has closed the stream"));

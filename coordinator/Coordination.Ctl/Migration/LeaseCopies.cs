@@ -1,3 +1,4 @@
+using Coordination.Client;
 using Coordination.Ctl.Connections;
 using Coordination.Protocol.Etcd;
 using Grpc.Core;
@@ -68,7 +69,7 @@ internal sealed class LeaseCopies(Connection source, Connection target)
             server.LeaseKeepAlive(new CallOptions(headers, now.UtcDateTime + target.Timeout));
         foreach (var lease in leases)
         {
-            await stream.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = lease });
+            await stream.RequestStream.SendAsync(new LeaseKeepAliveRequest { ID = lease }, CancellationToken.None);
             if (await stream.ResponseStream.MoveNext(CancellationToken.None))
             {
                 _due[lease] = now.AddSeconds(stream.ResponseStream.Current.TTL / 3.0);

@@ -112,7 +112,7 @@ internal sealed class SnapshotSender(
         {
             await stream.WriteAsync(part, cancellation).ConfigureAwait(false);
         }
-        catch (Exception broken) when (broken is IOException or InvalidOperationException)
+        catch (Exception broken) when (broken is IOException or HttpRequestException or InvalidOperationException)
         {
             throw new RpcException(new Status(StatusCode.Unavailable, broken.Message, broken));
         }

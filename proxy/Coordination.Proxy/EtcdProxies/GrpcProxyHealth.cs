@@ -58,7 +58,7 @@ internal sealed class GrpcProxyHealth(EtcdUpstream upstream) : IDisposable
                 new WatchRequest { CreateRequest = new WatchCreateRequest { Key = Key } }, cancellationToken);
             return await watch.ResponseStream.MoveNext(cancellationToken);
         }
-        catch (RpcException)
+        catch (Exception broken) when (broken is RpcException or IOException or HttpRequestException or InvalidOperationException)
         {
             return false;
         }

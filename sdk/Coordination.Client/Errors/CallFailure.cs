@@ -8,6 +8,9 @@ namespace Coordination.Client;
 /// </summary>
 internal static class CallFailure
 {
+    /// <summary>The message for a call that the server has not accepted, because it was closing the connection.</summary>
+    public const string NotAccepted = "The server closed the connection before it accepted the call.";
+
     /// <summary>The HTTP/2 error code for a request that the server did not process (RFC 9113, section 8.7).</summary>
     private const long RefusedStream = 7;
 
@@ -21,10 +24,10 @@ internal static class CallFailure
     /// <summary>The beginning of the message of a witness, which has no data and refuses all requests for it.</summary>
     private const string IsWitness = "coordination: this member is a witness";
 
-    /// <summary>Messages of servers that rejected a request before they proposed it.</summary>
+    /// <summary>Messages of requests that were rejected before a server proposed them.</summary>
     private static readonly HashSet<string> NotBegun = new(StringComparer.Ordinal)
     {
-        "etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests",
+        "etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests", NotAccepted,
     };
 
     /// <summary>Messages of servers that rejected a token because it is missing, unknown or outdated.</summary>
@@ -43,7 +46,7 @@ internal static class CallFailure
     /// throw those of the transport, or find the call completed.
     /// </summary>
     public static bool IsBrokenStream(Exception failure) =>
-        failure is RpcException or OperationCanceledException or InvalidOperationException or IOException;
+        failure is RpcException or OperationCanceledException or InvalidOperationException or IOException or HttpRequestException;
 
     /// <summary>Returns the reason of a failure without the layers that it went through, such as "Connection refused".</summary>
     public static string ReasonOf(Exception failure) => (failure switch

@@ -141,9 +141,9 @@ public sealed class LeaseClient
         Etcd.LeaseKeepAliveRequest request,
         CancellationToken cancellationToken)
     {
+        await stream.RequestStream.SendAsync(request, cancellationToken).ConfigureAwait(false);
         try
         {
-            await stream.RequestStream.WriteAsync(request, cancellationToken).ConfigureAwait(false);
             await stream.RequestStream.CompleteAsync().ConfigureAwait(false);
         }
         catch (Exception broken) when (CallFailure.IsBrokenStream(broken))

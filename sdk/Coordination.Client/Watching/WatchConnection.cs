@@ -73,7 +73,7 @@ internal sealed class WatchConnection : IDisposable
         {
             if (request is not null)
             {
-                await WriteAsync(new Etcd.WatchRequest { CreateRequest = request }).ConfigureAwait(false);
+                await _call.RequestStream.SendAsync(new Etcd.WatchRequest { CreateRequest = request }, _ended.Token).ConfigureAwait(false);
             }
 
             return await _call.ResponseStream.MoveNext(_ended.Token).ConfigureAwait(false);
@@ -84,18 +84,6 @@ internal sealed class WatchConnection : IDisposable
             Failure = CallFailure.ReasonOf(broken);
             IsTokenRejected = broken is RpcException error && CallFailure.IsTokenRejected(error.Status);
             return false;
-        }
-    }
-
-    private async Task WriteAsync(Etcd.WatchRequest request)
-    {
-        try
-        {
-            await _call.RequestStream.WriteAsync(request, _ended.Token).ConfigureAwait(false);
-        }
-        catch (Exception broken) when (CallFailure.IsBrokenStream(broken))
-        {
-            // The server ended the call early; the read throws the reason.
         }
     }
 }
