@@ -1,6 +1,6 @@
 using Coordination.Ctl.CommandLine;
-using Coordination.Server;
-using Coordination.Server.Restoring;
+using Coordination.Replication.Directories;
+using Coordination.Replication.Repairs;
 
 namespace Coordination.Ctl.Maintenance;
 
@@ -36,7 +36,7 @@ internal static class DamagedEntriesCommand
             Console.Write(skipped.Length == 0 ? DamagedEntries.Describe(directory) : DamagedEntries.Skip(directory, skipped));
             return Task.FromResult(ExitCode.Success);
         }
-        catch (NodeStartException refusal)
+        catch (DataDirectoryException refusal)
         {
             throw new CommandException(ExitCode.Error, refusal.Message);
         }

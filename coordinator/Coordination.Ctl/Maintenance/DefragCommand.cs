@@ -1,8 +1,7 @@
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
 using Coordination.Protocol.Etcd;
-using Coordination.Server;
-using Coordination.Server.Restoring;
+using Coordination.Replication.Directories;
 using Grpc.Core;
 
 namespace Coordination.Ctl.Maintenance;
@@ -60,7 +59,7 @@ internal static class DefragCommand
             StoppedMember.Defragment(directory);
             return ExitCode.Success;
         }
-        catch (NodeStartException refusal)
+        catch (DataDirectoryException refusal)
         {
             await Console.Error.WriteLineAsync($"Failed to defragment etcd data[{directory}] ({refusal.Message})");
             return ExitCode.Error;

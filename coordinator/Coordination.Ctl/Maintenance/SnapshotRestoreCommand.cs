@@ -1,22 +1,26 @@
 using System.Globalization;
 using Coordination.Ctl.CommandLine;
-using Coordination.Server;
-using Coordination.Server.Configuration;
-using Coordination.Server.Restoring;
+using Coordination.Replication.Directories;
+using Coordination.Snapshots;
+using Coordination.Transport.Links;
 
 namespace Coordination.Ctl.Maintenance;
 
 /// <summary>The command <c>snapshot restore</c>. Names and defaults are those of etcdctl and etcdutl.</summary>
 internal static class SnapshotRestoreCommand
 {
+    private const string DefaultName = "default";
+    private const string DefaultPeerUrl = "http://localhost:2380";
+    private const string DefaultToken = "etcd-cluster";
+
     /// <summary>The flags that describe the new member.</summary>
     public static readonly Flag[] NodeFlags =
     [
         Flag.Text("data-dir", "the new data directory [default: NAME.etcd]"),
-        Flag.Text("initial-advertise-peer-urls", "the peer URLs of the member", "http://localhost:2380"),
-        Flag.Text("initial-cluster", "the members of the new cluster: NAME=PEER-URL,...", "default=http://localhost:2380"),
-        Flag.Text("initial-cluster-token", "the token of the new cluster; its ids follow from it", "etcd-cluster"),
-        Flag.Text("name", "the name of the member", "default"),
+        Flag.Text("initial-advertise-peer-urls", "the peer URLs of the member", DefaultPeerUrl),
+        Flag.Text("initial-cluster", "the members of the new cluster: NAME=PEER-URL,...", $"{DefaultName}={DefaultPeerUrl}"),
+        Flag.Text("initial-cluster-token", "the token of the new cluster; its ids follow from it", DefaultToken),
+        Flag.Text("name", "the name of the member", DefaultName),
         Flag.Text("wal-dir", "the directory of the write-ahead log [default: in --data-dir]"),
     ];
 
@@ -47,48 +51,62 @@ internal static class SnapshotRestoreCommand
             throw new CommandException(ExitCode.Error, "--bump-revision must be a positive number, and --mark-compacted needs it.");
         }
 
-        return Task.FromResult(Restore(parsed, new RestoreRequest(parsed[0])
+        Restore(ReadRequest(parsed, parsed[0]) with
         {
             SkipsDigest = parsed.Is("skip-hash-check"),
             RevisionsAdded = added,
             MarksCompacted = parsed.Is("mark-compacted"),
-            Progress = new ProgressLines(TimeProvider.System),
-        }));
+        });
+        return Task.FromResult(ExitCode.Success);
     }
 
-    /// <summary>Creates the data directory of a member.</summary>
-    /// <param name="parsed">The settings of the member, in <see cref="NodeFlags"/>.</param>
-    /// <param name="request">The snapshot.</param>
-    /// <exception cref="CommandException">A setting is invalid, or the snapshot cannot be restored.</exception>
-    public static int Restore(ParsedArguments parsed, RestoreRequest request)
+    /// <summary>Reads the settings of the new member, which are in <see cref="NodeFlags"/>.</summary>
+    /// <exception cref="CommandException">A setting is invalid.</exception>
+    public static RestoreRequest ReadRequest(ParsedArguments parsed, string snapshot)
     {
-        string[] settings =
-        [
-            .. NodeFlags.Select(flag => (flag.Name, Value: parsed.Text(flag.Name))).Where(setting => setting.Value.Length > 0)
-                .Select(setting => $"--{setting.Name}={setting.Value}"),
-        ];
-        return Coordination.Server.Configuration.CommandLine.Read(settings, new Dictionary<string, string>(), File.ReadAllText) switch
+        string? Given(string flag) => parsed.Text(flag) is { Length: > 0 } text ? text : null;
+        var name = Given("name") ?? DefaultName;
+        var advertised = Given("initial-advertise-peer-urls") ?? DefaultPeerUrl;
+        Check($"--initial-advertise-peer-urls={advertised}", UrlLists.Parse(advertised, out var peerUrls));
+        var cluster = $"--initial-cluster={parsed.Text("initial-cluster")}";
+        Check(cluster, UrlLists.ParseMembers(parsed.Text("initial-cluster"), out var members));
+        members = members.Count > 0 ? members : new Dictionary<string, IReadOnlyList<Uri>> { [name] = peerUrls };
+        if (InitialCluster.FindProblems(name, peerUrls, members, cluster).FirstOrDefault() is { } problem)
         {
-            CommandLineResult<NodeOptions>.Run run => Restore(run.Options, request),
-            CommandLineResult<NodeOptions>.Refuse refuse => throw new CommandException(ExitCode.Error, refuse.Message),
-            _ => throw new InvalidOperationException("The settings ask for something else than a node."),
+            throw new CommandException(ExitCode.Error, problem);
+        }
+
+        var identity = InitialCluster.IdentityOf(name, members, Given("initial-cluster-token") ?? DefaultToken);
+        return new RestoreRequest(snapshot, Given("data-dir") ?? $"{name}.etcd", identity)
+        {
+            LogDirectory = Given("wal-dir"),
+            Progress = new ProgressLines(TimeProvider.System),
         };
     }
 
-    private static int Restore(NodeOptions options, RestoreRequest request)
+    /// <summary>Creates the data directory of a member.</summary>
+    /// <exception cref="CommandException">The snapshot cannot be restored.</exception>
+    public static void Restore(RestoreRequest request)
     {
         try
         {
-            var member = ClusterRestore.Run(options, request);
+            var revision = ClusterRestore.Run(request);
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"Restored revision {member.Revision} to {options.DataDirectory}, for member {member.MemberId:x} of cluster "
-                + $"{member.ClusterId:x}."));
-            return ExitCode.Success;
+                $"Restored revision {revision} to {request.DataDirectory}, for member {request.Identity.MemberId:x} of cluster "
+                + $"{request.Identity.ClusterId:x}."));
         }
-        catch (NodeStartException refusal)
+        catch (DataDirectoryException refusal)
         {
             throw new CommandException(ExitCode.Error, refusal.Message);
+        }
+    }
+
+    private static void Check(string setting, string? problem)
+    {
+        if (problem is not null)
+        {
+            throw new CommandException(ExitCode.Error, $"{setting} {problem}.");
         }
     }
 }

@@ -3,7 +3,6 @@ using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
 using Coordination.Ctl.Maintenance;
 using Coordination.Ctl.Printing;
-using Coordination.Server.Restoring;
 using Grpc.Core;
 
 namespace Coordination.Ctl.Migration;
@@ -87,7 +86,7 @@ internal static class MigrateCommand
         var snapshot = $"{directory.TrimEnd('/')}.snapshot";
         var length = await SnapshotSaveCommand.SaveAsync(source, snapshot);
         Console.WriteLine($"Saved a snapshot of the old cluster to {snapshot} ({ByteSize.Format(length)}).");
-        SnapshotRestoreCommand.Restore(parsed, new RestoreRequest(snapshot) { Progress = new ProgressLines(TimeProvider.System) });
+        SnapshotRestoreCommand.Restore(SnapshotRestoreCommand.ReadRequest(parsed, snapshot));
         Console.WriteLine($"""
             Start the new cluster now, at {parsed.Text("endpoints")}:
                 coordinator --name={parsed.Text("name")} --data-dir={directory} ...

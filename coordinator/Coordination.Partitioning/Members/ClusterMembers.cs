@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Requests;
+using Coordination.Replication.Directories;
 using Coordination.Replication.Metadata;
 using Coordination.StateMachine.Metadata;
 

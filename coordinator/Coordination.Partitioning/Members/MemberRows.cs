@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication.Directories;
 using Coordination.StateMachine.Metadata;
 using Google.Protobuf;
 

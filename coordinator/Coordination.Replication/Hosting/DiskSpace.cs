@@ -1,4 +1,5 @@
 using Coordination.Raft.Messages;
+using Coordination.Replication.Directories;
 using Coordination.Storage.Files;
 using Microsoft.Extensions.Logging;
 
@@ -67,7 +68,7 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     {
         var directory = Path.GetFullPath(dataDirectory);
         var files = RealFileSystem.Instance;
-        return Math.Min(files.GetFreeBytes(directory), files.GetFreeBytes(Path.Combine(directory, "wal")));
+        return Math.Min(files.GetFreeBytes(directory), files.GetFreeBytes(Path.Combine(directory, DataFolders.Log)));
     }
 
     /// <summary>

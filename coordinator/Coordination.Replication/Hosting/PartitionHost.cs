@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Raft.Messages;
+using Coordination.Replication.Directories;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Network;
 using Coordination.Replication.Proposals;
@@ -130,7 +131,7 @@ public sealed class PartitionHost : IAsyncDisposable
         var slow = new SlowSyncs(time, logger);
         files = new TimedFileSystem(files, options.LogSynced + slow.OnSynced);
         var walOptions = new WalOptions { ClusterId = options.ClusterId, ReplicaNodeId = options.MemberId };
-        var log = WriteAheadLog.Open(files, Path.Combine(directory, "wal"), walOptions, out var recovery);
+        var log = WriteAheadLog.Open(files, Path.Combine(directory, DataFolders.Log), walOptions, out var recovery);
         if (recovery.Cut is { } cut)
         {
             ReplicaLog.LogCut(logger, cut.Segment, cut.Offset, cut.Bytes);
@@ -151,7 +152,7 @@ public sealed class PartitionHost : IAsyncDisposable
             throw;
         }
 
-        var states = Path.Combine(directory, "state");
+        var states = Path.Combine(directory, DataFolders.State);
         var host = new PartitionHost(log, options, states, encoder, logger, time);
         try
         {

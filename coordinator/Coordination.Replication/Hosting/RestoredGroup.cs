@@ -1,6 +1,7 @@
 using Coordination.Raft.Identity;
 using Coordination.Raft.Log;
 using Coordination.Raft.Members;
+using Coordination.Replication.Directories;
 using Coordination.Storage.Files;
 using Coordination.Storage.Wal;
 
@@ -13,7 +14,8 @@ namespace Coordination.Replication.Hosting;
 public static class RestoredGroup
 {
     /// <summary>Returns the directory for the store of partition 0.</summary>
-    public static string GetStoreDirectory(string dataDirectory) => Path.Combine(dataDirectory, "state", new PartitionId(0).ToString());
+    public static string GetStoreDirectory(string dataDirectory) =>
+        Path.Combine(dataDirectory, DataFolders.State, new PartitionId(0).ToString());
 
     /// <summary>Creates the log, which starts after the entry that the state includes.</summary>
     /// <param name="options">The data directory, the cluster, the member and the members.</param>
@@ -24,7 +26,7 @@ public static class RestoredGroup
         ArgumentNullException.ThrowIfNull(options);
         var wal = new WalOptions { ClusterId = options.ClusterId, ReplicaNodeId = options.MemberId };
         using var log = WriteAheadLog.Open(
-            RealFileSystem.Instance, Path.Combine(Path.GetFullPath(options.DataDirectory), "wal"), wal, out _);
+            RealFileSystem.Instance, Path.Combine(Path.GetFullPath(options.DataDirectory), DataFolders.Log), wal, out _);
         var index = new LogIndex(appliedIndex);
         var term = new Term(appliedIndex);
         var members = Membership.Create(options.Members.Select(static id => new ReplicaId(id)));

@@ -1,5 +1,6 @@
 using Coordination.Raft.Identity;
 using Coordination.Raft.Log;
+using Coordination.Replication.Directories;
 using Coordination.StateMachine.Commands;
 using Coordination.Storage.Files;
 using Coordination.Storage.Wal;
@@ -31,7 +32,7 @@ public sealed class DamagedLog
         ArgumentNullException.ThrowIfNull(dataDirectory);
         var options = new WalOptions { ClusterId = clusterId, ReplicaNodeId = memberId };
         return new DamagedLog(
-            dataDirectory, WriteAheadLog.Read(RealFileSystem.Instance, Path.Combine(dataDirectory, "wal"), options));
+            dataDirectory, WriteAheadLog.Read(RealFileSystem.Instance, Path.Combine(dataDirectory, DataFolders.Log), options));
     }
 
     /// <summary>Returns the entries that cannot be decoded, in the order of partitions and indexes.</summary>

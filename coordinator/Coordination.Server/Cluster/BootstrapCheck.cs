@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 
 namespace Coordination.Server.Cluster;
 

@@ -1,4 +1,6 @@
 using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
+
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Cluster;

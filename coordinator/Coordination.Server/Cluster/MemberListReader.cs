@@ -2,8 +2,10 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 using Coordination.Server.Tls;
 using Coordination.Transport.Links;
+
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Cluster;

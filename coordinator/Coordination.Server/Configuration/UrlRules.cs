@@ -1,4 +1,5 @@
 using System.Net;
+using Coordination.Replication.Directories;
 using Coordination.Server.Listening;
 using Coordination.Transport.Links;
 
@@ -24,7 +25,11 @@ internal static class UrlRules
         }
 
         CheckPorts(options, values, report);
-        CheckMembers(options, values, report);
+        var listed = values.Describe(ClusteringSettings.InitialCluster);
+        foreach (var problem in InitialCluster.FindProblems(options.Name, options.InitialAdvertisePeerUrls, options.InitialCluster, listed))
+        {
+            report.Refuse(problem);
+        }
     }
 
     /// <summary>
@@ -51,29 +56,6 @@ internal static class UrlRules
             }
         }
     }
-
-    private static void CheckMembers(NodeOptions options, SettingValues values, ConfigurationReport report)
-    {
-        var cluster = values.Describe(ClusteringSettings.InitialCluster);
-        var shared = options.InitialCluster.Values.SelectMany(static urls => urls.Select(Text).Distinct())
-            .GroupBy(static url => url).FirstOrDefault(static url => url.Count() > 1)?.Key;
-        if (shared is not null)
-        {
-            report.Refuse($"{cluster} gives {shared} to two members; give each member URLs of its own.");
-        }
-        if (!options.InitialCluster.TryGetValue(options.Name, out var urls))
-        {
-            report.Refuse($"{cluster} does not name this member, '{options.Name}'; add it, or set --name to one of its names.");
-        }
-        else if (!urls.Select(Text).Order().SequenceEqual(options.InitialAdvertisePeerUrls.Select(Text).Order()))
-        {
-            report.Refuse(
-                $"{cluster} and --initial-advertise-peer-urls={string.Join(',', options.InitialAdvertisePeerUrls.Select(Text))} name "
-                + $"different URLs for this member, '{options.Name}'; make them the same.");
-        }
-    }
-
-    private static string Text(Uri url) => url.OriginalString;
 
     private static bool CanShare((Setting Setting, Uri Url) one, (Setting Setting, Uri Url) other) =>
         one.Setting == other.Setting && UrlScheme.IsSecured(one.Url) != UrlScheme.IsSecured(other.Url)

@@ -1,5 +1,4 @@
-using Coordination.Server.Identity;
-using Coordination.Storage.Files;
+using Coordination.Replication.Directories;
 
 namespace Coordination.Server.Discovery;
 
@@ -13,8 +12,7 @@ internal static class MemberDiscovery
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public static async Task<NodeOptions> FindAsync(NodeOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
-        if (options.Discovery is not { } discovery
-            || IdentityFile.Find(RealFileSystem.Instance, Path.GetFullPath(options.DataDirectory)) is not null)
+        if (options.Discovery is not { } discovery || File.Exists(Path.Combine(options.DataDirectory, IdentityFile.FileName)))
         {
             return options;
         }

@@ -20,7 +20,7 @@ internal sealed partial class RegistryDiscovery(
     public async Task<IReadOnlyDictionary<string, IReadOnlyList<Uri>>> FindAsync(CancellationToken cancellationToken)
     {
         var self = new RegisteredMember(
-            InitialCluster.IdentityOf(options).MemberId.ToString("x", CultureInfo.InvariantCulture),
+            DataDirectory.InitialIdentityOf(options).MemberId.ToString("x", CultureInfo.InvariantCulture),
             string.Join(',', options.InitialAdvertisePeerUrls.Select(url => $"{options.Name}={url.OriginalString}")));
         var size = await ReadSizeAsync(cancellationToken);
         CheckPlace(await ReadMembersAsync(cancellationToken), self, size);

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Coordination.Server.Discovery;
 using Coordination.Server.Identity;

@@ -1,4 +1,4 @@
-using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 using Coordination.Storage.Files;
 
 namespace Coordination.Server.Identity;
@@ -9,21 +9,13 @@ namespace Coordination.Server.Identity;
 /// </summary>
 internal sealed class DataDirectory : IDisposable
 {
-    /// <summary>The name of the folder with the stores of the partitions.</summary>
-    public const string StateFolder = "state";
-
-    private const string LockName = "node.lock";
-
     /// <summary>The folder in which a real etcd stores its data.</summary>
     private const string FolderOfEtcd = "member";
 
-    /// <summary>The folders of the log and the state.</summary>
-    private static readonly string[] DataFolders = [LogFolder.Name, StateFolder];
-
-    private readonly FileStream _lock;
+    private readonly IDisposable _lock;
     private StoredIdentity? _identity;
 
-    private DataDirectory(string path, StoredIdentity? identity, FileStream heldLock)
+    private DataDirectory(string path, StoredIdentity? identity, IDisposable heldLock)
     {
         IsNew = FindData(path) is null;
         Path = path;
@@ -51,11 +43,11 @@ internal sealed class DataDirectory : IDisposable
     public static DataDirectory Open(NodeOptions options)
     {
         var path = System.IO.Path.GetFullPath(options.DataDirectory);
-        FileStream? held = null;
+        IDisposable? held = null;
         try
         {
             RealFileSystem.Instance.CreateDirectory(path);
-            held = TryLock(path) ?? throw new NodeStartException(
+            held = DirectoryLock.TryTake(path) ?? throw new NodeStartException(
                 $"The data directory {path} is in use by another node. Stop that one first, or give this one a --data-dir of its own.");
             var identity = IdentityFile.Find(RealFileSystem.Instance, path) is { } stored
                 ? UpdateWitness(stored, path, options)
@@ -65,6 +57,10 @@ internal sealed class DataDirectory : IDisposable
             var directory = new DataDirectory(path, identity, held);
             held = null;
             return directory;
+        }
+        catch (DataDirectoryException refusal)
+        {
+            throw new NodeStartException(refusal.Message, refusal);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -79,22 +75,9 @@ internal sealed class DataDirectory : IDisposable
         }
     }
 
-    /// <summary>
-    /// Takes the lock of a data directory. Returns null if another process has it. The system releases the lock when the process ends, even
-    /// after a crash.
-    /// </summary>
-    /// <exception cref="IOException">The directory cannot be written.</exception>
-    public static FileStream? TryLock(string path)
-    {
-        try
-        {
-            return PrivateFile.Open(System.IO.Path.Combine(path, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        }
-        catch (IOException exception) when (IsHeld(exception))
-        {
-            return null;
-        }
-    }
+    /// <summary>Returns the identity that a new directory gets with these options.</summary>
+    public static StoredIdentity InitialIdentityOf(NodeOptions options) =>
+        InitialCluster.IdentityOf(options.Name, options.InitialCluster, options.InitialClusterToken, options.Witness);
 
     /// <summary>Stores the identity that a running cluster has given to a new member.</summary>
     /// <exception cref="IOException">The directory cannot be written.</exception>
@@ -108,11 +91,10 @@ internal sealed class DataDirectory : IDisposable
     public void Dispose() => _lock.Dispose();
 
     /// <summary>Returns the first folder with data; null without data.</summary>
-    private static string? FindData(string path) => DataFolders.FirstOrDefault(name =>
-        name == LogFolder.Name ? LogFolder.HasLog(path) : Directory.Exists(System.IO.Path.Combine(path, name)));
-
-    /// <summary>The runtime returns the system's error code, which is EWOULDBLOCK for a lock that is taken.</summary>
-    private static bool IsHeld(IOException exception) => exception.HResult is 11 or 35;
+    private static string? FindData(string path) =>
+        LogFolder.HasLog(path) ? DataFolders.Log
+        : Directory.Exists(System.IO.Path.Combine(path, DataFolders.State)) ? DataFolders.State
+        : null;
 
     private static StoredIdentity? Create(string path, NodeOptions options)
     {
@@ -135,7 +117,7 @@ internal sealed class DataDirectory : IDisposable
             return null;
         }
 
-        var identity = InitialCluster.IdentityOf(options);
+        var identity = InitialIdentityOf(options);
         WitnessRules.CheckNewCluster(identity, options);
         IdentityFile.Write(RealFileSystem.Instance, path, identity);
         return identity;
@@ -171,7 +153,7 @@ internal sealed class DataDirectory : IDisposable
         }
 
         // The id of a member follows from its own URLs, so it stays the same when the cluster gets other members.
-        var described = InitialCluster.IdentityOf(options);
+        var described = InitialIdentityOf(options);
         if (described.MemberId == identity.MemberId || identity.HasJoined)
         {
             return;

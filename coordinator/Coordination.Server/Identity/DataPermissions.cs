@@ -1,3 +1,4 @@
+using Coordination.Replication.Directories;
 
 namespace Coordination.Server.Identity;
 
@@ -13,7 +14,7 @@ internal static partial class DataPermissions
     /// <summary>Corrects a data directory and everything in it, including a log in another folder.</summary>
     public static void Correct(string dataDirectory, ILogger logger)
     {
-        var log = new DirectoryInfo(Path.Combine(dataDirectory, LogFolder.Name));
+        var log = new DirectoryInfo(Path.Combine(dataDirectory, DataFolders.Log));
         var linked = log.Exists ? log.ResolveLinkTarget(returnFinalTarget: true)?.FullName : null;
         foreach (var path in linked is null ? [dataDirectory] : new[] { dataDirectory, linked })
         {

@@ -1,21 +1,16 @@
+using Coordination.Replication.Directories;
 
 namespace Coordination.Server.Identity;
 
-/// <summary>
-/// Moves the write-ahead log of a new member to the folder of <c>--wal-dir</c>, for example on a faster disk. The data directory gets a
-/// link to it, so the log is also found without the setting.
-/// </summary>
+/// <summary>Puts the write-ahead log of a new member into the folder of <c>--wal-dir</c>, for example on a faster disk.</summary>
 internal static partial class LogFolder
 {
-    /// <summary>The name of the log's folder, or of the link to it, in the data directory.</summary>
-    public const string Name = "wal";
-
     /// <summary>
     /// Returns whether the data directory has a log. A link to an empty folder was created by a start that was interrupted.
     /// </summary>
     public static bool HasLog(string dataDirectory)
     {
-        var folder = new DirectoryInfo(Path.Combine(dataDirectory, Name));
+        var folder = new DirectoryInfo(Path.Combine(dataDirectory, DataFolders.Log));
         return folder.Exists && (folder.LinkTarget is null || folder.EnumerateFileSystemInfos().Any());
     }
 
@@ -29,7 +24,7 @@ internal static partial class LogFolder
         }
 
         var target = Path.GetFullPath(folder);
-        var link = new DirectoryInfo(Path.Combine(dataDirectory, Name));
+        var link = new DirectoryInfo(Path.Combine(dataDirectory, DataFolders.Log));
         if (link.Exists)
         {
             var current = link.ResolveLinkTarget(returnFinalTarget: false)?.FullName ?? link.FullName;
@@ -43,20 +38,11 @@ internal static partial class LogFolder
 
         try
         {
-            if (PrivateFile.CreateDirectory(target).EnumerateFileSystemInfos().Any())
-            {
-                throw new NodeStartException(
-                    $"--wal-dir={folder} has files, and the data directory {dataDirectory} has no log. Give an empty folder, or the data "
-                    + "directory that belongs to these files.");
-            }
-
-            link.CreateAsSymbolicLink(target);
+            DataFolders.LinkLog(dataDirectory, folder);
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (DataDirectoryException refusal)
         {
-            throw new NodeStartException(
-                $"--wal-dir={folder} cannot be used: {exception.Message.TrimEnd('.')}. Make it writable, or give another folder.",
-                exception);
+            throw new NodeStartException(refusal.Message, refusal);
         }
     }
 

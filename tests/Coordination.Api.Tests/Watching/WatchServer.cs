@@ -12,6 +12,7 @@ using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication.Directories;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Network;
 using Coordination.Replication.Watching;

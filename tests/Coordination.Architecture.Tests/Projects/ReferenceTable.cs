@@ -59,10 +59,11 @@ internal static class ReferenceTable
         // Accesses replicas only through the node that hosts them.
         ["Coordination.Silo"] = new("coordinator", [], ["Microsoft.Orleans.", .. Hosting]),
 
-        // The next three projects form the server. None of them may use the consensus core directly, only through Replication.
-        // etcd's snapshot files.
+        // The next projects form the server. None of them may use the consensus core directly, only through Replication.
+        // etcd's snapshot files, and members that are restored from them.
         ["Coordination.Snapshots"] = new(
-            "coordinator", ["Coordination.StateMachine", "Coordination.Storage", "Coordination.Protocol"], ["Google.Protobuf"]),
+            "coordinator", ["Coordination.StateMachine", "Coordination.Storage", "Coordination.Replication", "Coordination.Protocol"],
+            ["Google.Protobuf"]),
 
         // Members pass on the messages of clients, so Partitioning references Protocol. It does not use gRPC.
         ["Coordination.Partitioning"] = new(
@@ -104,12 +105,13 @@ internal static class ReferenceTable
                 "BCrypt.Net-Next", "Microsoft.IdentityModel.JsonWebTokens", .. Grpc, .. Hosting,
             ]),
 
-        // The command-line tool. It restores snapshots with the server's code, and otherwise is a client.
+        // The command-line tool. It restores and repairs data directories, and otherwise is a client.
         ["Coordination.Ctl"] = new(
             "coordinator",
             [
-                "Coordination.Server", "Coordination.Snapshots", "Coordination.Protocol", "Coordination.Client", "Coordination.Recipes",
-                "Coordination.Certificates", "Coordination.WebConsole.Hosting", "Coordination.Primitives", "Coordination.Programs",
+                "Coordination.Snapshots", "Coordination.Replication", "Coordination.Transport", "Coordination.Protocol",
+                "Coordination.Client", "Coordination.Recipes", "Coordination.Certificates", "Coordination.WebConsole.Hosting",
+                "Coordination.Primitives", "Coordination.Programs",
             ],
             []),
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Coordination.EmbeddedNodes;
 using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;

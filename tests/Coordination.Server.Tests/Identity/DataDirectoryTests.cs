@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 using Coordination.Server.Identity;
 
 namespace Coordination.Server.Tests.Identity;

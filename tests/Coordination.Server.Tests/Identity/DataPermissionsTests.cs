@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Coordination.Protocol.Etcd;
-using Coordination.Server.Restoring;
+using Coordination.Server.Tests.Restoring;
+using Coordination.Snapshots;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -39,7 +40,7 @@ public sealed class DataPermissionsTests : IDisposable
         var file = Path.Combine(_folder.FullName, "snapshot.db");
         await File.WriteAllBytesAsync(file, snapshot, Token);
         var restored = Path.Combine(_folder.FullName, "restored");
-        ClusterRestore.Run(NodeOptions.Default with { DataDirectory = restored }, new RestoreRequest(file));
+        ClusterRestore.Run(RestoreRequests.ForSingleNode(file, restored));
         AssertPrivate(restored);
     }
 

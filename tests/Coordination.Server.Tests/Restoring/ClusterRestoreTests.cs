@@ -1,5 +1,6 @@
 using Coordination.Protocol.Etcd;
-using Coordination.Server.Restoring;
+using Coordination.Replication.Directories;
+using Coordination.Snapshots;
 using Google.Protobuf;
 using Grpc.Net.Client;
 
@@ -29,8 +30,7 @@ public sealed class ClusterRestoreTests : IDisposable
             await SaveAsync(channel);
         }
 
-        var member = ClusterRestore.Run(Options("data"), new RestoreRequest(Snapshot));
-        Assert.Equal(3, member.Revision);
+        Assert.Equal(3, ClusterRestore.Run(Request("data")));
 
         await using var restored = await StartAsync("data");
         using var restoredChannel = GrpcChannel.ForAddress(restored.ClientUrl);
@@ -51,14 +51,29 @@ public sealed class ClusterRestoreTests : IDisposable
     {
         await SaveOneKeyAsync();
 
-        var member = ClusterRestore.Run(
-            Options("data"), new RestoreRequest(Snapshot) { RevisionsAdded = 1000, MarksCompacted = true });
+        var revision = ClusterRestore.Run(Request("data") with { RevisionsAdded = 1000, MarksCompacted = true });
 
-        Assert.Equal(1002, member.Revision);
+        Assert.Equal(1002, revision);
         await using var restored = await StartAsync("data");
         using var channel = GrpcChannel.ForAddress(restored.ClientUrl);
         Assert.Equal(1003, (await PutAsync(channel, "a", "2")).Header.Revision);
         Assert.Equal(1002, (await HashAsync(channel)).CompactRevision);
+    }
+
+    [Fact]
+    public async Task Log_is_created_in_the_folder_for_it()
+    {
+        await SaveOneKeyAsync();
+        var log = Path.Combine(_folder.FullName, "fast-disk");
+
+        ClusterRestore.Run(Request("data") with { LogDirectory = log });
+
+        Assert.NotEmpty(Directory.GetFiles(log, "*.wal"));
+        var second = Assert.Throws<DataDirectoryException>(() => ClusterRestore.Run(Request("other") with { LogDirectory = log }));
+        Assert.Contains("has files", second.Message, StringComparison.Ordinal);
+        await using var restored = await StartAsync("data");
+        using var channel = GrpcChannel.ForAddress(restored.ClientUrl);
+        Assert.Equal(3, (await PutAsync(channel, "a", "2")).Header.Revision);
     }
 
     [Fact]
@@ -88,13 +103,12 @@ public sealed class ClusterRestoreTests : IDisposable
     private static async Task<HashKVResponse> HashAsync(GrpcChannel channel) =>
         await new Maintenance.MaintenanceClient(channel).HashKVAsync(new HashKVRequest(), cancellationToken: Token);
 
-    private string Refuse(string directory) => Assert.Throws<NodeStartException>(
-        () => ClusterRestore.Run(Options(directory), new RestoreRequest(Snapshot))).Message;
+    private string Refuse(string directory) => Assert.Throws<DataDirectoryException>(() => ClusterRestore.Run(Request(directory))).Message;
 
-    private NodeOptions Options(string directory) => NodeOptions.Default with { DataDirectory = Path.Combine(_folder.FullName, directory) };
+    private RestoreRequest Request(string directory) => RestoreRequests.ForSingleNode(Snapshot, Path.Combine(_folder.FullName, directory));
 
     private Task<CoordinatorNode> StartAsync(string directory) => CoordinatorNode.StartEmbeddedAsync(
-        options => options with { DataDirectory = Options(directory).DataDirectory }, cancellationToken: Token);
+        options => options with { DataDirectory = Request(directory).DataDirectory }, cancellationToken: Token);
 
     private async Task SaveOneKeyAsync()
     {

@@ -1,7 +1,7 @@
 using Coordination.EmbeddedNodes;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication.Directories;
 using Coordination.Replication.Repairs;
-using Coordination.Server.Restoring;
 using Coordination.Simulation.Faults;
 using Coordination.StateMachine.Commands;
 using Google.Protobuf;
@@ -191,7 +191,7 @@ public sealed class DamagedEntriesTests
         (await Assert.ThrowsAsync<NodeStartException>(() => cluster.StartAsync(name))).Message;
 
     private static string Refuse(string directory, string entry) =>
-        Assert.Throws<NodeStartException>(() => DamagedEntries.Skip(directory, entry)).Message;
+        Assert.Throws<DataDirectoryException>(() => DamagedEntries.Skip(directory, entry)).Message;
 
     private static IEnumerable<string> FindEntries(string text) =>
         text.Split(' ').Where(static word => EntryPosition.TryParse(word, out _));

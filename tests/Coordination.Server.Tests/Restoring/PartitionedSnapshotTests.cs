@@ -1,6 +1,6 @@
 using Coordination.EmbeddedNodes;
 using Coordination.Protocol.Etcd;
-using Coordination.Server.Restoring;
+using Coordination.Snapshots;
 using Grpc.Core;
 using Grpc.Net.Client;
 
@@ -111,7 +111,7 @@ public sealed class PartitionedSnapshotTests : IDisposable
     private async Task<string[]> RestoreAsync(string file, string name)
     {
         var options = NodeOptions.Default with { DataDirectory = Path.Combine(_folder.FullName, name) };
-        ClusterRestore.Run(options, new RestoreRequest(file));
+        ClusterRestore.Run(RestoreRequests.ForSingleNode(file, options.DataDirectory));
         await using var restored = await CoordinatorNode.StartEmbeddedAsync(
             embedded => embedded with { DataDirectory = options.DataDirectory }, cancellationToken: Token);
         using var channel = GrpcChannel.ForAddress(restored.ClientUrl);

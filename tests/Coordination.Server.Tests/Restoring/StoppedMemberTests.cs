@@ -1,7 +1,7 @@
 using Coordination.EmbeddedNodes;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
-using Coordination.Server.Restoring;
+using Coordination.Replication.Directories;
 using Google.Protobuf;
 using Grpc.Net.Client;
 
@@ -60,7 +60,7 @@ public sealed class StoppedMemberTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     private static string Refuse(string directory) =>
-        Assert.Throws<NodeStartException>(() => StoppedMember.Defragment(directory)).Message;
+        Assert.Throws<DataDirectoryException>(() => StoppedMember.Defragment(directory)).Message;
 
     private static async Task PutAsync(GrpcChannel channel, string key, byte[] value)
     {

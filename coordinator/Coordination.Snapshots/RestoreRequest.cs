@@ -1,9 +1,16 @@
-namespace Coordination.Server.Restoring;
+using Coordination.Replication.Directories;
 
-/// <summary>A snapshot to restore.</summary>
+namespace Coordination.Snapshots;
+
+/// <summary>A snapshot to restore, and the member to create from it.</summary>
 /// <param name="Path">The file.</param>
-internal sealed record RestoreRequest(string Path)
+/// <param name="DataDirectory">The new data directory.</param>
+/// <param name="Identity">The member and its new cluster.</param>
+public sealed record RestoreRequest(string Path, string DataDirectory, StoredIdentity Identity)
 {
+    /// <summary>Gets the folder for the write-ahead log; null for one in the data directory.</summary>
+    public string? LogDirectory { get; init; }
+
     /// <summary>Gets a value that indicates whether a missing or wrong digest is accepted.</summary>
     public bool SkipsDigest { get; init; }
 

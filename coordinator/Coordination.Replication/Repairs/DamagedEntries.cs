@@ -1,19 +1,19 @@
 using System.Globalization;
 using System.Text;
-using Coordination.Replication.Repairs;
+using Coordination.Replication.Directories;
 
-namespace Coordination.Server.Restoring;
+namespace Coordination.Replication.Repairs;
 
 /// <summary>
 /// Shows and skips the log entries of a stopped member that cannot be applied. The results are texts for the operator.
 /// </summary>
-internal static class DamagedEntries
+public static class DamagedEntries
 {
     private const int TextMax = 300;
     private const int WordMin = 3;
 
     /// <summary>Describes the damaged entries and the next step. Changes nothing.</summary>
-    /// <exception cref="NodeStartException">The directory cannot be read; the message says why.</exception>
+    /// <exception cref="DataDirectoryException">The directory cannot be read; the message says why.</exception>
     public static string Describe(string dataDirectory) => StoppedMember.Use(dataDirectory, (path, identity) =>
     {
         var all = DamagedLog.Read(path, identity.ClusterId, identity.MemberId).FindDamaged();
@@ -42,7 +42,7 @@ internal static class DamagedEntries
     /// <summary>Makes the member skip entries from its next start on. Can be repeated.</summary>
     /// <param name="dataDirectory">The data directory.</param>
     /// <param name="positions">The entries, separated by commas.</param>
-    /// <exception cref="NodeStartException">An entry cannot be skipped; the message says why.</exception>
+    /// <exception cref="DataDirectoryException">An entry cannot be skipped; the message says why.</exception>
     public static string Skip(string dataDirectory, string positions) => StoppedMember.Use(dataDirectory, (path, identity) =>
     {
         EntryPosition[] entries = [.. positions.Split(',').Select(Parse)];
@@ -56,7 +56,7 @@ internal static class DamagedEntries
                 SkipResult.SkippedWithoutData => $"Entry {entry} will be skipped. It had not reached this member.\n",
                 SkipResult.WasSkipped => $"Entry {entry} is already skipped.\n",
                 SkipResult.NoReplica => $"This member has no replica of partition {entry.Partition}, so it does not need entry {entry}.\n",
-                _ => throw new NodeStartException(
+                _ => throw new DataDirectoryException(
                     $"Entry {entry} is intact on this member, so it must not be skipped anywhere. Keep the data of this member, and "
                     + "replace the members that cannot apply the entry. If the cluster has no leader, first start this member with "
                     + "--force-new-cluster."),
@@ -68,7 +68,7 @@ internal static class DamagedEntries
 
     private static EntryPosition Parse(string text) => EntryPosition.TryParse(text, out var entry)
         ? entry
-        : throw new NodeStartException(
+        : throw new DataDirectoryException(
             $"'{text}' is not an entry. Copy it from the output of coordctl damaged-entries without --skip, such as 0-1234-5.");
 
     private static void Describe(StringBuilder text, DamagedEntry entry)

@@ -1,16 +1,14 @@
-using Coordination.Partitioning.Members;
-using Coordination.Server.Identity;
 using Coordination.Storage.Files;
 using Coordination.Storage.State;
 
-namespace Coordination.Server.Restoring;
+namespace Coordination.Replication.Directories;
 
 /// <summary>Maintains the data directory of a member that does not run.</summary>
-internal static class StoppedMember
+public static class StoppedMember
 {
     /// <summary>Rewrites the stores of all partitions without deleted data.</summary>
     /// <param name="dataDirectory">The data directory.</param>
-    /// <exception cref="NodeStartException">
+    /// <exception cref="DataDirectoryException">
     /// A node uses the directory, it is no data directory, or a store cannot be read or written; the message says why.
     /// </exception>
     public static void Defragment(string dataDirectory) => Use(
@@ -23,7 +21,7 @@ internal static class StoppedMember
                 state.Defragment();
             }
 
-            var shared = Path.Combine(path, DataDirectory.StateFolder, SharedStateStores.DirectoryName);
+            var shared = Path.Combine(path, DataFolders.State, SharedStateStores.DirectoryName);
             if (Directory.Exists(shared))
             {
                 using var states = SharedStateStores.Open(shared, new StateStoreOptions());
@@ -38,24 +36,24 @@ internal static class StoppedMember
     /// <param name="dataDirectory">The data directory.</param>
     /// <param name="use">Receives the absolute path and the identity.</param>
     /// <param name="whenRunning">What can be done instead of stopping a running node.</param>
-    /// <exception cref="NodeStartException">
+    /// <exception cref="DataDirectoryException">
     /// A node uses the directory, it is no data directory, or it cannot be read or written; the message says why.
     /// </exception>
-    public static T Use<T>(string dataDirectory, Func<string, StoredIdentity, T> use, string whenRunning = "")
+    internal static T Use<T>(string dataDirectory, Func<string, StoredIdentity, T> use, string whenRunning = "")
     {
         var path = Path.GetFullPath(dataDirectory);
         try
         {
             var identity = IdentityFile.Find(RealFileSystem.Instance, path)
-                ?? throw new NodeStartException($"{path} is not the data directory of a coordinator.");
-            using var held = DataDirectory.TryLock(path);
+                ?? throw new DataDirectoryException($"{path} is not the data directory of a coordinator.");
+            using var held = DirectoryLock.TryTake(path);
             return held is not null
                 ? use(path, identity)
-                : throw new NodeStartException($"A running node uses {path}. Stop it{whenRunning}.");
+                : throw new DataDirectoryException($"A running node uses {path}. Stop it{whenRunning}.");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new NodeStartException(failure.Message, failure);
+            throw new DataDirectoryException(failure.Message, failure);
         }
     }
 
@@ -65,7 +63,7 @@ internal static class StoppedMember
     /// </summary>
     private static IEnumerable<string> FindStores(string path)
     {
-        var states = Path.Combine(path, DataDirectory.StateFolder);
+        var states = Path.Combine(path, DataFolders.State);
         return Directory.Exists(states)
             ? Directory.GetDirectories(states).Where(static store => IsComplete(Path.GetFileName(store)))
             : [];

@@ -1,4 +1,4 @@
-namespace Coordination.Partitioning.Members;
+namespace Coordination.Replication.Directories;
 
 /// <summary>
 /// The identity of a node. It is chosen when the data directory is created, and stored there. Flags that would give other ids have no
@@ -7,7 +7,7 @@ namespace Coordination.Partitioning.Members;
 /// <param name="ClusterId">The cluster's id.</param>
 /// <param name="MemberId">The id of this member.</param>
 /// <param name="Members">The initial members of the cluster, ordered by id, with this one.</param>
-internal sealed record StoredIdentity(ulong ClusterId, ulong MemberId, IReadOnlyList<InitialMember> Members)
+public sealed record StoredIdentity(ulong ClusterId, ulong MemberId, IReadOnlyList<InitialMember> Members)
 {
     /// <summary>What the cluster began with for this member.</summary>
     public InitialMember Self => Members.First(member => member.Id == MemberId);

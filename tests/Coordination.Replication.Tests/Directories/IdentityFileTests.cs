@@ -1,8 +1,7 @@
-using Coordination.Partitioning.Members;
-using Coordination.Server.Identity;
+using Coordination.Replication.Directories;
 using Coordination.Storage.Files;
 
-namespace Coordination.Server.Tests.Identity;
+namespace Coordination.Replication.Tests.Directories;
 
 public sealed class IdentityFileTests : IDisposable
 {
@@ -107,7 +106,7 @@ public sealed class IdentityFileTests : IDisposable
             damaged[bit / 8] ^= (byte)(1 << (bit % 8));
             File.WriteAllBytes(FilePath, damaged);
 
-            Assert.Throws<NodeStartException>(() => IdentityFile.Find(RealFileSystem.Instance, _folder));
+            Assert.Throws<DataDirectoryException>(() => IdentityFile.Find(RealFileSystem.Instance, _folder));
         }
     }
 
@@ -120,7 +119,7 @@ public sealed class IdentityFileTests : IDisposable
         {
             File.WriteAllBytes(FilePath, whole[..length]);
 
-            Assert.Throws<NodeStartException>(() => IdentityFile.Find(RealFileSystem.Instance, _folder));
+            Assert.Throws<DataDirectoryException>(() => IdentityFile.Find(RealFileSystem.Instance, _folder));
         }
     }
 
@@ -129,7 +128,7 @@ public sealed class IdentityFileTests : IDisposable
     {
         File.WriteAllText(FilePath, "coordination data directory, format 5\nwhatever\n");
 
-        var refusal = Assert.Throws<NodeStartException>(() => IdentityFile.Find(RealFileSystem.Instance, _folder));
+        var refusal = Assert.Throws<DataDirectoryException>(() => IdentityFile.Find(RealFileSystem.Instance, _folder));
 
         Assert.Contains("has format 5, and this version knows formats 1 to 4 only", refusal.Message, StringComparison.Ordinal);
     }

@@ -1,17 +1,17 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Coordination.Partitioning.Members;
 using Coordination.Storage.Files;
 
-namespace Coordination.Server.Identity;
+namespace Coordination.Replication.Directories;
 
 /// <summary>
 /// The file that identifies the owner of a data directory. It is text; the last line is the SHA-256 of all lines before it.
 /// The format is described in <c>docs/disk-format.md</c>.
 /// </summary>
-internal static class IdentityFile
+public static class IdentityFile
 {
+    /// <summary>The name of the file in the data directory.</summary>
     public const string FileName = "identity";
 
     private const string TemporaryName = FileName + ".tmp";
@@ -31,7 +31,7 @@ internal static class IdentityFile
     private const int LengthMax = 64 * 1024;
 
     /// <summary>Reads the file of a directory. Returns null if it does not exist.</summary>
-    /// <exception cref="NodeStartException">The file is damaged, or has an unknown format.</exception>
+    /// <exception cref="DataDirectoryException">The file is damaged, or has an unknown format.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static StoredIdentity? Find(IFileSystem disk, string directory)
     {
@@ -89,7 +89,7 @@ internal static class IdentityFile
         var format = lines[0].StartsWith(Title, StringComparison.Ordinal) ? lines[0][Title.Length..] : string.Empty;
         if (format.Length > 0 && format is not (Format or FormatOfJoined or FormatWithWitness or FormatOfOneMember))
         {
-            throw new NodeStartException(
+            throw new DataDirectoryException(
                 $"{path}: the data directory has format {format}, and this version knows formats {FormatOfOneMember} to "
                 + $"{FormatWithWitness} only; run the version that wrote it, or give another --data-dir.");
         }
@@ -113,7 +113,7 @@ internal static class IdentityFile
             }
         }
 
-        throw new NodeStartException(
+        throw new DataDirectoryException(
             $"{path}: the file is damaged: its checksum does not fit its content. Restore the data directory from a copy, or give another "
             + "--data-dir.");
     }

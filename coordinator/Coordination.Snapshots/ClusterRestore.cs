@@ -1,26 +1,23 @@
-using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 using Coordination.Replication.Hosting;
-using Coordination.Server.Identity;
-using Coordination.Snapshots;
 using Coordination.StateMachine.Store;
 using Coordination.Storage.Files;
 using Coordination.Storage.State;
 
-namespace Coordination.Server.Restoring;
+namespace Coordination.Snapshots;
 
 /// <summary>Creates the data directory of a member of a new cluster from a snapshot.</summary>
-internal static class ClusterRestore
+public static class ClusterRestore
 {
     /// <summary>Restores a snapshot. The directory appears complete, or not at all.</summary>
-    /// <param name="options">The name of the member, its directory and the members of the new cluster.</param>
-    /// <param name="request">The snapshot.</param>
-    /// <exception cref="NodeStartException">The snapshot or the directory cannot be used; the message says why.</exception>
-    public static RestoredMember Run(NodeOptions options, RestoreRequest request)
+    /// <returns>The revision of the restored store.</returns>
+    /// <exception cref="DataDirectoryException">The snapshot or the directory cannot be used; the message says why.</exception>
+    public static long Run(RestoreRequest request)
     {
-        var target = Path.GetFullPath(options.DataDirectory);
+        var target = Path.GetFullPath(request.DataDirectory);
         if (Path.Exists(target) && (!Directory.Exists(target) || Directory.EnumerateFileSystemEntries(target).Any()))
         {
-            throw new NodeStartException($"{target} exists already. Give another --data-dir, or remove it.");
+            throw new DataDirectoryException($"{target} exists already. Give another --data-dir, or remove it.");
         }
 
         var unfinished = target + ".restoring";
@@ -28,8 +25,13 @@ internal static class ClusterRestore
         {
             Remove(unfinished);
             RealFileSystem.Instance.CreateDirectory(unfinished);
-            var identity = InitialCluster.IdentityOf(options);
+            var identity = request.Identity;
             var restored = FillStore(unfinished, request);
+            if (request.LogDirectory is { } folder && Path.GetFullPath(folder) != Path.Combine(target, DataFolders.Log))
+            {
+                DataFolders.LinkLog(unfinished, folder);
+            }
+
             RestoredGroup.CreateLog(
                 new PartitionHostOptions
                 {
@@ -47,15 +49,15 @@ internal static class ClusterRestore
 
             Directory.Move(unfinished, target);
             RealFileSystem.Instance.SyncDirectory(Path.GetDirectoryName(target) ?? target);
-            return new RestoredMember(identity.ClusterId, identity.MemberId, restored.Revision);
+            return restored.Revision;
         }
         catch (InvalidDataException damage)
         {
-            throw new NodeStartException($"{request.Path} cannot be restored: {damage.Message}.", damage);
+            throw new DataDirectoryException($"{request.Path} cannot be restored: {damage.Message}.", damage);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new NodeStartException($"The snapshot cannot be restored: {failure.Message.TrimEnd('.')}.", failure);
+            throw new DataDirectoryException($"The snapshot cannot be restored: {failure.Message.TrimEnd('.')}.", failure);
         }
         finally
         {
