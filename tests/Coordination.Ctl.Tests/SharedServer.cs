@@ -3,7 +3,7 @@ namespace Coordination.Ctl.Tests;
 /// <summary>A server that the tests of a class share. Each of them uses its own names.</summary>
 public sealed class SharedServer : IAsyncLifetime
 {
-    private readonly ServerCluster _server = new(new ServerCommand(CoordinatorExecutable.Find()), size: 1);
+    private readonly ServerCluster _server = new(ServerCommand.Coordinator, size: 1);
 
     public string Url => _server.Urls[0];
 

@@ -12,7 +12,7 @@ public sealed class SecuredServerTests : IAsyncLifetime
 
     /// <summary>The examples sign in at the same time, which takes long on a busy machine with the default cost.</summary>
     public SecuredServerTests() => _server = new ServerCluster(
-        new ServerCommand(CoordinatorExecutable.Find()) { Runner = ["env", "ETCD_BCRYPT_COST=4"] }, size: 1, _authority);
+        ServerCommand.Coordinator with { Runner = ["env", "ETCD_BCRYPT_COST=4"] }, size: 1, _authority);
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 

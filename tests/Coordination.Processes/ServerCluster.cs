@@ -103,21 +103,10 @@ public sealed class ServerCluster : IAsyncDisposable
     /// <summary>Starts a member, again on the data that it has.</summary>
     public void Start(int member)
     {
-        var folder = _folder.CreateSubdirectory(NameOf(member));
+        var members = string.Join(',', _ports.Select(static (ports, number) => $"{NameOf(number)}={Text(ports.PeerUrl)}"));
         _processes[member] = ServerProcess.Start(
-            _command,
-            folder,
-            [
-                $"--name={NameOf(member)}",
-                $"--data-dir={Path.Combine(folder.FullName, "data")}",
-                $"--listen-client-urls={Urls[member]}",
-                $"--advertise-client-urls={Urls[member]}",
-                $"--listen-peer-urls={Text(_ports[member].PeerUrl)}",
-                $"--initial-advertise-peer-urls={Text(_ports[member].PeerUrl)}",
-                $"--initial-cluster={string.Join(',', _ports.Select((ports, number) => $"{NameOf(number)}={Text(ports.PeerUrl)}"))}",
-                .. _security,
-                .. FlagsOf(member),
-            ]);
+            _command, _ports[member], _folder.CreateSubdirectory(NameOf(member)),
+            [$"--initial-cluster={members}", .. _security, .. FlagsOf(member)], NameOf(member));
     }
 
     /// <summary>Starts a member again with its data. It serves when this returns.</summary>

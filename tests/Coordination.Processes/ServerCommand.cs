@@ -3,12 +3,13 @@ namespace Coordination.Processes;
 /// <summary>An executable that takes etcd's flags. <see cref="Runner"/> can start it through another program.</summary>
 public sealed record ServerCommand(string Executable)
 {
+    /// <summary>Gets this project's server.</summary>
+    public static ServerCommand Coordinator => new(CoordinatorExecutable.Find());
+
     /// <summary>A program that becomes the one that its arguments end with.</summary>
     public IReadOnlyList<string> Runner { get; init; } = [];
 
     /// <summary>Returns the command of a kind of server. Installs etcd if it is missing.</summary>
-    public static async Task<ServerCommand> Find(ServerKind kind, CancellationToken cancellationToken) => new(
-        kind == ServerKind.Etcd
-            ? await DebianPackage.Require("etcd-server", command: "etcd", cancellationToken)
-            : CoordinatorExecutable.Find());
+    public static async Task<ServerCommand> Find(ServerKind kind, CancellationToken cancellationToken) =>
+        kind == ServerKind.Etcd ? new(await DebianPackage.Require("etcd-server", command: "etcd", cancellationToken)) : Coordinator;
 }

@@ -35,18 +35,24 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>The last lines the server wrote.</summary>
     public string Output => string.Join('\n', _output);
 
-    /// <summary>Starts a server that is the only member of its cluster.</summary>
-    public static ServerProcess Start(ServerCommand command, LoopbackPorts ports, DirectoryInfo folder, IEnumerable<string> flags) => Start(
+    /// <summary>Starts a member of a cluster.</summary>
+    /// <param name="command">The server.</param>
+    /// <param name="ports">The ports that it listens on and advertises.</param>
+    /// <param name="folder">The folder that contains the data directory.</param>
+    /// <param name="flags">More flags. They replace others, such as the --initial-cluster with only this member.</param>
+    /// <param name="name">The name of the member.</param>
+    public static ServerProcess Start(
+        ServerCommand command, LoopbackPorts ports, DirectoryInfo folder, IEnumerable<string> flags, string name = "default") => Start(
         command,
         folder,
         [
-            "--name=default",
+            $"--name={name}",
             $"--data-dir={Path.Combine(folder.FullName, "data")}",
             $"--listen-client-urls={Text(ports.ClientUrl)}",
             $"--advertise-client-urls={Text(ports.ClientUrl)}",
             $"--listen-peer-urls={Text(ports.PeerUrl)}",
             $"--initial-advertise-peer-urls={Text(ports.PeerUrl)}",
-            $"--initial-cluster=default={Text(ports.PeerUrl)}",
+            $"--initial-cluster={name}={Text(ports.PeerUrl)}",
             .. flags,
         ]);
 

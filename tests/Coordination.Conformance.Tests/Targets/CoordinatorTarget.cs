@@ -12,7 +12,7 @@ public sealed class CoordinatorTarget : IConformanceTarget
     };
 
     public Task<ServerCommand> Prepare(CancellationToken cancellationToken) =>
-        Task.FromResult(new ServerCommand(CoordinatorExecutable.Find()));
+        Task.FromResult(ServerCommand.Coordinator);
 
     public override string ToString() => Name;
 }

@@ -58,19 +58,7 @@ public sealed class ServerNode : IAsyncDisposable
 
     /// <summary>Starts the process without waiting until it serves.</summary>
     public void Launch(string initialCluster, IEnumerable<string> flags) => _process = ServerProcess.Start(
-        _command,
-        _folder,
-        [
-            $"--name={Name}",
-            $"--data-dir={DataDirectory}",
-            $"--listen-client-urls={Text(Ports.ClientUrl)}",
-            $"--advertise-client-urls={Text(Ports.ClientUrl)}",
-            $"--listen-peer-urls={Text(Ports.PeerUrl)}",
-            $"--initial-advertise-peer-urls={Text(Ports.PeerUrl)}",
-            $"--initial-cluster={initialCluster}",
-            .. Users is null ? [] : TlsFiles.ServerFlags,
-            .. flags,
-        ]);
+        _command, Ports, _folder, [$"--initial-cluster={initialCluster}", .. Users is null ? [] : TlsFiles.ServerFlags, .. flags], Name);
 
     /// <summary>Returns calls on a channel to this member, with credentials if it needs some.</summary>
     public CallInvoker CallsOn(GrpcChannel channel, Credentials? credentials = null) =>

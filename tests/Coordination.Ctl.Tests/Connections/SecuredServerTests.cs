@@ -8,7 +8,7 @@ public sealed class SecuredServerTests : IAsyncLifetime
     private readonly TestCertificateAuthority _authority = new();
     private readonly ServerCluster _server;
 
-    public SecuredServerTests() => _server = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), size: 1, _authority);
+    public SecuredServerTests() => _server = new ServerCluster(ServerCommand.Coordinator, size: 1, _authority);
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -60,7 +60,7 @@ public sealed class SecuredServerTests : IAsyncLifetime
     [Fact]
     public async Task Make_mirror_copies_keys_and_follows_changes()
     {
-        await using var mirror = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), size: 1);
+        await using var mirror = new ServerCluster(ServerCommand.Coordinator, size: 1);
         mirror.Start(0);
         await mirror.Serves(0, Cancelled);
         await CtlProgram.Run(_server.Urls[0], Authority, "put", "from/a", "1");

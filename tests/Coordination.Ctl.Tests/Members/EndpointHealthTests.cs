@@ -5,7 +5,7 @@ public sealed class EndpointHealthTests
     [Fact]
     public async Task A_member_is_unhealthy_while_an_alarm_is_on()
     {
-        await using var server = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), size: 1)
+        await using var server = new ServerCluster(ServerCommand.Coordinator, size: 1)
         {
             FlagsOf = static _ => ["--quota-backend-bytes=1000"],
         };

@@ -12,7 +12,7 @@ public sealed class MakeMirrorTests(SharedServer source) : IClassFixture<SharedS
     [Fact]
     public async Task Changes_since_a_revision_go_to_a_destination_with_users()
     {
-        await using var mirror = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), size: 1);
+        await using var mirror = new ServerCluster(ServerCommand.Coordinator, size: 1);
         mirror.Start(0);
         await mirror.Serves(0, TestContext.Current.CancellationToken);
         foreach (var command in new[] { $"user add {User}", "user grant-role root root", "auth enable" })

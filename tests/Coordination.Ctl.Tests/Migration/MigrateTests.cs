@@ -25,7 +25,7 @@ public sealed class MigrateTests
         {
             await ReadUntil(migration, "Start the new cluster", limit.Token);
             await CtlProgram.Run(source.Urls[0], "put", "b", "3");
-            await using var server = ServerProcess.Start(new ServerCommand(CoordinatorExecutable.Find()), ports, folder, []);
+            await using var server = ServerProcess.Start(ServerCommand.Coordinator, ports, folder, []);
 
             await ReadUntil(migration, "verified by hash", limit.Token);
             await migration.WaitForExitAsync(limit.Token);

@@ -8,7 +8,7 @@ namespace Coordination.Ctl.Tests.Sessions;
 /// </summary>
 public sealed class NewerCommandTests : IAsyncLifetime
 {
-    private readonly ServerCluster _server = new(new ServerCommand(CoordinatorExecutable.Find()), size: 1)
+    private readonly ServerCluster _server = new(ServerCommand.Coordinator, size: 1)
     {
         FlagsOf = static _ => ["--watch-progress-notify-interval=100ms"],
     };
@@ -82,7 +82,7 @@ public sealed class NewerCommandTests : IAsyncLifetime
     [Fact]
     public async Task Members_are_listed_without_a_majority()
     {
-        await using var cluster = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), size: 2);
+        await using var cluster = new ServerCluster(ServerCommand.Coordinator, size: 2);
         cluster.Start(0);
         cluster.Start(1);
         await cluster.Serves(0, Cancelled);

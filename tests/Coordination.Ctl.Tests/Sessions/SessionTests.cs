@@ -37,7 +37,7 @@ public sealed partial class SessionTests
     [InlineData("lease list")]
     public async Task Protobuf_has_the_same_bytes(string command)
     {
-        await using var server = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), size: 1);
+        await using var server = new ServerCluster(ServerCommand.Coordinator, size: 1);
         server.Start(0);
         await server.Serves(0, TestContext.Current.CancellationToken);
         await CtlProgram.Run(server.Urls[0], "put", "k", "v");
@@ -51,7 +51,7 @@ public sealed partial class SessionTests
 
     private static async Task<List<string>> Record(string program, IEnumerable<string> commands, string format)
     {
-        await using var server = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), size: 1);
+        await using var server = new ServerCluster(ServerCommand.Coordinator, size: 1);
         server.Start(0);
         await server.Serves(0, TestContext.Current.CancellationToken);
         var endpoint = server.Urls[0];

@@ -89,16 +89,8 @@ public sealed class TestMember : IAsyncDisposable
 
         WallClock.RemoveLeftovers();
         Interlocked.Increment(ref _life);
-        var client = $"http://{_ports.ClientUrl.Authority}";
-        _process = ServerProcess.Start(
-            new ServerCommand(CoordinatorExecutable.Find()) { Runner = [.. _clock.Runner, .. FindHeapLimit()] },
-            Folder,
-            [
-                $"--name={Name}", $"--data-dir={Path.Combine(Folder.FullName, "data")}",
-                $"--listen-client-urls={client}", $"--advertise-client-urls={client}",
-                $"--listen-peer-urls=http://{_ports.PeerUrl.Authority}", .. _flags(this),
-                .. ExtraFlags,
-            ]);
+        var command = ServerCommand.Coordinator with { Runner = [.. _clock.Runner, .. FindHeapLimit()] };
+        _process = ServerProcess.Start(command, _ports, Folder, [.. _flags(this), .. ExtraFlags], Name);
     }
 
     /// <summary>Sends SIGKILL and waits until the process has ended.</summary>

@@ -16,7 +16,7 @@ public sealed class RollingRestartTests
     [Fact]
     public async Task No_request_fails_during_a_rolling_restart_and_a_total_outage_of_the_coordinators()
     {
-        await using var cluster = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), Members);
+        await using var cluster = new ServerCluster(ServerCommand.Coordinator, Members);
         await Start(cluster);
         await using var client = new CoordinationClient(cluster.Urls);
         await using var instances = new LoadInstances(client);

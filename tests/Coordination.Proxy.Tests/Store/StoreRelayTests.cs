@@ -19,7 +19,7 @@ public sealed class StoreRelayTests
     {
         var command = server == "etcd"
             ? new ServerCommand(await DebianPackage.Require("etcd-server", "etcd", Token)) { Runner = ["env", "ETCD_ENABLE_V2=true"] }
-            : new ServerCommand(CoordinatorExecutable.Find());
+            : ServerCommand.Coordinator;
         await using var cluster = new ServerCluster(command, size: 3);
         for (var member = 0; member < cluster.Size; member++)
         {

@@ -36,14 +36,13 @@ public sealed class CoordinatorTlsTests : IDisposable
             [await File.ReadAllTextAsync(_authority.AuthorityFile, Token), await File.ReadAllTextAsync(root.CertificateFile, Token)],
             Token);
         await using var etcd = ServerProcess.Start(
-            new ServerCommand(await DebianPackage.Require("etcd-server", "etcd", Token)),
+            await ServerCommand.Find(ServerKind.Etcd, Token),
+            ports,
             _folder,
             [
-                $"--data-dir={Path.Combine(_folder.FullName, "data")}", $"--listen-client-urls={url.GetLeftPart(UriPartial.Authority)}",
-                $"--advertise-client-urls={url.GetLeftPart(UriPartial.Authority)}", $"--listen-peer-urls=http://127.0.0.1:{ports.Peer}",
-                $"--initial-advertise-peer-urls=http://127.0.0.1:{ports.Peer}",
-                $"--initial-cluster=default=http://127.0.0.1:{ports.Peer}", $"--cert-file={server.CertificateFile}",
-                $"--key-file={server.KeyFile}", $"--trusted-ca-file={clientAuthorities}", "--client-cert-auth=true",
+                $"--listen-client-urls=https://{url.Authority}", $"--advertise-client-urls=https://{url.Authority}",
+                $"--cert-file={server.CertificateFile}", $"--key-file={server.KeyFile}", $"--trusted-ca-file={clientAuthorities}",
+                "--client-cert-auth=true",
             ]);
         await using var backend = await Backend.StartAsync("behind-1");
         await using var proxy = await TestProxy.StartAsync(url, settings =>

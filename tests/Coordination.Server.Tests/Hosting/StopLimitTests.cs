@@ -19,7 +19,7 @@ public sealed class StopLimitTests
         var output = new UnreadOutput(folder);
         var ports = LoopbackPorts.Find();
         await using (var program = ServerProcess.Start(
-            new ServerCommand(CoordinatorExecutable.Find()) { Runner = output.Runner }, ports, folder,
+            ServerCommand.Coordinator with { Runner = output.Runner }, ports, folder,
             ["--heartbeat-interval=10", "--election-timeout=100"]))
         {
             using var client = new HttpClient { BaseAddress = ports.ClientUrl };

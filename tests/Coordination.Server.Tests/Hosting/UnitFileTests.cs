@@ -50,7 +50,7 @@ public sealed class UnitFileTests : IDisposable
     [Fact]
     public async Task The_service_is_restarted_after_a_failure_but_not_after_the_removal_of_the_member()
     {
-        await using var cluster = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), size: 2)
+        await using var cluster = new ServerCluster(ServerCommand.Coordinator, size: 2)
         {
             FlagsOf = static _ => ["--strict-reconfig-check=false"],
         };
