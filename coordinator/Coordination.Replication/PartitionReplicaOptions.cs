@@ -92,8 +92,11 @@ public sealed record PartitionReplicaOptions
     /// <summary>Gets the space on the host's disks; null if it is not limited.</summary>
     internal DiskSpace? Disk => Disks?.Own;
 
-    /// <summary>Gets the number of changes that a compaction examines between commands. Default 1,000.</summary>
-    public int CompactionSliceChanges { get; init; } = 1_000;
+    /// <summary>
+    /// Gets the number of changes that a compaction examines in each pass, in addition to as many as the pass has written. A write waits
+    /// for several passes. Default 200.
+    /// </summary>
+    public int CompactionSliceChanges { get; init; } = 200;
 
     /// <summary>
     /// Gets a value that indicates whether the remaining time of leases is stored through the log, so that a new leader does not extend

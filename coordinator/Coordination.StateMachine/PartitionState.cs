@@ -38,6 +38,9 @@ public sealed class PartitionState
     private AccessRules _access;
     private volatile StoreView _view;
 
+    /// <summary>The changes since the last part of a removal of history; null if none is unfinished.</summary>
+    private long? _changesSinceSlice;
+
     /// <summary>Whether a change has begun and not ended. It stays true after an exception.</summary>
     private bool _isChanging;
 
@@ -159,10 +162,15 @@ public sealed class PartitionState
     /// Removes a part of the compacted history with the next <see cref="Commit"/>. It sees only committed data, so call <see
     /// cref="Commit"/> between two calls; otherwise <see cref="HasCompactionWork"/> can stay true.
     /// </summary>
+    /// <param name="changesMax">
+    /// The number of changes to examine. Those that were committed since the previous part are added, so the removal is faster than any
+    /// writes.
+    /// </param>
     public void Compact(int changesMax)
     {
         BeginChange();
-        _compactor.RunSlice(changesMax, _metadata.Revision);
+        _compactor.RunSlice(changesMax + (_changesSinceSlice ?? 0), _metadata.Revision);
+        _changesSinceSlice = HasCompactionWork ? 0 : null;
         _isChanging = false;
     }
 
@@ -179,6 +187,7 @@ public sealed class PartitionState
         };
         _store.Commit(_changes, _metadata);
         _versionCount += _changes.Versions.Count + _changes.Received.Count - _changes.Removed.Count;
+        _changesSinceSlice += _changes.Versions.Count;
         _changes.Clear();
         _values.OnCommitted();
         _view = Publish();

@@ -39,7 +39,7 @@ internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChang
     /// <param name="committedRevision">
     /// The last revision in the store. Changes that were compacted before they were committed are left for a later slice.
     /// </param>
-    public void RunSlice(int changesMax, long committedRevision)
+    public void RunSlice(long changesMax, long committedRevision)
     {
         if (_removedRevision >= _target)
         {
@@ -47,7 +47,7 @@ internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChang
             _target = writer.RemovalRevision;
         }
 
-        var looked = 0;
+        var looked = 0L;
         var last = Math.Min(_target, committedRevision);
         writer.Compaction.RemovalRevision = _target;
         var reached = _removedRevision;

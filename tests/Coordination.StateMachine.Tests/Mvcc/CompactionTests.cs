@@ -64,6 +64,30 @@ public sealed class CompactionTests
     }
 
     [Fact]
+    public void Removal_of_history_is_faster_than_writes()
+    {
+        const int WritesOfPass = 100;
+        for (var i = 0; i < 10 * WritesOfPass; i++)
+        {
+            Put("a");
+        }
+
+        Compact(10 * WritesOfPass);
+        for (var pass = 0; pass <= 10; pass++)
+        {
+            for (var i = 0; i < WritesOfPass; i++)
+            {
+                Put("a");
+            }
+
+            _state.Commit();
+            _state.Compact(1);
+        }
+
+        Assert.False(_state.HasCompactionWork);
+    }
+
+    [Fact]
     public void Removal_of_history_continues_after_a_crash()
     {
         for (var i = 0; i < 5; i++)
