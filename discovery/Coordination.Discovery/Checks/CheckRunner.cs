@@ -27,7 +27,7 @@ internal sealed class CheckRunner(ICheckProbe probe, TimeProvider time, Random r
         var name = (instance.Service, instance.Id);
         if (_instances.TryGetValue(name, out var known) && known.Target == target && known.IsConfirmation == isConfirmation)
         {
-            known.Instance = instance.Revision >= known.Instance.Revision ? instance : known.Instance;
+            known.Update(instance);
             return;
         }
 

@@ -3,8 +3,8 @@ namespace Coordination.Discovery;
 /// <summary>What a member knows about an instance that it checks. Used only by the loop of the <see cref="CheckRunner"/>.</summary>
 internal sealed class CheckedInstance(ServiceInstance instance, CheckTarget target, bool isConfirmation, long due)
 {
-    /// <summary>Gets or sets the registration, whose health is compared with the results.</summary>
-    public ServiceInstance Instance { get; set; } = instance;
+    /// <summary>Gets the registration, whose health is compared with the results.</summary>
+    public ServiceInstance Instance { get; private set; } = instance;
 
     public CheckTarget Target { get; } = target;
 
@@ -34,27 +34,22 @@ internal sealed class CheckedInstance(ServiceInstance instance, CheckTarget targ
     public bool IsFailing => Last?.Health == InstanceHealth.Critical;
 
     /// <summary>Gets a value that indicates whether the registration says that clients can use the instance.</summary>
-    public bool IsRegisteredAsUsable => Instance.Health < InstanceHealth.Critical;
+    public bool IsRegisteredAsUsable { get; private set; } = instance.Health < InstanceHealth.Critical;
 
     /// <summary>
     /// Gets the result to register: one that was repeated as often as the check demands, and differs from the registration. Null for none.
     /// </summary>
-    public CheckResult? News
-    {
-        get
-        {
-            if (Last is not { } last)
-            {
-                return null;
-            }
+    /// <remarks>It is stored, because each tick looks at all instances, and few of them have changed.</remarks>
+    public CheckResult? News { get; private set; }
 
-            // The other member has already counted the failures.
-            var failures = IsConfirmation ? 1 : Target.Definition.Failures;
-            var needed = last.Health == InstanceHealth.Critical ? failures : Target.Definition.Successes;
-            var isNew = last.Health is { } health
-                ? health != Instance.Health || Instance.Note is null or { Length: 0 }
-                : last.Text != Instance.Note;
-            return isNew && Streak >= needed ? last : null;
+    /// <summary>Sets the registration, unless a newer one is known.</summary>
+    public void Update(ServiceInstance registered)
+    {
+        if (registered.Revision >= Instance.Revision)
+        {
+            Instance = registered;
+            IsRegisteredAsUsable = registered.Health < InstanceHealth.Critical;
+            News = FindNews();
         }
     }
 
@@ -64,20 +59,41 @@ internal sealed class CheckedInstance(ServiceInstance instance, CheckTarget targ
         Writing = null;
         if (registered is null)
         {
-            (Last, Streak) = (null, 0);
+            (Last, Streak, News) = (null, 0, null);
         }
         else if (registered.Revision > Instance.Revision)
         {
-            Instance = registered;
+            Update(registered);
         }
     }
 
     /// <summary>Begins to count failures again.</summary>
-    public void ForgetFailures() => Streak = IsFailing ? 0 : Streak;
+    public void ForgetFailures()
+    {
+        Streak = IsFailing ? 0 : Streak;
+        News = FindNews();
+    }
 
     public void Add(CheckResult result)
     {
         Streak = Last?.Health == result.Health ? Streak + 1 : 1;
         Last = result;
+        News = FindNews();
+    }
+
+    private CheckResult? FindNews()
+    {
+        if (Last is not { } last)
+        {
+            return null;
+        }
+
+        // The other member has already counted the failures.
+        var failures = IsConfirmation ? 1 : Target.Definition.Failures;
+        var needed = last.Health == InstanceHealth.Critical ? failures : Target.Definition.Successes;
+        var isNew = last.Health is { } health
+            ? health != Instance.Health || Instance.Note is null or { Length: 0 }
+            : last.Text != Instance.Note;
+        return isNew && Streak >= needed ? last : null;
     }
 }

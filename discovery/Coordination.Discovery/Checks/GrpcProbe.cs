@@ -17,7 +17,12 @@ internal static class GrpcProbe
             AllowAutoRedirect = false,
 
             // The host in the URL is for the instance only; it is not resolved again.
-            ConnectCallback = async (_, _) => new NetworkStream(await connector.ConnectAsync().ConfigureAwait(false), ownsSocket: true),
+            ConnectCallback = async (_, _) =>
+            {
+                var socket = await connector.ConnectAsync().ConfigureAwait(false);
+                socket.Blocking = true;
+                return new NetworkStream(socket, ownsSocket: true);
+            },
         };
         var url = new UriBuilder(Uri.UriSchemeHttp, target.Host, target.Port).Uri;
         using var channel = GrpcChannel.ForAddress(url, new GrpcChannelOptions { HttpHandler = handler });

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 
 namespace Coordination.Discovery;
@@ -28,15 +29,18 @@ internal static class HttpProbe
         try
         {
             var request = WriteRequest(target, buffer);
-            for (var sent = 0; sent < request;)
+            var sent = socket.Send(buffer.AsSpan(0, request));
+            while (sent < request)
             {
-                sent += await socket.SendAsync(buffer.AsMemory(sent, request - sent)).ConfigureAwait(false);
+                await connector.Poller.WaitAsync(socket, SelectMode.SelectWrite).ConfigureAwait(false);
+                sent += socket.Send(buffer.AsSpan(sent..request));
             }
 
             var length = 0;
             while (length < StatusEnd)
             {
-                var received = await socket.ReceiveAsync(buffer.AsMemory(length)).ConfigureAwait(false);
+                await connector.Poller.WaitAsync(socket, SelectMode.SelectRead).ConfigureAwait(false);
+                var received = socket.Receive(buffer.AsSpan(length));
                 if (received == 0)
                 {
                     return Other;

@@ -10,6 +10,8 @@ namespace Coordination.Discovery;
 /// </summary>
 internal sealed class NetworkProbe(CheckNetworks networks) : ICheckProbe
 {
+    private readonly SocketPoller _poller = new();
+
     /// <inheritdoc/>
     public async Task<CheckResult> RunAsync(CheckTarget target, CheckAttempt attempt)
     {
@@ -36,7 +38,7 @@ internal sealed class NetworkProbe(CheckNetworks networks) : ICheckProbe
                 : await Dns.GetHostAddressesAsync(target.Host).ConfigureAwait(false);
             var allowed = Array.FindAll(found, networks.IsAllowed);
             return allowed.Length > 0
-                ? await CheckAsync(target, new CheckConnector(allowed, target.Port, attempt)).ConfigureAwait(false)
+                ? await CheckAsync(target, new CheckConnector(allowed, target.Port, attempt, _poller)).ConfigureAwait(false)
                 : CheckResult.NotChecked($"{found.FirstOrDefault()?.ToString() ?? target.Host} is not in --check-networks");
         }
         catch (Exception) when (attempt.IsOver)

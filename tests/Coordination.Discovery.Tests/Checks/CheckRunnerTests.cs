@@ -98,7 +98,7 @@ public sealed class CheckRunnerTests
         one.Add(bad);
         Assert.Equal(bad, one.News);
 
-        one.Instance = instance with { Health = InstanceHealth.Critical };
+        one.Update(instance with { Health = InstanceHealth.Critical });
         Assert.Null(one.News);
         one.Add(good);
         Assert.Null(one.News);

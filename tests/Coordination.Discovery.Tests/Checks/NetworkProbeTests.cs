@@ -56,6 +56,26 @@ public sealed class NetworkProbeTests
         Assert.Equal(new CheckResult(InstanceHealth.Critical, "Connection refused"), await CheckAsync(service.EndPoint, check));
     }
 
+    [Fact]
+    public async Task Many_checks_wait_for_their_own_servers()
+    {
+        using var service = new LoopbackService();
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var attempt = new CheckAttempt();
+        var slow = Probe.RunAsync(TargetOf((IPEndPoint)silent.LocalEndpoint, Http), attempt);
+
+        var results = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => CheckAsync(service.EndPoint, Http)));
+
+        Assert.All(results, static result => Assert.Equal("HTTP 200", result.Text));
+        using var connection = await silent.AcceptSocketAsync(TestContext.Current.CancellationToken);
+        await connection.SendAsync("HTTP/1.1 4"u8.ToArray(), TestContext.Current.CancellationToken);
+        Assert.False(slow.IsCompleted);
+        await connection.SendAsync("29 Later\r\n"u8.ToArray(), TestContext.Current.CancellationToken);
+        Assert.Equal("HTTP 429", (await slow).Text);
+        attempt.End();
+    }
+
     [Theory]
     [InlineData(nameof(CheckKind.Http))]
     [InlineData(nameof(CheckKind.Grpc))]
