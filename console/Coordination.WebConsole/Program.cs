@@ -5,6 +5,7 @@ using Coordination.WebConsole.Proxies;
 using Coordination.WebConsole.Sessions;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.AspNetCore.Components.WebAssembly.Hosting;
+using MudBlazor;
 using MudBlazor.Services;
 
 var builder = WebAssemblyHostBuilder.CreateDefault(args);
@@ -20,5 +21,11 @@ builder.Services.AddSingleton<ProxyApi>();
 builder.Services.AddSingleton<KeyFolders>();
 builder.Services.AddSingleton<Session>();
 builder.Services.AddSingleton<PageVisibility>();
-builder.Services.AddMudServices();
+
+// At the top, messages would cover the buttons of the header and of the page.
+builder.Services.AddMudServices(static options =>
+{
+    options.SnackbarConfiguration.PositionClass = Defaults.Classes.Position.BottomLeft;
+    options.SnackbarConfiguration.ClearAfterNavigation = true;
+});
 await builder.Build().RunAsync();

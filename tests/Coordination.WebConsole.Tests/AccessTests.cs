@@ -45,6 +45,39 @@ public sealed class AccessTests(ConsoleServer server)
     }
 
     [Fact]
+    public async Task Text_is_saved_after_the_session_has_ended_but_not_shown_to_another_user()
+    {
+        await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);
+        await AddRootAsync(node);
+        await CallAsync(node, "auth/user/add", """{"name":"alice","password":"secret"}""");
+        await CallAsync(node, "auth/user/grant", """{"user":"alice","role":"root"}""");
+        await CallAsync(node, "auth/enable", "{}");
+        await using var page = await server.OpenAsync("key?name=draft", node.ClientUrl);
+        await SignInAsync(page, "alice", "secret");
+
+        await TypeUntilSessionEndsAsync("Create", "first");
+        await SignInAsync(page, "alice", "secret");
+        await page.PressAsync("Save");
+        await page.WaitForTextAsync("pre.value", "first");
+
+        await TypeUntilSessionEndsAsync("Edit", "second");
+        await SignInAsync(page, "root", "long-secret");
+        await page.WaitForTextAsync("pre.value", "first");
+        Assert.Null(await page.Tab.QuerySelectorAsync("textarea"));
+
+        // A new password ends the tokens of a user. The page notices it when it saves, if its watch has not ended before.
+        async Task TypeUntilSessionEndsAsync(string button, string text)
+        {
+            await page.PressAsync(button);
+            await page.FillAsync("textarea", text);
+            await CallAsync(node, "auth/user/changepw", """{"name":"alice","password":"secret"}""", "root:long-secret");
+            await page.Tab.EvaluateExpressionAsync(
+                "[...document.querySelectorAll('button')].find(button => button.textContent.trim() === 'Save').click()");
+            await page.WaitForTextAsync("The session of alice has ended.");
+        }
+    }
+
+    [Fact]
     public async Task History_of_a_key_names_the_authors_from_the_audit_log()
     {
         var folder = Directory.CreateTempSubdirectory("audit-");

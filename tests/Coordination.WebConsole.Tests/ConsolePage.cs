@@ -16,6 +16,7 @@ public sealed class ConsolePage : IAsyncDisposable
     private readonly IBrowserContext _context;
     private readonly Action<ConsolePage>? _unused;
     private readonly List<string> _errors = [];
+    private volatile TaskCompletionSource<DialogType>? _refused;
 
     /// <summary>Shows pages in a tab.</summary>
     /// <param name="context">The context of the tab.</param>
@@ -37,6 +38,7 @@ public sealed class ConsolePage : IAsyncDisposable
             }
         };
         Tab.PageError += (_, failure) => _errors.Add(failure.Message);
+        Tab.Dialog += (_, question) => _ = _refused is { } refused ? RefuseAsync(question.Dialog, refused) : question.Dialog.Accept();
     }
 
     /// <summary>Gets the tab.</summary>
@@ -87,6 +89,14 @@ public sealed class ConsolePage : IAsyncDisposable
         await Tab.EvaluateFunctionAsync($"text => ({Find})(text).click()", text);
     }
 
+    /// <summary>Runs a script, and answers the browser's question with no. Returns its kind. Other questions get a yes.</summary>
+    public async Task<DialogType> RefuseAfterAsync(string script)
+    {
+        var refused = _refused = new TaskCompletionSource<DialogType>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Tab.EvaluateExpressionAsync($"setTimeout(() => {script})");
+        return await refused.Task.WaitAsync(TimeSpan.FromMilliseconds(Timeout));
+    }
+
     /// <summary>Opens the selection with the current text, and chooses an entry.</summary>
     public async Task ChooseAsync(string shown, string chosen)
     {
@@ -122,6 +132,13 @@ public sealed class ConsolePage : IAsyncDisposable
         await Tab.EvaluateFunctionAsync("path => Blazor.navigateTo(path)", Nowhere);
         await WaitForTextAsync("h1", NowhereTitle);
         _unused(this);
+    }
+
+    private async Task RefuseAsync(Dialog question, TaskCompletionSource<DialogType> refused)
+    {
+        _refused = null;
+        await question.Dismiss();
+        refused.SetResult(question.DialogType);
     }
 
     private async Task WaitAsync(string function, object argument, string expected)

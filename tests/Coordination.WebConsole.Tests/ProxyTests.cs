@@ -19,7 +19,10 @@ public sealed class ProxyTests(ConsoleServer server)
         await page.WaitForTextAsync("td", "10 %");
 
         await page.PressAsync("Change…");
-        await page.FillAsync(".mud-dialog input", "25");
+        await page.FillAsync(".mud-dialog input", "150");
+        await page.WaitForTextAsync("Enter a number from 0 to 100.");
+        await page.WaitForTextAsync(".mud-dialog button:disabled", "Change");
+        await page.FillAsync(".mud-dialog input", "25,0 %");
         await page.WaitForTextAsync("Then: version 1: 75 %, version 2: 25 %");
         Assert.Contains("\"weight\": 10 ", await ReadAsync(shop), StringComparison.Ordinal);
         await page.PressAsync("Change");

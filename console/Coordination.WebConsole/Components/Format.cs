@@ -34,5 +34,17 @@ internal static class Format
         _ => $"{(int)time.TotalDays} days",
     };
 
+    /// <summary>Writes seconds in the two largest units, such as "9 h 58 min".</summary>
+    public static string Seconds(long seconds) => seconds switch
+    {
+        < 60 => $"{seconds} s",
+        < 3_600 => Join(seconds / 60, "min", seconds % 60, "s"),
+        < 86_400 => Join(seconds / 3_600, "h", seconds % 3_600 / 60, "min"),
+        _ => Join(seconds / 86_400, "d", seconds % 86_400 / 3_600, "h"),
+    };
+
     public static string Lease(long id) => id == 0 ? "–" : id.ToString("x", CultureInfo.InvariantCulture);
+
+    private static string Join(long large, string largeUnit, long small, string smallUnit) =>
+        small == 0 ? $"{large} {largeUnit}" : $"{large} {largeUnit} {small} {smallUnit}";
 }

@@ -65,13 +65,18 @@ public abstract class LivePage : ComponentBase, IDisposable
     public void Dispose()
     {
         _isLeft = true;
-        Visibility.Changed -= OnVisibilityChanged;
+        Visibility.Changed -= RunIfVisible;
+        Session.Changed -= RunIfVisible;
         _running?.Cancel();
         GC.SuppressFinalize(this);
     }
 
     /// <inheritdoc/>
-    protected override void OnInitialized() => Visibility.Changed += OnVisibilityChanged;
+    protected override void OnInitialized()
+    {
+        Visibility.Changed += RunIfVisible;
+        Session.Changed += RunIfVisible;
+    }
 
     /// <inheritdoc/>
     protected override void OnParametersSet()
@@ -115,6 +120,12 @@ public abstract class LivePage : ComponentBase, IDisposable
             Restart();
             return true;
         }
+        catch (ApiException refusal) when (refusal.NeedsSignIn)
+        {
+            Messages.Add("Nothing was changed. Sign in, and try again.", Severity.Warning);
+            Session.Expire();
+            return false;
+        }
         catch (ApiException refusal)
         {
             Messages.Add(refusal.Message, Severity.Error);
@@ -131,9 +142,9 @@ public abstract class LivePage : ComponentBase, IDisposable
         }
     }
 
-    private void OnVisibilityChanged()
+    private void RunIfVisible()
     {
-        if (Visibility.IsVisible)
+        if (Visibility.IsVisible && !Session.NeedsSignIn)
         {
             Restart();
         }

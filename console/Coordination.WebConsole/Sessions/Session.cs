@@ -25,6 +25,12 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
 
     public bool NeedsSignIn { get; private set; }
 
+    /// <summary>
+    /// Gets a value that indicates whether the token has ended while a page was open. The page keeps what was typed, until the same user
+    /// has signed in again.
+    /// </summary>
+    public bool IsExpired { get; private set; }
+
     /// <summary>Gets a value that indicates whether the user may administer the cluster.</summary>
     public bool IsRoot => _isUnlimited;
 
@@ -58,11 +64,17 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
     {
         http.Token = null;
         http.Token = await etcd.SignInAsync(name, password);
+        if (User is not null && User != name)
+        {
+            IsExpired = false;
+            Changed?.Invoke();
+        }
+
         User = name;
         await ReadPermissionsAsync();
         await browser.InvokeVoidAsync("sessionStorage.setItem", TokenItem, http.Token);
         await browser.InvokeVoidAsync("sessionStorage.setItem", UserItem, name);
-        NeedsSignIn = false;
+        NeedsSignIn = IsExpired = false;
         Changed?.Invoke();
     }
 
@@ -72,14 +84,18 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
         await browser.InvokeVoidAsync("sessionStorage.removeItem", UserItem);
         http.Token = null;
         User = null;
-        Expire();
+        (NeedsSignIn, IsExpired) = (true, false);
+        Changed?.Invoke();
     }
 
     /// <summary>Shows the sign-in page, since the server did not accept the token.</summary>
     public void Expire()
     {
-        NeedsSignIn = true;
-        Changed?.Invoke();
+        if (!NeedsSignIn)
+        {
+            NeedsSignIn = IsExpired = true;
+            Changed?.Invoke();
+        }
     }
 
     public bool CanRead(KeyRange range) => IsAllowed(range, "READ");
