@@ -1,4 +1,5 @@
 using Coordination.Client;
+using Coordination.Orleans;
 using Coordination.Orleans.Embedded;
 using Coordination.Silo.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -44,7 +45,8 @@ public static class EmbeddedCoordinationExtensions
 
         // A silo that joins waits for the silos of killed processes, until they have not written a sign of life for three of these periods.
         builder.Configure<ClusterMembershipOptions>(static cluster => cluster.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(5));
-        builder.UseCoordinationClustering(static clustering => clustering.Client = ClientOf);
+        builder.Services.AddProviderOptions<CoordinationClusteringOptions>(
+            string.Empty, "Clustering", static clustering => clustering.Client = ClientOf);
         builder.Services.AddSingleton(static services => new EmbeddedMembershipTable(
             CoordinationSiloBuilderExtensions.CreateMembershipTable(services),
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orleans;
 using Orleans.Runtime;
@@ -12,8 +10,6 @@ namespace Coordination.Orleans.Embedded;
 /// </summary>
 internal sealed partial class EndedSilos(IMembershipTable table, ILogger<EndedSilos> logger)
 {
-    private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(1);
-
     private int _checks;
 
     /// <summary>Gets or sets the membership of the silo in this process; null while it is not active.</summary>
@@ -58,33 +54,13 @@ internal sealed partial class EndedSilos(IMembershipTable table, ILogger<EndedSi
         foreach (var silo in membership.Members)
         {
             if (silo.Item1.Status is not (SiloStatus.Dead or SiloStatus.Created) && silo.Item1.SiloName == (name ?? silo.Item1.SiloName)
-                && await RefusesConnectionsAsync(silo.Item1.SiloAddress.Endpoint, cancellationToken).ConfigureAwait(false))
+                && await SiloPort.RefusesConnectionsAsync(silo.Item1.SiloAddress.Endpoint, cancellationToken).ConfigureAwait(false))
             {
                 return silo;
             }
         }
 
         return null;
-    }
-
-    private static async Task<bool> RefusesConnectionsAsync(IPEndPoint silo, CancellationToken cancellationToken)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(ConnectMax);
-        using var socket = new Socket(silo.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            await socket.ConnectAsync(silo, limit.Token).ConfigureAwait(false);
-            return false;
-        }
-        catch (SocketException failure)
-        {
-            return failure.SocketErrorCode == SocketError.ConnectionRefused;
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
     }
 
     private async Task TryDeclareDeadAsync(string name)

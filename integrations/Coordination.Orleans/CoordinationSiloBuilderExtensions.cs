@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Providers;
+using Orleans.Runtime;
 using Orleans.Runtime.Hosting;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
@@ -16,7 +17,7 @@ namespace Orleans.Hosting;
 /// </summary>
 public static class CoordinationSiloBuilderExtensions
 {
-    /// <summary>Keeps the membership of the cluster in the store.</summary>
+    /// <summary>Keeps the membership of the cluster in the store, and declares silos dead as soon as their processes end.</summary>
     /// <param name="builder">The silo.</param>
     /// <param name="configure">Sets the options; null for the default.</param>
     public static ISiloBuilder UseCoordinationClustering(
@@ -25,7 +26,11 @@ public static class CoordinationSiloBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         builder.Services.AddProviderOptions(string.Empty, "Clustering", configure);
         builder.Services.AddSingleton<IMembershipTable>(CreateMembershipTable);
-        return builder;
+        builder.Services.AddSingleton(static services =>
+            ActivatorUtilities.CreateInstance<EndedSiloDetector>(services, MembershipStoreOf(services)));
+        builder.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
+            static services => services.GetRequiredService<EndedSiloDetector>());
+        return builder.Configure<SiloConnectionOptions>(SiloConnections.Observe);
     }
 
     /// <summary>Stores the states of grains that name no other storage.</summary>
@@ -86,10 +91,8 @@ public static class CoordinationSiloBuilderExtensions
     }
 
     /// <summary>Creates the membership table of <see cref="UseCoordinationClustering"/>.</summary>
-    internal static CoordinationMembershipTable CreateMembershipTable(IServiceProvider services) => new(
-        ProviderStore.OfCluster(
-            services, services.GetRequiredService<IOptions<CoordinationClusteringOptions>>().Value, ProviderStore.Membership),
-        services.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId);
+    internal static CoordinationMembershipTable CreateMembershipTable(IServiceProvider services) =>
+        new(MembershipStoreOf(services), services.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId);
 
     /// <summary>Adds the options of a provider, and their validation.</summary>
     /// <param name="services">The services of the host.</param>
@@ -103,4 +106,7 @@ public static class CoordinationSiloBuilderExtensions
         services.AddSingleton<IConfigurationValidator>(host => new ProviderValidator(
             host, host.GetRequiredService<IOptionsMonitor<T>>().Get(name), provider));
     }
+
+    private static ProviderStore MembershipStoreOf(IServiceProvider services) => ProviderStore.OfCluster(
+        services, services.GetRequiredService<IOptions<CoordinationClusteringOptions>>().Value, ProviderStore.Membership);
 }

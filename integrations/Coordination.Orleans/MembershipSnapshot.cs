@@ -32,6 +32,9 @@ internal sealed class MembershipSnapshot(string prefix, IReadOnlyList<KeyValue> 
 
     public static string AliveKey(string prefix, SiloAddress silo) => $"{prefix}alive/{silo.ToParsableString()}";
 
+    /// <summary>Returns the key with which <see cref="EndedSiloDetector"/> asks a silo whether it runs.</summary>
+    public static string QuestionKey(string prefix, SiloAddress silo) => $"{prefix}questions/{silo.ToParsableString()}";
+
     public static Value Write(MembershipEntry entry) =>
         JsonSerializer.SerializeToUtf8Bytes(MembershipRecord.From(entry), MembershipJson.Default.MembershipRecord);
 

@@ -9,15 +9,17 @@ namespace Coordination.Orleans;
 /// The keys of one provider. Membership and directory belong to a cluster, states and reminders to a service, which survives its clusters.
 /// Thread-safe.
 /// </summary>
-/// <param name="KeyValues">The client.</param>
+/// <param name="Client">The client.</param>
 /// <param name="Prefix">The beginning of the provider's keys, with a slash at the end.</param>
-internal sealed record ProviderStore(KeyValueClient KeyValues, string Prefix)
+internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
 {
     /// <summary>The name of the membership in <see cref="OfCluster"/>, which silos and clients share.</summary>
     public const string Membership = "membership";
 
     /// <summary>The number of attempts to commit a transaction whose response is lost.</summary>
     private const int AttemptsMax = 3;
+
+    public KeyValueClient KeyValues => Client.KeyValues;
 
     public static ProviderStore OfCluster(IServiceProvider services, CoordinationProviderOptions options, string name)
     {
@@ -74,7 +76,7 @@ internal sealed record ProviderStore(KeyValueClient KeyValues, string Prefix)
     }
 
     private static ProviderStore Create(IServiceProvider services, CoordinationProviderOptions options, string name, string path) =>
-        new(options.GetClient(services, $"Orleans {name}").KeyValues, $"{options.Prefix}{path}{name}/");
+        new(options.GetClient(services, $"Orleans {name}"), $"{options.Prefix}{path}{name}/");
 
     /// <summary>
     /// Commits a transaction, and repeats it if its response is lost. Its conditions must not hold after it was applied.

@@ -25,14 +25,12 @@ public sealed class SiloTests(Stores stores)
         await counters[0].StartTicking();
         await EventuallyAsync(async () => await counters[0].GetTicks() > 0);
 
-        // All grains are in the first silo. When it starts again, it declares its predecessor dead, so no probes have to fail first.
+        // All grains are in the first silo. The probes of these silos would need three minutes to fail, longer than the test waits.
         await second.StartAsync();
         await first.KillAsync();
-        await first.StartAsync();
 
         await EventuallyAsync(async () =>
-            (await grains.GetGrain<IManagementGrain>(0).GetHosts()).Values.Order()
-            .SequenceEqual([SiloStatus.Active, SiloStatus.Active, SiloStatus.Dead]));
+            (await grains.GetGrain<IManagementGrain>(0).GetHosts()).Values.Order().SequenceEqual([SiloStatus.Active, SiloStatus.Dead]));
         await Task.WhenAll(counters.Select(static counter => EventuallyAsync(async () => await counter.Get() == 1)));
         await EventuallyAsync(async () => await counters[0].GetTicks() > 0);
         Assert.Equal(2, await counters[0].Increment());

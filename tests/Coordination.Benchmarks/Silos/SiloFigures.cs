@@ -11,38 +11,47 @@ namespace Coordination.Benchmarks.Silos;
 /// <param name="PerSecond">The calls per second with many callers.</param>
 /// <param name="Read">The median time of a call that writes nothing.</param>
 /// <param name="Recovered">The time from the end of a silo's process until all grains respond again.</param>
-internal sealed record SiloFigures(TimeSpan Median, TimeSpan Slowest, double PerSecond, TimeSpan Read, TimeSpan Recovered)
+/// <param name="Failed">The calls that failed in this time, or had no response within a second.</param>
+internal sealed record SiloFigures(TimeSpan Median, TimeSpan Slowest, double PerSecond, TimeSpan Read, TimeSpan Recovered, int Failed)
 {
     private const int Callers = 32;
     private static readonly TimeSpan AttemptMax = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// Under their first load, the five processes compile optimized code for up to 16 seconds. Their compilers then take most of two
+    /// cores, and a call can wait for a processor for milliseconds.
+    /// </summary>
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(20);
 
     public static async Task<SiloFigures> MeasureAsync(SiloCluster cluster, TimeSpan duration, CancellationToken cancellationToken)
     {
         ICounterGrain[] counters = [.. Enumerable.Range(0, Callers).Select(i => cluster.Grains.GetGrain<ICounterGrain>($"{i}"))];
 
-        // Warms up: creates the activations and compiles the code.
-        await RunManyAsync(counters, duration, cancellationToken);
+        await RunManyAsync(counters, WarmUp * 0.4, cancellationToken);
+        await RunOneAsync(counters, static counter => counter.Get(), WarmUp * 0.2, cancellationToken);
+        await RunOneAsync(counters, static counter => counter.Increment(), WarmUp * 0.4, cancellationToken);
         var writes = await RunOneAsync(counters, static counter => counter.Increment(), duration, cancellationToken);
         var reads = await RunOneAsync(counters, static counter => counter.Get(), duration / 4, cancellationToken);
         var perSecond = await RunManyAsync(counters, duration, cancellationToken);
 
         cluster.KillSilo();
         var killed = Stopwatch.GetTimestamp();
-        await Task.WhenAll(counters.Select(counter => WaitUntilServedAsync(counter, cancellationToken)));
+        var failed = await Task.WhenAll(counters.Select(counter => WaitUntilServedAsync(counter, cancellationToken)));
         return new SiloFigures(
             writes[writes.Length / 2], writes[writes.Length * 99 / 100], perSecond, reads[reads.Length / 2],
-            Stopwatch.GetElapsedTime(killed));
+            Stopwatch.GetElapsedTime(killed), failed.Sum());
     }
 
-    private static async Task WaitUntilServedAsync(ICounterGrain counter, CancellationToken cancellationToken)
+    /// <summary>Returns the number of calls that have failed.</summary>
+    private static async Task<int> WaitUntilServedAsync(ICounterGrain counter, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        while (true)
+        for (var failed = 0; ; failed++)
         {
             try
             {
                 await counter.Get().WaitAsync(AttemptMax, cancellationToken);
-                return;
+                return failed;
             }
             catch (Exception exception) when (exception is OrleansException or TimeoutException)
             {

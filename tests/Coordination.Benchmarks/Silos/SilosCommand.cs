@@ -50,6 +50,7 @@ internal static class SilosCommand
         WriteRow(
             "all grains respond after a silo is killed",
             static figures => FormattableString.Invariant($"{figures.Recovered.TotalSeconds:0.0} s"));
+        WriteRow("failed calls until then", static figures => figures.Failed.ToString("N0", CultureInfo.InvariantCulture));
 
         void WriteRow(string name, Func<SiloFigures, string> format) =>
             Console.WriteLine($"| {name} | {string.Join(" | ", measured.Select(one => format(one.Figures)))} |");

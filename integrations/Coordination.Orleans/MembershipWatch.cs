@@ -1,0 +1,52 @@
+using System.Globalization;
+using Microsoft.Extensions.Logging;
+using Orleans.Runtime;
+
+namespace Coordination.Orleans;
+
+/// <summary>
+/// Watches the membership for an active silo. It loads each new version immediately, and deletes the key with which other silos ask whether
+/// its process still runs.
+/// </summary>
+internal sealed partial class MembershipWatch(ProviderStore store, SiloAddress self, IClusterMembershipService membership, ILogger logger)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    /// <summary>Runs until it is cancelled, and never throws.</summary>
+    public Task RunAsync(CancellationToken stopping) => Task.WhenAll(
+        FollowAsync(MembershipSnapshot.VersionKey(store.Prefix), version => RefreshAsync(version, stopping), stopping),
+        FollowAsync(
+            MembershipSnapshot.QuestionKey(store.Prefix, self),
+            question => store.KeyValues.DeleteAsync(question.Key, cancellationToken: stopping), stopping));
+
+    private Task RefreshAsync(KeyValue version, CancellationToken stopping) =>
+        membership.Refresh(new MembershipVersion(long.Parse(version.Value.ToString(), CultureInfo.InvariantCulture)), stopping).AsTask();
+
+    /// <summary>Handles the present value of a key, and each later one.</summary>
+    private async Task FollowAsync(Key key, Func<KeyValue, Task> handle, CancellationToken stopping)
+    {
+        while (!stopping.IsCancellationRequested)
+        {
+            try
+            {
+                var now = await store.KeyValues.GetAsync(key, cancellationToken: stopping).ConfigureAwait(false);
+                await (now.KeyValue is { } present ? handle(present) : Task.CompletedTask).ConfigureAwait(false);
+                var batches = store.Client.Watches.WatchAsync(key, new WatchOptions { StartRevision = now.Revision + 1 }, stopping);
+                await foreach (var batch in batches.ConfigureAwait(false))
+                {
+                    await (batch.Events is [.., { Kind: WatchEventKind.Put } put] ? handle(put.KeyValue) : Task.CompletedTask)
+                        .ConfigureAwait(false);
+                }
+            }
+            catch (Exception failure)
+            {
+                // The store is away, or the silo stops. Orleans' own probes and periodic reads do not depend on this watch.
+                LogInterrupted(logger, failure.Message);
+                await Task.Delay(RetryDelay, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    [LoggerMessage(EventId = 3, Level = LogLevel.Debug, Message = "the watch of the membership was interrupted ({Reason})")]
+    private static partial void LogInterrupted(ILogger logger, string reason);
+}

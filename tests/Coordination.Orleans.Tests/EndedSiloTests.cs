@@ -1,0 +1,72 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans;
+using Orleans.Configuration;
+using Orleans.Hosting;
+using Orleans.Runtime;
+using static Coordination.Orleans.Tests.Waiting;
+
+namespace Coordination.Orleans.Tests;
+
+/// <summary>A real silo, and the entries of two silos whose ports refuse connections.</summary>
+public sealed class EndedSiloTests(Stores stores)
+{
+    private const string Questions = "orleans/ended/clusters/blue/membership/questions/";
+
+    [Fact]
+    public async Task A_silo_whose_port_refuses_connections_is_declared_dead_unless_it_answers_in_the_store()
+    {
+        var port = LoopbackPorts.Find().Peer;
+        using var host = stores.BuildSilo(ServerKind.Coordinator, "ended", configure: silo => silo
+            .ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort: 0)
+            .Configure<ClusterMembershipOptions>(static membership => membership.ProbeTimeout = TimeSpan.FromMinutes(1)));
+        await host.StartAsync(Stores.Token);
+        var keys = host.Services.GetRequiredService<CoordinationClient>().KeyValues;
+        var membership = host.Services.GetRequiredService<IClusterMembershipService>();
+        var table = host.Services.GetRequiredService<IMembershipTable>();
+        var (ended, behindFirewall) = (await AddSiloAsync(table), await AddSiloAsync(table));
+        await EventuallyAsync(() => Task.FromResult(membership.CurrentSnapshot.GetSiloStatus(behindFirewall) == SiloStatus.Active));
+
+        await AnswerNextQuestionAsync(behindFirewall);
+        await EventuallyAsync(() => Task.FromResult(membership.CurrentSnapshot.GetSiloStatus(ended) == SiloStatus.Dead));
+
+        // Only active silos are asked.
+        await AnswerNextQuestionAsync(behindFirewall);
+        Assert.Equal(SiloStatus.Active, (await table.ReadAllAsync(Stores.Token)).TryGet(behindFirewall)!.Item1.Status);
+
+        // The real silo answers, too.
+        var own = Questions + host.Services.GetRequiredService<ILocalSiloDetails>().SiloAddress.ToParsableString();
+        await keys.PutAsync(own, "", cancellationToken: Stores.Token);
+        await EventuallyAsync(async () => (await keys.GetAsync(own)).KeyValue is null);
+
+        async Task AnswerNextQuestionAsync(SiloAddress silo)
+        {
+            using (var connection = new Socket(SocketType.Stream, ProtocolType.Tcp))
+            {
+                await connection.ConnectAsync(IPAddress.Loopback, port, Stores.Token);
+                await connection.SendAsync(new byte[1], Stores.Token);
+
+                // Orleans has the connection when it sends its greeting.
+                Assert.Equal(1, await connection.ReceiveAsync(new byte[1], Stores.Token));
+            }
+
+            await EventuallyAsync(async () => (await keys.DeleteAsync(Questions + silo.ToParsableString())).Deleted == 1);
+        }
+    }
+
+    private static async Task<SiloAddress> AddSiloAsync(IMembershipTable table)
+    {
+        var entry = new MembershipEntry
+        {
+            SiloAddress = SiloAddress.New(IPAddress.Loopback, LoopbackPorts.Find().Peer, generation: 1),
+            Status = SiloStatus.Active,
+            SiloName = "other",
+            HostName = "localhost",
+            StartTime = DateTime.UtcNow,
+            IAmAliveTime = DateTime.UtcNow,
+        };
+        Assert.True(await table.InsertRowAsync(entry, (await table.ReadAllAsync(Stores.Token)).Version.Next(), Stores.Token));
+        return entry.SiloAddress;
+    }
+}
