@@ -13,6 +13,7 @@ using Coordination.Benchmarks.Recipes;
 using Coordination.Benchmarks.Silos;
 using Coordination.Benchmarks.State;
 using Coordination.Benchmarks.Storage;
+using Coordination.Benchmarks.Web;
 using Coordination.Benchmarks.WebConsole;
 
 return args switch
@@ -29,6 +30,7 @@ return args switch
     ["proxies", .. var rest] => await ProxiesCommand.RunAsync(rest),
     [PlainYarp.Role, var listen, var services] => await PlainYarp.RunAsync(listen, services),
     ["silos", .. var rest] => await SilosCommand.RunAsync(rest),
+    ["web", .. var rest] => await WebCommand.RunAsync(rest),
     ["discovery", .. var rest] => await DiscoveryCommand.RunAsync(rest),
     ["console", .. var rest] => await ConsoleCommand.RunAsync(rest),
     ["authority"] => await AuthorityBenchmark.RunAsync(),
@@ -44,6 +46,6 @@ static int Usage()
         + "raft | wal [directory] | state [directory] | authority | load [options] | load --help | light COORDINATOR [seconds] | "
         + "history COORDINATOR [seconds] | outage COORDINATOR [options] | copies COORDINATOR [megabytes] | "
         + "partitions COORDINATOR | recipes COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
-        + "discovery COORDINATOR | console COORDINATOR | allocations PID SECONDS");
+        + "web COORDINATOR | discovery COORDINATOR | console COORDINATOR | allocations PID SECONDS");
     return 2;
 }

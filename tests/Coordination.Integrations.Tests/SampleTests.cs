@@ -46,7 +46,15 @@ public sealed class SampleTests(Store store) : IClassFixture<Store>
         Assert.Equal("hello", await cache.GetStringAsync("greeting", TestContext.Current.CancellationToken));
         Assert.Equal("green", application.Configuration["colour"]);
         Assert.Equal("sample/", application.Services.GetRequiredService<CoordinationClient>().Root.Prefix.ToString());
-        var source = RepositoryFile.Read("tests/Coordination.Integrations.Tests/SampleTests.cs");
+        AssertSampleIsInDocument("SampleTests.cs");
+    }
+
+    [Fact]
+    public void Sample_for_web_applications_is_the_one_that_the_tests_run() => AssertSampleIsInDocument("Web/WebInstance.cs");
+
+    private static void AssertSampleIsInDocument(string file)
+    {
+        var source = RepositoryFile.Read($"tests/Coordination.Integrations.Tests/{file}");
         var lines = source.Split("        // sample\n")[1].Split("        // end\n")[0].Split('\n');
         var sample = string.Join('\n', lines.Select(static line => line.Length > 8 ? line[8..] : string.Empty)).Trim();
         Assert.Contains($"```csharp\n{sample}\n```", RepositoryFile.Read("docs/integrations.md"), StringComparison.Ordinal);

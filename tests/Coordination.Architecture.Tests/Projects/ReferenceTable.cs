@@ -153,6 +153,7 @@ internal static class ReferenceTable
         ["Coordination.Aspire.Client"] = new("integrations", ["Coordination.Client", "Coordination.Client.Hosting"], Hosted),
 
         // The client behind abstractions of .NET. Each package has only the dependencies of one of them.
+        ["Coordination.AspNetCore"] = new("integrations", ["Coordination.Client"], Hosted),
         ["Coordination.Caching"] = new("integrations", ["Coordination.Client"], Hosted),
         ["Coordination.Configuration"] = new(
             "integrations", ["Coordination.Client", "Coordination.Client.Hosting", "Coordination.Recipes"], Hosted),
@@ -246,9 +247,9 @@ internal static class ReferenceTable
             [
                 "Coordination.Caching", "Coordination.Configuration", "Coordination.DataProtection", "Coordination.DistributedLock",
                 "Coordination.ServiceDiscovery", "Coordination.Client", "Coordination.Client.Hosting", "Coordination.Recipes",
-                "Coordination.Server", "Coordination.Testing", "Coordination.Processes",
+                "Coordination.Server", "Coordination.Testing", "Coordination.Processes", "Coordination.AspNetCore",
             ],
-            ["xunit.v3"]),
+            ["xunit.v3", "Microsoft.AspNetCore.SignalR."]),
 
         // Installs the packages outside of the repository. It references their projects so that they are built first.
         ["Coordination.Packages.Tests"] = new(
@@ -257,7 +258,7 @@ internal static class ReferenceTable
                 "Coordination.Ctl", "Coordination.Server", "Coordination.Proxy", "Coordination.Testing", "Coordination.Templates",
                 "Coordination.Aspire.Hosting", "Coordination.Aspire.Client", "Coordination.Client", "Coordination.Client.Hosting",
                 "Coordination.Caching", "Coordination.Configuration", "Coordination.DataProtection", "Coordination.DistributedLock",
-                "Coordination.Orleans.Embedded", "Coordination.ServiceDiscovery", "Coordination.Processes",
+                "Coordination.Orleans.Embedded", "Coordination.ServiceDiscovery", "Coordination.Processes", "Coordination.AspNetCore",
             ],
             ["xunit.v3", "Aspire.Hosting."]),
 
@@ -308,7 +309,7 @@ internal static class ReferenceTable
             [.. Product.Keys, "Coordination.Linearizability", "Coordination.Orleans.SiloHost", "Coordination.Processes"],
             [
                 "BenchmarkDotNet", "Microsoft.Orleans.", "Microsoft.CodeAnalysis.Common", "Microsoft.CodeAnalysis.CSharp", "Yarp.",
-                "PuppeteerSharp", "WebDriverBiDi", .. Grpc, .. Hosting,
+                "PuppeteerSharp", "WebDriverBiDi", "Microsoft.AspNetCore.", "RedisRateLimiting", .. Grpc, .. Hosting,
             ]),
     };
 

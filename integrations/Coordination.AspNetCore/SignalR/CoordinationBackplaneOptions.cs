@@ -1,0 +1,16 @@
+namespace Coordination.AspNetCore;
+
+/// <summary>The options of the SignalR backplane.</summary>
+public sealed class CoordinationBackplaneOptions
+{
+    /// <summary>Gets or sets the beginning of all keys. Instances with the same prefix and hub class share their clients.</summary>
+    /// <value>The default is <c>signalr/</c>.</value>
+    public string Prefix { get; set; } = "signalr/";
+
+    /// <summary>
+    /// Gets or sets the time in which another instance must confirm that it has a connection, when the connection joins or leaves a group,
+    /// or is called for a result. After it, the call throws an <see cref="IOException"/>.
+    /// </summary>
+    /// <value>The default is 10 seconds.</value>
+    public TimeSpan AckTimeout { get; set; } = TimeSpan.FromSeconds(10);
+}
