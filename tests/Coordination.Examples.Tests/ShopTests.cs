@@ -20,41 +20,67 @@ public sealed class ShopTests
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         limit.CancelAfter(Limit);
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_AppHost>(Arguments, limit.Token);
+        var shipping = builder.CreateResourceBuilder<ProjectResource>("shipping").WithEnvironment("SalesReport__Schedule", "00:00:01");
         await using var application = await builder.BuildAsync(limit.Token);
         await application.StartAsync(limit.Token);
         await application.ResourceNotifications.WaitForResourceHealthyAsync("proxy", limit.Token);
 
         // Customers know only the proxy. It has the routes shortly after the services have registered.
         using var shop = new HttpClient { BaseAddress = application.GetEndpoint("proxy", "http") };
-        using var accepted = await RepeatAsync(() => shop.PostAsync("/orders?product=tea", null, limit.Token), limit.Token);
+        using var accepted = await RepeatAsync(() => shop.PutAsync("/orders/1?product=tea", null, limit.Token), limit.Token);
         Assert.Equal(HttpStatusCode.Accepted, accepted.StatusCode);
         using var parcel = await RepeatAsync(() => shop.GetAsync(accepted.Headers.Location, limit.Token), limit.Token);
-        Assert.StartsWith("\"tea, sent at ", await parcel.Content.ReadAsStringAsync(limit.Token), StringComparison.Ordinal);
-        using var unknown = await shop.PostAsync("/orders?product=cocoa", null, limit.Token);
+        Assert.StartsWith("\"tea for 4.50, sent at ", await parcel.Content.ReadAsStringAsync(limit.Token), StringComparison.Ordinal);
+        using var repeated = await shop.PutAsync("/orders/1?product=tea", null, limit.Token);
+        Assert.Equal(HttpStatusCode.Accepted, repeated.StatusCode);
+        using var unknown = await shop.PutAsync("/orders/2?product=cocoa", null, limit.Token);
         Assert.Equal(HttpStatusCode.NotFound, unknown.StatusCode);
 
-        // Two processes ship orders, and one of them is the leader, which reports the backlog.
-        var shipping = builder.Resources.Single(static resource => resource.Name == "shipping");
-        var logs = application.Services.GetRequiredService<ResourceLoggerService>();
-        await foreach (var lines in logs.WatchAsync(shipping).WithCancellation(limit.Token))
-        {
-            if (lines.Any(static line => line.Content.Contains("orders wait for shipping", StringComparison.Ordinal)))
-            {
-                break;
-            }
-        }
+        // The list has the time at which it was made, so only a cached one is the same.
+        await UntilAsync(async () =>
+            await shop.GetStringAsync("/catalogue/", limit.Token) == await shop.GetStringAsync("/catalogue/", limit.Token));
 
+        using var store = new HttpClient { BaseAddress = application.GetEndpoint("coordination", "client") };
+        await ChangePricesAsync(HttpMethod.Put, "", """{ "text": "{}" }""", "4.50");
+        await ChangePricesAsync(HttpMethod.Put, "", """{ "text": "{ \"Prices\": { \"tea\": 45 } }" }""", "45");
+        await ChangePricesAsync(HttpMethod.Post, "/rollback", """{ "version": 1 }""", "4.50");
+
+        // Two processes ship orders and run the nightly job. One of them is the leader, which reports the backlog.
+        var logs = application.Services.GetRequiredService<ResourceLoggerService>();
         List<string> log = [];
-        await foreach (var lines in logs.GetAllAsync(shipping).WithCancellation(limit.Token))
+        await UntilAsync(async () =>
         {
-            log.AddRange(lines.Select(static line => line.Content));
-        }
+            log = await logs.GetAllAsync(shipping.Resource)
+                .SelectMany(static lines => lines.Select(static line => line.Content)).ToListAsync();
+            return Count("orders wait for shipping") > 0 && Count("Reported 1 sales") > 0 && Count("Registered shipping/") > 1;
+        });
 
         // The next run would send requests to the instances in this file.
         Assert.False(File.Exists(Path.Combine(Projects.Shop_AppHost.ProjectPath, "coordination-proxy.state")));
         Assert.Equal((2, 1, 1), (Count("Registered shipping/"), Count("Leading elections/backlog-report"), Count("Shipped order ")));
 
+        // If everything stopped at once, the services would wait for the coordinator to remove their registrations.
+        var stopped = await Task.WhenAll(builder.Resources.OfType<ProjectResource>().Select(
+            service => application.ResourceCommands.ExecuteCommandAsync(service, KnownResourceCommands.StopCommand, limit.Token)));
+        Assert.All(stopped, static result => Assert.True(result.Success));
+
         int Count(string text) => log.Count(line => line.Contains(text, StringComparison.Ordinal));
+
+        async Task ChangePricesAsync(HttpMethod method, string path, string body, string expectedPrice)
+        {
+            using var request = new HttpRequestMessage(method, $"/v1/config/shop{path}") { Content = new StringContent(body) };
+            (await store.SendAsync(request, limit.Token)).EnsureSuccessStatusCode().Dispose();
+            await UntilAsync(async () => await shop.GetStringAsync("/catalogue/tea", limit.Token) == expectedPrice);
+        }
+
+        async Task UntilAsync(Func<Task<bool>> condition)
+        {
+            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+            while (!await condition())
+            {
+                await timer.WaitForNextTickAsync(limit.Token);
+            }
+        }
     }
 
     /// <summary>Repeats a request until it succeeds.</summary>

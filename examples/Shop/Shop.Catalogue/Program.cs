@@ -1,10 +1,20 @@
-// The products of the shop, and their prices.
+// The products of the shop, and their prices. The configuration document "shop" changes the prices while the service runs.
+using Coordination.Configuration;
+
 var builder = WebApplication.CreateBuilder(args);
 builder.AddCoordinationClient("coordination");
 builder.Services.AddServiceRegistration("catalogue");
+builder.Services.AddCoordinationOutputCache();
+builder.Configuration.AddInMemoryCollection([new("Prices:tea", "4.50"), new("Prices:coffee", "6.90")]);
+builder.Configuration.AddCoordination(builder.Configuration.GetConnectionString("coordination")!, prefix: "config/shop/");
 
 var app = builder.Build();
-var prices = new Dictionary<string, decimal> { ["tea"] = 4.50m, ["coffee"] = 6.90m };
-app.MapGet("/{product}", (string product) => prices.TryGetValue(product, out var price) ? Results.Ok(price) : Results.NotFound());
+app.UseOutputCache();
+var prices = app.Configuration.GetSection("Prices");
+
+// All processes of this service share the cached list.
+app.MapGet("/", () => new { prices = prices.Get<Dictionary<string, decimal>>(), asOf = DateTimeOffset.Now })
+    .CacheOutput(cache => cache.Expire(TimeSpan.FromSeconds(10)).SetVaryByHost(false));
+app.MapGet("/{product}", (string product) => prices.GetValue<decimal?>(product) is { } price ? Results.Ok(price) : Results.NotFound());
 app.MapHealthChecks("/health");
 app.Run();

@@ -1,4 +1,4 @@
 namespace Shop.Shipping;
 
 /// <summary>An order, as the service "orders" enqueues it.</summary>
-internal sealed record Order(string Product, decimal Price);
+internal sealed record Order(long Id, string Product, decimal Price);

@@ -7,14 +7,15 @@ builder.AddCoordinationClient("coordination");
 builder.Services.AddServiceRegistration("shipping");
 builder.Services.AddQueueConsumer<Order, ShippingWork>("orders");
 
-// Runs in only one of the processes at a time.
+// Each runs in only one of the processes: the first every night, the second all the time.
+builder.Services.AddScheduledJob<SalesReport>("sales-report", "0 2 * * *").BindConfiguration("SalesReport");
 builder.Services.AddLeaderService<BacklogReport>("backlog-report");
 
 var app = builder.Build();
-app.MapGet("/{number:long}", async (long number, CoordinationClient client) =>
+app.MapGet("/{id:long}", async (long id, CoordinationClient client) =>
 {
-    var parcel = (await client.KeyValues.GetAsync($"parcels/{number}")).KeyValue;
-    return parcel is null ? Results.NotFound($"Order {number} was not shipped yet.") : Results.Ok(parcel.Value.ToString());
+    var parcel = (await client.KeyValues.GetAsync($"parcels/{id}")).KeyValue;
+    return parcel is null ? Results.NotFound($"Order {id} was not shipped yet.") : Results.Ok(parcel.Value.ToString());
 });
 app.MapHealthChecks("/health");
 app.Run();

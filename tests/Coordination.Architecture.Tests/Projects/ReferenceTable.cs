@@ -288,8 +288,8 @@ internal static class ReferenceTable
                 "Coordination.Proxy",
             ],
             []),
-        ["Shop.Catalogue"] = new("examples", ForAspire, []),
-        ["Shop.Orders"] = new("examples", ForAspire, []),
+        ["Shop.Catalogue"] = new("examples", [.. ForAspire, "Coordination.AspNetCore", "Coordination.Configuration"], []),
+        ["Shop.Orders"] = new("examples", ForAspire, ["Microsoft.Extensions.Http.Resilience"]),
         ["Shop.Shipping"] = new("examples", ForAspire, []),
 
         // Silos that store their data themselves.
