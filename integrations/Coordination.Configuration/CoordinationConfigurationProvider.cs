@@ -18,7 +18,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
     private CoordinationClient? _client;
     private ProblemReport? _problems;
     private long? _revision;
-    private bool _isFollowing;
+    private int _isFollowing;
 
     private KeyRange Range => source.Document is { } document ? KeyRange.Of(document) : KeyRange.Prefix(source.Prefix);
 
@@ -37,7 +37,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
             _problems.Add(failure);
         }
 
-        if (source.ReloadOnChange && !Interlocked.Exchange(ref _isFollowing, true))
+        if (source.ReloadOnChange && Interlocked.Exchange(ref _isFollowing, 1) == 0)
         {
             _ = Task.Run(FollowAsync);
         }

@@ -69,11 +69,13 @@ internal static class ClientHandshake
             RemoteCertificateValidationCallback = options.RemoteCertificateValidationCallback,
             TargetHost = options.TargetHost,
         };
+#if NET10_0_OR_GREATER
         if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
         {
             copy.AllowRsaPkcs1Padding = options.AllowRsaPkcs1Padding;
             copy.AllowRsaPssPadding = options.AllowRsaPssPadding;
         }
+#endif
 
         return copy;
     }

@@ -21,7 +21,11 @@ internal static class PemFiles
         using var made = Join(all[0], keys, certificateFile, keyFile ?? certificateFile);
 
         // On some platforms a key that was read from PEM can only be used for TLS after a conversion to PKCS #12.
+#if NET9_0_OR_GREATER
         var leaf = X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), password: null);
+#else
+        var leaf = new X509Certificate2(made.Export(X509ContentType.Pkcs12));
+#endif
         X509Certificate2Collection between = [.. all.Where(certificate => certificate.Thumbprint != leaf.Thumbprint)];
         return new OwnCertificate(leaf, SslStreamCertificateContext.Create(leaf, between, offline: true));
     }

@@ -8,7 +8,7 @@ namespace Coordination.Certificates;
 internal sealed class ReloadedFiles<T> : IReloadable
     where T : class
 {
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly IReadOnlyList<string> _paths;
     private readonly Func<T> _read;
     private volatile T _current;
@@ -45,7 +45,7 @@ internal sealed class ReloadedFiles<T> : IReloadable
     public bool Reload()
     {
         // Another thread is already reloading. Use the current value.
-        if (!_lock.TryEnter())
+        if (!Monitor.TryEnter(_lock))
         {
             return false;
         }
@@ -74,7 +74,7 @@ internal sealed class ReloadedFiles<T> : IReloadable
         }
         finally
         {
-            _lock.Exit();
+            Monitor.Exit(_lock);
         }
     }
 

@@ -29,4 +29,11 @@ public static class CoordinationHealthChecksBuilderExtensions
             failureStatus,
             tags));
     }
+
+    /// <inheritdoc cref="AddCoordination(IHealthChecksBuilder, string, HealthStatus?, IEnumerable{string})"/>
+#pragma warning disable RS0026 // Both methods do the same. C# 12 can call only this one without a list of tags.
+    public static IHealthChecksBuilder AddCoordination(
+        this IHealthChecksBuilder builder, string name = "coordination", HealthStatus? failureStatus = null, params string[] tags) =>
+        builder.AddCoordination(name, failureStatus, (IEnumerable<string>)tags);
+#pragma warning restore RS0026
 }

@@ -30,6 +30,12 @@ public sealed class CoordinationClient : IAsyncDisposable
     {
     }
 
+    /// <inheritdoc cref="CoordinationClient(IEnumerable{string})"/>
+    public CoordinationClient(params string[] endpoints)
+        : this(ToOptions(endpoints))
+    {
+    }
+
     /// <summary>Creates a client with the given options.</summary>
     /// <param name="options">The servers, and how to call them.</param>
     /// <exception cref="ArgumentException">The options are invalid; the message lists every error.</exception>

@@ -1,26 +1,41 @@
-using Coordination.Server;
+using Coordination.Processes;
 
 namespace Coordination.Integrations.Tests;
 
-/// <summary>An empty coordinator in the test's process, with a client.</summary>
+/// <summary>An empty coordinator with a client. It is a process of its own, so that the tests also run on older frameworks.</summary>
 public sealed class Store : IAsyncLifetime
 {
-    private CoordinatorNode? _node;
-    private CoordinationClient? _client;
+    private readonly ServerCluster _server =
+        new(new ServerCommand(CoordinatorExecutable.Find()), size: 1) { FlagsOf = static _ => ["--unsafe-no-fsync"] };
 
-    public string Endpoint => _node!.ClientUrl.ToString();
+    public Store() => Client = new CoordinationClient(Endpoint);
 
-    public CoordinationClient Client => _client!;
+    public Uri Url => _server.Ports[0].ClientUrl;
 
-    public async ValueTask InitializeAsync()
+    public string Endpoint => Url.ToString();
+
+    public CoordinationClient Client { get; }
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    /// <summary>Starts a store for one test.</summary>
+    public static async Task<Store> Start()
     {
-        _node = await CoordinatorNode.StartEmbeddedAsync(null, null, TestContext.Current.CancellationToken);
-        _client = new CoordinationClient(Endpoint);
+        var store = new Store();
+        await store.InitializeAsync();
+        return store;
     }
+
+    public Task Stop() => _server.Stop(0, Token);
+
+    /// <summary>Starts the server again, with its address and its data.</summary>
+    public Task Restart() => _server.StartAll(Token);
+
+    public async ValueTask InitializeAsync() => await _server.StartAll(Token);
 
     public async ValueTask DisposeAsync()
     {
-        await _client!.DisposeAsync();
-        await _node!.DisposeAsync();
+        await Client.DisposeAsync();
+        await _server.DisposeAsync();
     }
 }

@@ -36,6 +36,7 @@ public sealed class InstallationTests(Release release)
         release.WriteResources("Released");
         release.WriteResources("Mixed");
         release.WriteResources("InMemory");
+        release.WriteResources("Net8");
         release.Write("AppHost/AppHost.csproj", """
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
@@ -56,6 +57,7 @@ public sealed class InstallationTests(Release release)
               <Project Path="Released/Released.csproj" />
               <Project Path="Mixed/Mixed.csproj" />
               <Project Path="InMemory/InMemory.csproj" />
+              <Project Path="Net8/Net8.csproj" />
               <Project Path="OrderHistory/OrderHistory.csproj" />
               <Project Path="Cleanup/Cleanup.csproj" />
               <Project Path="AppHost/AppHost.csproj" />
@@ -70,6 +72,10 @@ public sealed class InstallationTests(Release release)
         Assert.Equal(
             "/: Hello from order-history.\n/healthz: Healthy\n/readyz: Healthy\n/healthz: Healthy\n/readyz: Degraded\n",
             await release.RunApplicationAsync("InMemory"));
+        await using var server = await ServerCluster.Start(ServerKind.Coordinator, 1, Token);
+        Assert.Equal(
+            ".NET 8 is Healthy\norders says hello\nreport is done\nsilo Active\n",
+            await release.RunAsync(Path.Combine(release.Folder, "Net8/bin/Debug/net8.0/Net8"), server.Url));
         AssertHasNativeLibrariesOfThisMachine("Shop/bin/Debug/net10.0");
         Assert.Empty(release.Libraries.Except(release.Installed, StringComparer.OrdinalIgnoreCase));
     }

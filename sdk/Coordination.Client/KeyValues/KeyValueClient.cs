@@ -137,8 +137,11 @@ public sealed class KeyValueClient
     }
 
     /// <summary>Begins a transaction.</summary>
-    /// <param name="conditions">The conditions for the operations of <see cref="Transaction.Then"/>.</param>
+    /// <param name="conditions">The conditions for the operations of <c>Then</c>.</param>
     public Transaction When(params ReadOnlySpan<Condition> conditions) => new(this, [.. conditions], [], []);
+
+    /// <inheritdoc cref="When(ReadOnlySpan{Condition})"/>
+    public Transaction When(params Condition[] conditions) => When(new ReadOnlySpan<Condition>(conditions));
 
     /// <summary>
     /// Discards the history of all keys before a revision, also outside the namespace. The revision itself stays readable.

@@ -1,7 +1,7 @@
 namespace Coordination.Client;
 
 /// <summary>
-/// A transaction: if all conditions hold, the operations of <see cref="Then"/> are applied, otherwise those of <see cref="Else"/>. They are
+/// A transaction: if all conditions hold, the operations of <c>Then</c> are applied, otherwise those of <c>Else</c>. They are
 /// atomic and have one revision. Immutable: each method returns a new transaction, and a transaction can be committed repeatedly.
 /// </summary>
 /// <example><code>
@@ -30,13 +30,22 @@ public sealed class Transaction
     /// <param name="conditions">The conditions.</param>
     public Transaction When(params ReadOnlySpan<Condition> conditions) => new(_client, [.. _conditions, .. conditions], _then, _else);
 
+    /// <inheritdoc cref="When(ReadOnlySpan{Condition})"/>
+    public Transaction When(params Condition[] conditions) => When(new ReadOnlySpan<Condition>(conditions));
+
     /// <summary>Adds operations to apply, in this order, when all conditions hold.</summary>
     /// <param name="operations">The operations; no two may change the same key.</param>
     public Transaction Then(params ReadOnlySpan<Operation> operations) => new(_client, _conditions, [.. _then, .. operations], _else);
 
+    /// <inheritdoc cref="Then(ReadOnlySpan{Operation})"/>
+    public Transaction Then(params Operation[] operations) => Then(new ReadOnlySpan<Operation>(operations));
+
     /// <summary>Adds operations to apply, in this order, when a condition does not hold.</summary>
     /// <param name="operations">The operations; no two may change the same key.</param>
     public Transaction Else(params ReadOnlySpan<Operation> operations) => new(_client, _conditions, _then, [.. _else, .. operations]);
+
+    /// <inheritdoc cref="Else(ReadOnlySpan{Operation})"/>
+    public Transaction Else(params Operation[] operations) => Else(new ReadOnlySpan<Operation>(operations));
 
     /// <summary>Commits the transaction. One that only reads is retried like a read, any other like a write.</summary>
     /// <param name="cancellationToken">Cancels the call; a transaction that was already sent may still be applied.</param>

@@ -133,7 +133,7 @@ internal static class ReferenceTable
             ["Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Hosting]),
         ["Coordination.Recipes"] = new(
             "recipes", ["Coordination.Client", "Coordination.Recipes.Generators"],
-            ["Cronos", "Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Grpc, .. Hosting]),
+            ["Cronos", "System.Text.Json", "Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Grpc, .. Hosting]),
 
         // Offers the registry in other programs' protocols, in the server and in the proxy.
         ["Coordination.Discovery"] = new(
@@ -161,7 +161,8 @@ internal static class ReferenceTable
         ["Coordination.DistributedLock"] = new(
             "integrations", ["Coordination.Client", "Coordination.Recipes"], ["DistributedLock.Core", .. Hosted]),
         ["Coordination.ServiceDiscovery"] = new("integrations", ["Coordination.Client", "Coordination.Recipes"], Hosted),
-        ["Coordination.Orleans"] = new("integrations", ["Coordination.Client"], ["Microsoft.Orleans.", .. Hosted]),
+        ["Coordination.Orleans"] = new(
+            "integrations", ["Coordination.Client"], ["Microsoft.Orleans.", "Microsoft.AspNetCore.Connections.Abstractions", .. Hosted]),
 
         // The only package that brings the server: it runs inside the application.
         ["Coordination.Orleans.Embedded"] = new(

@@ -1,33 +1,32 @@
 using Coordination.Processes;
-using Coordination.Testing;
 
 namespace Coordination.Integrations.Tests.Discovery;
 
 /// <summary>Which instances get the requests, and how they are called. The coordinator itself is an instance that answers.</summary>
 public sealed class InstanceSelectionTests : IAsyncLifetime
 {
-    private TestCluster _cluster = null!;
+    private Store _store = null!;
     private Application _application = null!;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await TestCluster.StartAsync(cancellationToken: Token);
-        _application = new Application(_cluster.Client);
+        _store = await Store.Start();
+        _application = new Application(_store.Client);
     }
 
     [Fact]
     public async Task Https_is_preferred_and_http_is_used_for_instances_without_it()
     {
-        await Register("a", _cluster.Endpoints[0].Port);
+        await Register("a", _store.Url.Port);
         using var http = _application.CreateHttpClient();
         Assert.Contains("true", await http.GetStringAsync(new Uri("https+http://orders/health"), Token));
-        Assert.Equal([_cluster.Endpoints[0].ToString()], await _application.Resolve("https+http://orders"));
+        Assert.Equal([_store.Url.ToString()], await _application.Resolve("https+http://orders"));
 
         await Register("b", 8443, scheme: "https");
         await Eventually("https+http://orders", "https://127.0.0.1:8443/");
-        Assert.Equal([_cluster.Endpoints[0].ToString()], await _application.Resolve("http+https://orders"));
+        Assert.Equal([_store.Url.ToString()], await _application.Resolve("http+https://orders"));
     }
 
     [Fact]
@@ -51,7 +50,7 @@ public sealed class InstanceSelectionTests : IAsyncLifetime
     {
         var closed = LoopbackPorts.Find();
         await Register("a", closed.Client);
-        await Register("b", _cluster.Endpoints[0].Port);
+        await Register("b", _store.Url.Port);
         await Register("c", closed.Peer);
         using var http = _application.CreateHttpClient();
 
@@ -62,14 +61,14 @@ public sealed class InstanceSelectionTests : IAsyncLifetime
             Assert.True(response.IsSuccessStatusCode);
         }
 
-        while (await _application.Resolve("http://orders") is not [var only] || only != _cluster.Endpoints[0].Authority)
+        while (await _application.Resolve("http://orders") is not [var only] || only != _store.Url.Authority)
         {
             using var response = await http.GetAsync(new Uri("http://orders/health"), Token);
         }
 
         // A new registration gets requests at once.
         await Register("a", closed.Client, weight: 99);
-        await Eventually("http://orders", _cluster.Endpoints[0].Authority, $"127.0.0.1:{closed.Client}");
+        await Eventually("http://orders", _store.Url.Authority, $"127.0.0.1:{closed.Client}");
     }
 
     [Fact]
@@ -88,11 +87,11 @@ public sealed class InstanceSelectionTests : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         await _application.DisposeAsync();
-        await _cluster.DisposeAsync();
+        await _store.DisposeAsync();
     }
 
     private Task<long> Register(string id, int port, int weight = 100, string? scheme = null) =>
-        new ServiceRegistry(_cluster.Client.Root).RegisterForLeaseAsync(
+        new ServiceRegistry(_store.Client.Root).RegisterForLeaseAsync(
             new ServiceInstance
             {
                 Service = "orders",

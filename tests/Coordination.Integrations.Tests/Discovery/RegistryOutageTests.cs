@@ -1,7 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Coordination.Testing;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Integrations.Tests.Discovery;
@@ -23,14 +22,14 @@ public sealed class RegistryOutageTests
     [Fact]
     public async Task Hosts_that_are_no_services_pass_and_unknown_services_fail_with_the_address_of_the_registry()
     {
-        await using var cluster = await TestCluster.StartAsync(cancellationToken: Token);
-        await using var other = await TestCluster.StartAsync(cancellationToken: Token);
-        await cluster.StopMemberAsync(0);
-        await using var application = new Application(cluster.Client);
+        await using var store = await Store.Start();
+        await using var other = await Store.Start();
+        await store.Stop();
+        await using var application = new Application(store.Client);
         using var http = application.CreateHttpClient();
 
-        Assert.Contains("true", await http.GetStringAsync(new Uri(other.Endpoints[0], "/health"), Token).WaitAsync(Soon, Token));
-        var local = new UriBuilder(other.Endpoints[0]) { Host = "localhost", Path = "/health" }.Uri;
+        Assert.Contains("true", await http.GetStringAsync(new Uri(other.Url, "/health"), Token).WaitAsync(Soon, Token));
+        var local = new UriBuilder(other.Url) { Host = "localhost", Path = "/health" }.Uri;
         Assert.Contains("true", await http.GetStringAsync(local, Token).WaitAsync(Soon, Token));
         Assert.Equal([Payments], await application.Resolve("https://payments.example.org").WaitAsync(Soon, Token));
 
@@ -38,24 +37,24 @@ public sealed class RegistryOutageTests
             () => http.GetAsync(new Uri("http://orders/"), Token).WaitAsync(Soon, Token));
         Assert.Equal(HttpRequestError.NameResolutionError, unknown.HttpRequestError);
         Assert.Contains("'services/'", unknown.Message, StringComparison.Ordinal);
-        Assert.Contains(cluster.Endpoints[0].ToString(), unknown.Message, StringComparison.Ordinal);
+        Assert.Contains(store.Url.ToString(), unknown.Message, StringComparison.Ordinal);
         Assert.Contains("'orders'", unknown.Message, StringComparison.Ordinal);
 
-        await cluster.StartMemberAsync(0, Token);
-        await Register(cluster.Client, "orders", 5001);
+        await store.Restart();
+        await Register(store.Client, "orders", 5001);
         await Eventually(async () => await application.Resolve("http://orders") is ["127.0.0.1:5001"]);
     }
 
     [Fact]
     public async Task Known_instances_and_hosts_stay_in_use_for_new_clients_too()
     {
-        await using var cluster = await TestCluster.StartAsync(cancellationToken: Token);
-        await Register(cluster.Client, "orders", 5001);
-        await using var application = new Application(cluster.Client);
+        await using var store = await Store.Start();
+        await Register(store.Client, "orders", 5001);
+        await using var application = new Application(store.Client);
         Assert.Equal(["127.0.0.1:5001"], await application.Resolve("http://orders"));
         Assert.Equal(["Unspecified/database:80"], await application.Resolve("http://database"));
 
-        await cluster.StopMemberAsync(0);
+        await store.Stop();
 
         // Another scheme or port has a provider of its own, like each new HTTP client.
         Assert.Equal(["127.0.0.1:5001"], await application.Resolve("https://orders").WaitAsync(Soon, Token));
@@ -65,8 +64,8 @@ public sealed class RegistryOutageTests
     [Fact]
     public async Task A_request_to_a_service_without_instances_names_the_service_and_the_registry()
     {
-        await using var cluster = await TestCluster.StartAsync(cancellationToken: Token);
-        await using var application = new Application(cluster.Client, static services => services.ConfigureHttpClientDefaults(
+        await using var store = await Store.Start();
+        await using var application = new Application(store.Client, static services => services.ConfigureHttpClientDefaults(
             static http => http.ConfigurePrimaryHttpMessageHandler(static () => new EmptyDns()).AddServiceDiscovery()));
         using var http = application.CreateHttpClient();
 
@@ -74,7 +73,7 @@ public sealed class RegistryOutageTests
 
         Assert.Equal(HttpRequestError.NameResolutionError, failure.HttpRequestError);
         Assert.Equal(
-            $"The registry 'services/' at {cluster.Endpoints[0]} has no usable instance of 'orders', and DNS does not know the name. "
+            $"The registry 'services/' at {store.Url} has no usable instance of 'orders', and DNS does not know the name. "
                 + "Name or service not known (orders:80)",
             failure.Message);
     }
@@ -82,9 +81,9 @@ public sealed class RegistryOutageTests
     [Fact]
     public async Task Missing_permission_is_reported_until_it_is_granted()
     {
-        await using var cluster = await TestCluster.StartAsync(cancellationToken: Token);
-        await Register(cluster.Client, "orders", 5001);
-        using var root = new HttpClient { BaseAddress = cluster.Endpoints[0] };
+        await using var store = await Store.Start();
+        await Register(store.Client, "orders", 5001);
+        using var root = new HttpClient { BaseAddress = store.Url };
         foreach (var user in new[] { "root", "shop" })
         {
             await Post(root, "user/add", new { name = user, password = "secret" });
@@ -97,7 +96,7 @@ public sealed class RegistryOutageTests
         root.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", token!["token"]!.ToString());
         await using var client = new CoordinationClient(new CoordinationClientOptions
         {
-            Endpoints = { cluster.Endpoints[0] },
+            Endpoints = { store.Url },
             UserName = "shop",
             Password = "secret",
         });

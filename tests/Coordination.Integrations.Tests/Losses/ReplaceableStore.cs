@@ -1,39 +1,39 @@
 using Coordination.Processes;
-using Coordination.Server;
 
 namespace Coordination.Integrations.Tests.Losses;
 
-/// <summary>A coordinator in the test's process that can come back on the same address with other data.</summary>
+/// <summary>A coordinator that can come back on the same address with other data.</summary>
 internal sealed class ReplaceableStore : IAsyncDisposable
 {
+    private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(90);
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("replaceable-store-");
     private readonly LoopbackPorts _ports = LoopbackPorts.Find();
-    private CoordinatorNode? _node;
+    private ServerProcess? _server;
 
     public string Endpoint => _ports.ClientUrl.ToString();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     /// <summary>Starts with the data of this name, which is empty at first.</summary>
-    public async Task Start(string data) => _node = await CoordinatorNode.StartEmbeddedAsync(
-        options => options with
+    public async Task Start(string data)
+    {
+        _server = ServerProcess.Start(
+            new ServerCommand(CoordinatorExecutable.Find()), _ports, _folder.CreateSubdirectory(data), ["--unsafe-no-fsync"]);
+        await using var client = new CoordinationClient(new CoordinationClientOptions
         {
-            Name = "store",
-            DataDirectory = Path.Combine(_folder.FullName, data),
-            ListenClientUrls = [_ports.ClientUrl],
-            AdvertiseClientUrls = [_ports.ClientUrl],
-            ListenPeerUrls = [_ports.PeerUrl],
-            InitialAdvertisePeerUrls = [_ports.PeerUrl],
-            InitialCluster = new Dictionary<string, IReadOnlyList<Uri>> { ["store"] = [_ports.PeerUrl] },
-            UnsafeNoFsync = true,
-        },
-        null,
-        Token);
+            Endpoints = { _ports.ClientUrl },
+            RequestTimeout = StartMax,
+        });
+        await client.KeyValues.GetAsync("started", cancellationToken: Token);
+    }
 
     public async Task Stop()
     {
-        await _node!.DisposeAsync();
-        _node = null;
+        Signal.Send(_server!.FindId()!.Value, Signal.Terminate);
+        await _server.Exit(Token);
+        await _server.DisposeAsync();
+        _server = null;
     }
 
     /// <summary>Copies the data of a stopped store.</summary>
@@ -50,9 +50,9 @@ internal sealed class ReplaceableStore : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_node is not null)
+        if (_server is not null)
         {
-            await _node.DisposeAsync();
+            await _server.DisposeAsync();
         }
 
         _folder.Delete(recursive: true);
