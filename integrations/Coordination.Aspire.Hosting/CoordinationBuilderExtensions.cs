@@ -6,9 +6,13 @@ namespace Aspire.Hosting;
 /// <summary>Adds the coordinator and its proxy to Aspire applications.</summary>
 public static class CoordinationBuilderExtensions
 {
+    /// <summary>The folder in which the images keep their data.</summary>
+    private const string ContainerFolder = "/home/app";
+
     /// <summary>
     /// Adds a coordinator with one member. It runs as the .NET tool <c>coordinator</c> of this package's release, which is downloaded when
-    /// it is first used. Each run of the application begins without data, unless <see cref="WithDataFolder"/> keeps it.
+    /// it is first used. Each run of the application begins without data, unless <see cref="WithDataFolder"/> keeps it. In a
+    /// published application, it is a container of the image <c>coordinator</c>, with a volume for its data.
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource, and of the connection string that other resources get by <c>WithReference</c>.</param>
@@ -22,6 +26,18 @@ public static class CoordinationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         var resource = new CoordinatorResource(name);
+        if (builder.ExecutionContext.IsPublishMode)
+        {
+            AddContainer(builder, resource, new CoordinatorContainer(resource))
+                .WithHttpEndpoint(port, targetPort: 2379, name: CoordinatorResource.ClientEndpointName)
+
+                // Platforms with an ingress forward gRPC only to endpoints of this kind.
+                .WithEndpoint(CoordinatorResource.ClientEndpointName, static endpoint => endpoint.Transport = "http2")
+                .WithEnvironment("ETCD_ADVERTISE_CLIENT_URLS", resource.ClientEndpoint)
+                .WithVolume($"{name}-data", ContainerFolder);
+            return builder.CreateResourceBuilder(resource);
+        }
+
         var folder = Directory.CreateTempSubdirectory("coordinator-").FullName;
         return builder.AddResource(resource)
             .WithWorkingDirectory(builder.AppHostDirectory)
@@ -41,18 +57,21 @@ public static class CoordinationBuilderExtensions
             .WithHttpHealthCheck("/health", endpointName: CoordinatorResource.ClientEndpointName);
     }
 
-    /// <summary>Keeps the data of a coordinator in a folder.</summary>
+    /// <summary>Keeps the data of a coordinator in a folder. A published application uses a volume instead.</summary>
     /// <param name="builder">The coordinator.</param>
     /// <param name="path">The folder, relative to the project of the application.</param>
     public static IResourceBuilder<CoordinatorResource> WithDataFolder(this IResourceBuilder<CoordinatorResource> builder, string path)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.WithEnvironment("ETCD_DATA_DIR", Path.GetFullPath(path, builder.ApplicationBuilder.AppHostDirectory));
+        return builder.ApplicationBuilder.ExecutionContext.IsPublishMode
+            ? builder
+            : builder.WithEnvironment("ETCD_DATA_DIR", Path.GetFullPath(path, builder.ApplicationBuilder.AppHostDirectory));
     }
 
     /// <summary>
     /// Adds a proxy that routes <c>/NAME/...</c> to the instances of the service NAME in a coordinator. It runs as the .NET tool
-    /// <c>coordination-proxy</c>, and starts after the coordinator.
+    /// <c>coordination-proxy</c>, and starts after the coordinator. In a published application, it is a container of the image with
+    /// that name.
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource.</param>
@@ -65,24 +84,40 @@ public static class CoordinationBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(coordinator);
         var resource = new CoordinationProxyResource(name);
-        return builder.AddResource(resource)
-            .WithWorkingDirectory(builder.AppHostDirectory)
-            .WithHttpEndpoint(port, name: CoordinationProxyResource.HttpEndpointName)
-            .WithHttpEndpoint(name: CoordinationProxyResource.AdminEndpointName)
-            .WithArgs(context =>
-            {
-                AddRange(context, resource.GetToolArguments());
-                Add(context, "--coordinators", coordinator.Resource.ConnectionStringExpression);
-                Add(context, "--listen", Listen(resource.HttpEndpoint));
-                Add(context, "--admin", Listen(resource.AdminEndpoint));
+        if (builder.ExecutionContext.IsPublishMode)
+        {
+            AddContainer(builder, resource, new ServerContainer(resource))
+                .WithHttpEndpoint(port, targetPort: 8080, name: CoordinationProxyResource.HttpEndpointName)
+                .WithHttpEndpoint(targetPort: 8081, name: CoordinationProxyResource.AdminEndpointName);
+        }
+        else
+        {
+            builder.AddResource(resource)
+                .WithWorkingDirectory(builder.AppHostDirectory)
+                .WithHttpEndpoint(port, name: CoordinationProxyResource.HttpEndpointName)
+                .WithHttpEndpoint(name: CoordinationProxyResource.AdminEndpointName)
+                .WithArgs(context =>
+                {
+                    AddRange(context, resource.GetToolArguments());
+                    Add(context, "--listen", Listen(resource.HttpEndpoint));
+                    Add(context, "--admin", Listen(resource.AdminEndpoint));
 
-                // The instances of an earlier run do not exist any more.
-                context.Args.Add("--state-file=");
-            })
+                    // The instances of an earlier run do not exist any more.
+                    context.Args.Add("--state-file=");
+                })
+                .WithHttpHealthCheck("/readyz", endpointName: CoordinationProxyResource.AdminEndpointName);
+        }
+
+        // Not an argument, because the connection string of an existing cluster can contain a password.
+        return builder.CreateResourceBuilder(resource)
+            .WithEnvironment("COORDINATION_PROXY_COORDINATORS", new ConnectionStringReference(coordinator.Resource, optional: false))
             .WithOtlpExporter()
-            .WaitFor(coordinator)
-            .WithHttpHealthCheck("/readyz", endpointName: CoordinationProxyResource.AdminEndpointName);
+            .WaitFor(coordinator);
     }
+
+    private static IResourceBuilder<ContainerResource> AddContainer(
+        IDistributedApplicationBuilder builder, CoordinationToolResource server, ContainerResource container) =>
+        server.Container = builder.AddResource(container).WithImage(server.Program, server.ToolVersion);
 
     /// <summary>The URL that the program listens on. Aspire forwards the public port to it.</summary>
     private static ReferenceExpression Listen(EndpointReference endpoint) =>

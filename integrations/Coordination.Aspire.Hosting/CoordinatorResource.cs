@@ -15,7 +15,11 @@ public sealed class CoordinatorResource(string name) : CoordinationToolResource(
     public EndpointReference ClientEndpoint => new(this, ClientEndpointName);
 
     /// <inheritdoc/>
-    public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.Url)}");
+    public ReferenceExpression ConnectionStringExpression =>
+        Existing?.ConnectionStringExpression ?? ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.Url)}");
+
+    /// <summary>Gets or sets the connection string of a cluster that is used instead of this resource.</summary>
+    internal IResourceWithConnectionString? Existing { get; set; }
 
     internal EndpointReference PeerEndpoint => new(this, PeerEndpointName);
 }

@@ -1,6 +1,7 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
+using Coordination.Aspire.Hosting;
 using Coordination.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -33,5 +34,23 @@ public sealed class AspireTests(Release release)
         var client = host.Services.GetRequiredService<CoordinationClient>();
         await client.KeyValues.PutAsync("greeting", "hello", cancellationToken: token);
         Assert.Equal("hello", (await client.KeyValues.GetAsync("greeting", cancellationToken: token)).KeyValue!.Value.ToString());
+    }
+
+    [Fact]
+    public async Task Proxy_uses_an_existing_cluster()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var server = await ServerCluster.Start(ServerKind.Coordinator, 1, token);
+        var builder = DistributedApplicationTestingBuilder.Create($"--ConnectionStrings:coordination={server.Url}");
+        var coordination = builder.AddCoordinator("coordination");
+        builder.AddCoordinationProxy("proxy", coordination).WithWorkingDirectory(release.ToolFolder).Resource.ToolVersion = release.Version;
+        coordination.AsExisting();
+        await using var application = await builder.BuildAsync(token);
+        await application.StartAsync(token);
+
+        // The proxy is ready when it has read the registry.
+        await application.ResourceNotifications.WaitForResourceHealthyAsync("proxy", token).WaitAsync(Release.Limit, token);
+        Assert.Equal(server.Url, await application.GetConnectionStringAsync("coordination", token));
+        Assert.Empty(builder.Resources.OfType<CoordinatorResource>());
     }
 }
