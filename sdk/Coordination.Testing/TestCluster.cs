@@ -21,6 +21,7 @@ public sealed class TestCluster : IAsyncDisposable
     private readonly CoordinatorNode?[] _nodes;
     private readonly List<Uri> _peerUrls;
     private readonly ILoggerFactory? _loggers;
+    private readonly LeaseTime _leaseTime;
 
     private TestCluster(int members, ILoggerFactory? loggers)
     {
@@ -30,6 +31,7 @@ public sealed class TestCluster : IAsyncDisposable
         Endpoints = urls[..members];
         _peerUrls = urls[members..];
         Client = new CoordinationClient(Endpoints.Select(static endpoint => endpoint.ToString()));
+        _leaseTime = new LeaseTime(Client);
     }
 
     /// <summary>Gets the client URLs of the members. They stay the same when members restart.</summary>
@@ -40,6 +42,8 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Gets a client of the cluster.</summary>
     public CoordinationClient Client { get; }
+
+    private bool HasMajority => _nodes.Count(static node => node is not null) > _nodes.Length / 2;
 
     /// <summary>Starts a cluster. When the task completes, all members serve clients.</summary>
     /// <param name="members">The number of members. Three are enough for tests of failures.</param>
@@ -67,7 +71,8 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>
     /// Ends the lease of a key, as if its process had crashed and the time to live had passed. All keys with that lease are deleted. A
-    /// process that is alive notices the loss at its next renewal, after a third of the time to live.
+    /// process that is alive notices the loss at its next renewal, after a third of the time to live, or at
+    /// <see cref="AdvanceLeasesAsync"/>.
     /// </summary>
     /// <param name="key">The key, such as <c>services/orders/ID</c> of a registered instance.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
@@ -91,6 +96,30 @@ public sealed class TestCluster : IAsyncDisposable
             KeyRange.Prefix(name.Append("/")), new RangeOptions { SortBy = SortBy.CreateRevision, Limit = 1 }, cancellationToken)
             .ConfigureAwait(false);
         await ExpireAsync(holders.KeyValues.Count > 0 ? holders.KeyValues[0] : null, name, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Lets time pass for leases, without waiting. Sessions in this process stay renewed, and those whose lease has ended are lost. All
+    /// other leases lose the time, and expire if it is all that they had; this includes sessions of other processes. While the majority of
+    /// the members is stopped, sessions are not renewed and can be lost, and no lease expires.
+    /// </summary>
+    /// <remarks>Clocks and timers do not change, so timeouts, delays of messages and schedules of jobs take their real time.</remarks>
+    /// <param name="time">The time that passes.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="time"/> is not above zero.</exception>
+    public async Task AdvanceLeasesAsync(TimeSpan time, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(time, TimeSpan.Zero);
+        while (HasMajority)
+        {
+            if (_nodes[await FindLeaderAsync(cancellationToken).ConfigureAwait(false)] is { } leader
+                && await _leaseTime.TrySkipAsync(leader, time, cancellationToken).ConfigureAwait(false))
+            {
+                return;
+            }
+        }
+
+        _leaseTime.SkipOutage(time);
     }
 
     /// <summary>Returns the member that leads the cluster, as its index in <see cref="Endpoints"/>. Waits until one does.</summary>
@@ -128,13 +157,17 @@ public sealed class TestCluster : IAsyncDisposable
     /// <param name="member">The index of the member in <see cref="Endpoints"/>.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="NodeStartException">The member is running.</exception>
-    public async Task StartMemberAsync(int member, CancellationToken cancellationToken = default) =>
+    public async Task StartMemberAsync(int member, CancellationToken cancellationToken = default)
+    {
         _nodes[member] = await CoordinatorNode.StartEmbeddedAsync(options => Configure(options, member), _loggers, cancellationToken)
             .ConfigureAwait(false);
+        _leaseTime.EndOutage();
+    }
 
     /// <summary>Stops all members and deletes their data.</summary>
     public async ValueTask DisposeAsync()
     {
+        _leaseTime.Dispose();
         await Client.DisposeAsync().ConfigureAwait(false);
         await Task.WhenAll(Enumerable.Range(0, _nodes.Length).Select(StopMemberAsync)).ConfigureAwait(false);
         if (_folder.Exists)

@@ -96,6 +96,37 @@ public sealed class LeaseTimers
         }
     }
 
+    /// <summary>Finds the ids of all leases; null if this replica is not the leader.</summary>
+    internal long[]? FindAll()
+    {
+        lock (_gate)
+        {
+            return _isLeading ? [.. _leases.Keys] : null;
+        }
+    }
+
+    /// <summary>Takes time from a lease. Returns true if it has expired.</summary>
+    internal bool Shorten(long id, TimeSpan time)
+    {
+        lock (_gate)
+        {
+            if (!_leases.TryGetValue(id, out var lease))
+            {
+                return false;
+            }
+
+            var now = _time.GetTimestamp();
+            if (lease.Expiry > now)
+            {
+                var ticks = time.TotalSeconds * _time.TimestampFrequency;
+                lease.Expiry = ticks < lease.Expiry - now ? lease.Expiry - (long)ticks : now;
+                _byExpiry.Enqueue(lease, lease.Expiry);
+            }
+
+            return lease.Expiry <= now;
+        }
+    }
+
     /// <summary>Called when this replica becomes the leader.</summary>
     internal void StartLeading(IReadOnlyList<StoredLease> leases, TimeSpan extension)
     {

@@ -37,6 +37,13 @@ public sealed class PartitionLeases
     /// </summary>
     public ValueTask<LeaseAnswer> FindRemainingAsync(long id) => AskAsync(new LeaseQuestion(LeaseQuestionKind.Remaining, id));
 
+    /// <summary>For the virtual time of tests: finds all leases, if this replica confirms that it is the leader.</summary>
+    public async ValueTask<long[]?> FindAllAsync() =>
+        (await _loop.ReadAsync().ConfigureAwait(false)).IsConfirmed ? _loop.Leases.FindAll() : null;
+
+    /// <summary>For the virtual time of tests: takes time from a lease on the leader. Returns true if it has expired.</summary>
+    public bool Shorten(long id, TimeSpan time) => _loop.Leases.Shorten(id, time);
+
     /// <summary>Executes a request if this replica is the leader.</summary>
     internal async ValueTask<LeaseAnswer> AnswerAsync(LeaseQuestion question)
     {

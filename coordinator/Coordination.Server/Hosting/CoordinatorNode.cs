@@ -124,6 +124,12 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
     /// <summary>Runs the check of <c>/livez</c>, and returns the problem, or null if this member is healthy.</summary>
     internal ValueTask<string?> CheckAliveAsync() => Services.GetRequiredService<NodeHealth>().CheckSerializableReadAsync();
 
+    /// <inheritdoc cref="Replication.Leases.PartitionLeases.FindAllAsync"/>
+    internal ValueTask<long[]?> FindLeasesAsync() => _foundation.Store.Default.Leases.FindAllAsync();
+
+    /// <inheritdoc cref="Replication.Leases.PartitionLeases.Shorten"/>
+    internal bool ShortenLease(long id, TimeSpan time) => _foundation.Store.Default.Leases.Shorten(id, time);
+
     /// <summary>Opens the log files again by their names, after a tool such as logrotate has renamed them.</summary>
     internal void ReopenLogs()
     {

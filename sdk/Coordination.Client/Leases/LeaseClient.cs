@@ -19,6 +19,12 @@ public sealed class LeaseClient
         _prefix = prefix;
     }
 
+    /// <summary>
+    /// Occurs before a client of this process requests the lease of a session, with the client's servers and the result. Only the virtual
+    /// time of <c>Coordination.Testing</c> subscribes.
+    /// </summary>
+    internal static event Action<IEnumerable<Uri>, Task<LeaseSession>>? SessionOpening;
+
     /// <summary>Grants a lease without renewing it; see <see cref="OpenSessionAsync"/> for one that the client renews.</summary>
     /// <param name="timeToLive">
     /// The time after which the lease expires without renewal, up to 9,000,000,000 seconds. Rounded up to whole seconds; servers raise it
@@ -117,7 +123,21 @@ public sealed class LeaseClient
     /// <exception cref="ArgumentOutOfRangeException">The time to live is not above zero, or too long. Nothing was granted.</exception>
     /// <exception cref="RequestRefusedException">The store is full.</exception>
     /// <exception cref="UnavailableException">No server responded in time.</exception>
-    public async Task<LeaseSession> OpenSessionAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
+    public Task<LeaseSession> OpenSessionAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
+    {
+        if (SessionOpening is not { } subscribers)
+        {
+            return OpenAsync(timeToLive, cancellationToken);
+        }
+
+        var started = new TaskCompletionSource<Task<LeaseSession>>();
+        var session = started.Task.Unwrap();
+        subscribers(_keeper.Addresses, session);
+        started.SetResult(OpenAsync(timeToLive, cancellationToken));
+        return session;
+    }
+
+    private async Task<LeaseSession> OpenAsync(TimeSpan timeToLive, CancellationToken cancellationToken)
     {
         var (grant, sentAt) = await GrantAsync(Rpc.GrantToSession, timeToLive, LeaseId.None, cancellationToken)
             .ConfigureAwait(false);

@@ -42,6 +42,9 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
     public Telemetry Telemetry { get; }
 
+    /// <summary>Gets the addresses of the servers.</summary>
+    public IEnumerable<Uri> Addresses => _endpoints.All.Select(static endpoint => endpoint.Address);
+
     public void Add(LeaseSession session)
     {
         lock (_lock)
