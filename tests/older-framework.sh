@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the tests of the client, the recipes and the integrations on an older release of .NET. The runtime comes from NuGet; the servers
 # are the usual ones. Further arguments go to xunit.
-#   tests/older-framework.sh net8.0 [-class '*.MutexTests']
+#   tests/older-framework.sh net8.0 [-class '*.CacheExpiryTests']
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 framework=${1:?name a framework, such as net8.0}

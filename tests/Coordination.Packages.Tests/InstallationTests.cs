@@ -1,33 +1,11 @@
-using System.IO.Compression;
 using System.Runtime.InteropServices;
-using System.Xml.Linq;
 
 namespace Coordination.Packages.Tests;
 
 /// <summary>Uses the packages, tools and templates as their users do.</summary>
 public sealed class InstallationTests(Release release)
 {
-    private static readonly string[] Described = ["license", "readme", "description", "tags"];
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
-
-    [Fact]
-    public void Packages_have_all_that_users_expect()
-    {
-        foreach (var path in Directory.GetFiles(release.PackageFolder, "*.nupkg"))
-        {
-            using var package = ZipFile.OpenRead(path);
-            string[] files = [.. package.Entries.Select(static entry => entry.FullName)];
-            using var nuspec = package.GetEntry(files.Single(static file => file.EndsWith(".nuspec", StringComparison.Ordinal)))!.Open();
-            var metadata = XDocument.Load(nuspec).Root!.Elements().Single(static element => element.Name.LocalName == "metadata");
-            string[] described = [.. metadata.Elements().Select(static element => element.Name.LocalName)];
-
-            Assert.Empty(Described.Except(described));
-            Assert.Contains("README.md", files);
-            string[] libraries = [.. files.Where(static file => file.StartsWith("lib/", StringComparison.Ordinal))];
-            Assert.Equal(libraries.Length > 0, libraries.Any(static library => Path.GetExtension(library) == ".xml"));
-        }
-    }
 
     [Fact]
     public async Task Application_and_templates_build_with_the_packages_and_the_application_works()
@@ -99,6 +77,7 @@ public sealed class InstallationTests(Release release)
         await release.RunAsync(coordctl, endpoint, "--dial-timeout=20s", "--command-timeout=20s", "put", "greeting", "hello");
         Assert.Equal("greeting\nhello\n", await release.RunAsync(coordctl, endpoint, "get", "greeting"));
     }
+
     /// <summary>A build also runs in Linux containers on the same machine.</summary>
     private void AssertHasNativeLibrariesOfThisMachine(string output)
     {

@@ -3,15 +3,15 @@ using System.Reflection;
 namespace Coordination.Packages.Tests;
 
 /// <summary>
-/// The packages of this build, in a folder outside of the repository with a <c>nuget.config</c> for all projects in it. Their version is
-/// unique, and they are installed into a separate folder, so that a test never gets an older build from a cache. Packages of others come
-/// from the user's folder if they are there.
+/// The packages that the release script makes of this build, in a folder outside of the repository with a <c>nuget.config</c> for all
+/// projects in it. Their version is unique, and they are installed into a separate folder, so that a test never gets an older build from a
+/// cache. Packages of others come from the user's folder if they are there.
 /// </summary>
 public sealed class Release : IAsyncLifetime
 {
-    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+    public const string ProjectUrl = "https://example.org/coordination";
 
-    private static readonly string[] ProductFolders = ["coordinator", "discovery", "integrations", "programs", "proxy", "recipes", "sdk"];
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     private static readonly string[] ToolsAndTemplates = ["coordinator", "coordctl", "coordination-proxy", "Coordination.Templates"];
 
@@ -57,16 +57,9 @@ public sealed class Release : IAsyncLifetime
             </configuration>
             """);
 
-        var solution = RepositoryFile.Find("Coordination.sln");
-        var root = Path.GetDirectoryName(solution)!;
-        var projects = string.Join(',', ProductFolders
-            .SelectMany(folder => Directory.GetFiles(Path.Combine(root, folder), "Coordination.*.csproj", SearchOption.AllDirectories))
-            .Where(IsPackage)
-            .Select(path => $"\"{Path.GetRelativePath(root, path)}\""));
-        Write("release.slnf", $$$"""{"solution":{"path":"{{{solution}}}","projects":[{{{projects}}}]}}""");
         await RunAsync(
-            "dotnet", "pack", "release.slnf", "--no-build", "--configuration", Configuration, "--nologo", "--verbosity", "quiet",
-            $"-p:PackageVersion={Version}", $"-p:PackageOutputPath={PackageFolder}");
+            "env", $"Configuration={Configuration}", $"RepositoryUrl={ProjectUrl}.git", RepositoryFile.Find("release/make.sh"),
+            "--no-build", "--version", Version, "--output", Folder, "packages");
 
         // For all programs that the tests start.
         Environment.SetEnvironmentVariable("NUGET_PACKAGES", Path.Combine(Folder, "installed"));
@@ -106,13 +99,5 @@ public sealed class Release : IAsyncLifetime
     {
         _folder.Delete(recursive: true);
         return ValueTask.CompletedTask;
-    }
-
-    private static bool IsPackage(string project)
-    {
-        var text = File.ReadAllText(project);
-        return File.Exists(Path.Combine(Path.GetDirectoryName(project)!, "PublicAPI.Shipped.txt"))
-            || text.Contains("<IsPackable>true", StringComparison.Ordinal)
-            || text.Contains("<ToolPackageId>", StringComparison.Ordinal);
     }
 }
