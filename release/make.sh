@@ -65,7 +65,6 @@ make_programs() {
                 --output "$work/$project-$architecture"
         done
 
-        # The folder of coordctl also has a file named coordinator, which is not the native program.
         mkdir "$work/$name"
         cp LICENSE "$work/Coordination.Server-$architecture"/{coordinator,librocksdb.so} "$work/Coordination.Ctl-$architecture/coordctl" \
             "$work/$name"
