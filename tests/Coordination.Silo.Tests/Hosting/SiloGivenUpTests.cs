@@ -44,7 +44,10 @@ public sealed class SiloGivenUpTests
         await host.StopAsync();
 
         Assert.Equal((0, 0), (host.StartedCount, _probe.Overlaps));
-        Assert.Equal((_probe.Begun, _probe.Begun), (_probe.Ended, _probe.Disposed));
+        Assert.Equal(_probe.Begun, _probe.Ended);
+
+        // A further silo can have been created, and disposed before it began.
+        Assert.InRange(_probe.Disposed, _probe.Begun, int.MaxValue);
     }
 
     private SiloHost Start(TimeSpan startTimeout, ILoggerFactory? loggers = null)
