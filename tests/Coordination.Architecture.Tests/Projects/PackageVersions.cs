@@ -10,9 +10,11 @@ internal static partial class PackageVersions
     public static IReadOnlyList<string> FindViolations(TextFile central, TextFile shared, IReadOnlyList<ProjectFile> projects)
     {
         List<string> violations = [];
-        var versions = XDocument.Parse(central.Text).Descendants("PackageVersion").ToDictionary(
-            element => (string)element.Attribute("Include")!, element => (string?)element.Attribute("Version") ?? string.Empty);
-        foreach ((var package, var version) in versions.Where(pair => !ExactVersion().IsMatch(pair.Value)))
+        var versions = XDocument.Parse(central.Text).Descendants("PackageVersion").Select(element => (
+            Package: (string)(element.Attribute("Include") ?? element.Attribute("Update"))!,
+            Version: (string?)element.Attribute("Version") ?? string.Empty)).ToList();
+        var pinned = versions.ConvertAll(pair => pair.Package);
+        foreach ((var package, var version) in versions.Where(pair => !ExactVersion().IsMatch(pair.Version)))
         {
             violations.Add($"{central.Path}: {package} has the version '{version}', which is not exact.");
         }
@@ -23,8 +25,8 @@ internal static partial class PackageVersions
         }
 
         HashSet<string> used = [.. projects.SelectMany(project => project.Packages), .. ProjectFile.Parse(shared).Packages];
-        violations.AddRange(used.Except(versions.Keys).Select(package => $"{central.Path}: has no version of {package}."));
-        violations.AddRange(versions.Keys.Except(used).Select(package => $"{central.Path}: nobody uses {package}."));
+        violations.AddRange(used.Except(pinned).Select(package => $"{central.Path}: has no version of {package}."));
+        violations.AddRange(pinned.Except(used).Select(package => $"{central.Path}: nobody uses {package}."));
         return violations;
     }
 
