@@ -27,7 +27,9 @@ public static class ClusterRestore
             RealFileSystem.Instance.CreateDirectory(unfinished);
             var identity = request.Identity;
             var restored = FillStore(unfinished, request);
-            if (request.LogDirectory is { } folder && Path.GetFullPath(folder) != Path.Combine(target, DataFolders.Log))
+
+            // A folder inside the data directory would make it exist too early. The log's usual folder is on the same disk.
+            if (request.LogDirectory is { } folder && !IsInside(folder, target))
             {
                 DataFolders.LinkLog(unfinished, folder);
             }
@@ -74,6 +76,9 @@ public static class ClusterRestore
         store.Flush();
         return restored;
     }
+
+    private static bool IsInside(string folder, string directory) =>
+        Path.GetRelativePath(directory, folder).Split(Path.DirectorySeparatorChar)[0] != "..";
 
     private static void Remove(string directory)
     {

@@ -69,6 +69,8 @@ public sealed class ClusterRestoreTests : IDisposable
         ClusterRestore.Run(Request("data") with { LogDirectory = log });
 
         Assert.NotEmpty(Directory.GetFiles(log, "*.wal"));
+        var inside = Request("inside");
+        Assert.Equal(2, ClusterRestore.Run(inside with { LogDirectory = Path.Combine(inside.DataDirectory, "member", "wal") }));
         var second = Assert.Throws<DataDirectoryException>(() => ClusterRestore.Run(Request("other") with { LogDirectory = log }));
         Assert.Contains("has files", second.Message, StringComparison.Ordinal);
         await using var restored = await StartAsync("data");
