@@ -26,8 +26,8 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
     public bool NeedsSignIn { get; private set; }
 
     /// <summary>
-    /// Gets a value that indicates whether the token has ended while a page was open. The page keeps what was typed, until the same user
-    /// has signed in again.
+    /// Gets a value that indicates whether the token expired while a page was open. The page stays hidden, and keeps its unsaved text for
+    /// the next sign-in of the same user.
     /// </summary>
     public bool IsExpired { get; private set; }
 

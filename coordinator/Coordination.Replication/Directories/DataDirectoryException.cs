@@ -1,4 +1,4 @@
 namespace Coordination.Replication.Directories;
 
-/// <summary>The exception that is thrown when a data directory cannot be used. The message says what is wrong, and what to do.</summary>
+/// <summary>The exception for an unusable data directory. Its message is written for the operator.</summary>
 public sealed class DataDirectoryException(string message, Exception? cause = null) : Exception(message, cause);

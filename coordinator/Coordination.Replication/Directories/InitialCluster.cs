@@ -14,7 +14,7 @@ public static class InitialCluster
     /// <param name="name">The name of the member.</param>
     /// <param name="members">The names and peer URLs of all members.</param>
     /// <param name="token">Distinguishes clusters with the same members.</param>
-    /// <param name="witness">The name of the witness, if there is one.</param>
+    /// <param name="witness">The name of the witness; null for a cluster without a witness.</param>
     public static StoredIdentity IdentityOf(
         string name, IReadOnlyDictionary<string, IReadOnlyList<Uri>> members, string token, string? witness = null)
     {

@@ -19,8 +19,8 @@ internal sealed class LocalConnection(HubConnectionContext context, ILogger logg
     public HashSet<string> Groups { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Sends a message of another instance without waiting, so that a slow client does not delay the others. SignalR keeps the order of
-    /// writes that wait. Closes the connection if too many do.
+    /// Queues a message from another instance, so that a slow client does not delay other clients. SignalR sends pending messages in
+    /// order. Closes the connection if too many are pending.
     /// </summary>
     public void Post(SerializedHubMessage message) => _ = PostAsync(message);
 
