@@ -27,9 +27,9 @@ public sealed class FakeLeases(FakeUsers users) : Etcd.Lease.LeaseBase
         ServerCallContext context)
     {
         users.Check(context);
-        var call = new KeepAliveCall(requestStream, responseStream, context.CancellationToken);
+        var call = new KeepAliveCall(requestStream);
         _calls.Writer.TryWrite(call);
-        await call.Ended;
+        await call.Serve(responseStream, context.CancellationToken);
     }
 
     /// <summary>Returns the next stream that a client opens.</summary>

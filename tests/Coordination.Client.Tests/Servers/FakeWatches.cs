@@ -10,9 +10,9 @@ public sealed class FakeWatches : Etcd.Watch.WatchBase
         IServerStreamWriter<Etcd.WatchResponse> responseStream,
         ServerCallContext context)
     {
-        var call = new WatchCall(requestStream, responseStream, context);
+        var call = new WatchCall(requestStream, context);
         _calls.Writer.TryWrite(call);
-        await call.Ended;
+        await call.Serve(responseStream, context.CancellationToken);
     }
 
     /// <summary>Returns the next stream that a client opens.</summary>

@@ -3,14 +3,9 @@ using Google.Protobuf;
 namespace Coordination.Client.Tests.Servers;
 
 /// <summary>A watch stream at a <see cref="FakeServer"/>, which the test serves.</summary>
-public sealed class WatchCall(
-    IAsyncStreamReader<Etcd.WatchRequest> requests, IServerStreamWriter<Etcd.WatchResponse> responses, ServerCallContext context)
+public sealed class WatchCall(IAsyncStreamReader<Etcd.WatchRequest> requests, ServerCallContext context)
+    : StreamCall<Etcd.WatchRequest, Etcd.WatchResponse>(requests)
 {
-    private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    /// <summary>Gets a task that completes when the test or the client ends the stream.</summary>
-    public Task Ended => _end.Task.WaitAsync(context.CancellationToken);
-
     /// <summary>Gets the token of the client.</summary>
     public string? Token { get; } = context.RequestHeaders.GetValue("authorization");
 
@@ -29,11 +24,7 @@ public sealed class WatchCall(
     }
 
     /// <summary>Reads the client's watch request.</summary>
-    public async Task<Etcd.WatchCreateRequest> NextRequest()
-    {
-        Assert.True(await requests.MoveNext(TestLimits.Token));
-        return requests.Current.CreateRequest;
-    }
+    public async Task<Etcd.WatchCreateRequest> NextRequest() => (await Read()).CreateRequest;
 
     /// <summary>Sends changes in one message.</summary>
     public Task Send(params IEnumerable<Etcd.Event> events) => Send(isPart: false, events);
@@ -45,20 +36,4 @@ public sealed class WatchCall(
         Fragment = isPart,
         Events = { events },
     });
-
-    /// <summary>Sends a message.</summary>
-    public async Task Send(Etcd.WatchResponse response)
-    {
-        try
-        {
-            await responses.WriteAsync(response, TestLimits.Token);
-        }
-        catch (Exception) when (response.Canceled && context.CancellationToken.IsCancellationRequested)
-        {
-            // The client ends the stream as soon as it reads this message, which can be before the write returns.
-        }
-    }
-
-    /// <summary>Ends the stream with an error.</summary>
-    public void Break() => _end.TrySetException(new RpcException(new Status(StatusCode.Unavailable, "etcdserver: no leader")));
 }
