@@ -114,3 +114,28 @@ tests:
         expr: ALERTS{alertstate="firing"}
         exp_samples:
           - { labels: 'ALERTS{alertname="ProxyRequestsFail",alertstate="firing",job="p",service="shop",severity="critical"}', value: 1 }
+
+  # The clock of one member is behind, the disk of another one is slow, and the third one runs out of space and trusts an old authority.
+  - interval: 1m
+    input_series:
+      - { series: 'coordination_clock_seconds{job="c",instance="a"}', values: -30+60x20 }
+      - { series: 'coordination_clock_seconds{job="c",instance="b"}', values: 1+60x20 }
+      - { series: 'coordination_clock_seconds{job="c",instance="c"}', values: 0+60x20 }
+      - { series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="c",instance="a",le="0.004"}', values: 0+60x20 }
+      - { series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="c",instance="a",le="+Inf"}', values: 0+60x20 }
+      - { series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="c",instance="b",le="0.128"}', values: 0+60x20 }
+      - { series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="c",instance="b",le="+Inf"}', values: 0+60x20 }
+      - { series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="c",instance="c",le="0.008"}', values: 0+60x20 }
+      - { series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="c",instance="c",le="+Inf"}', values: 0+60x20 }
+      - { series: 'coordination_full_in_seconds{job="c",instance="c",resource="disk"}', values: 200000x20 }
+      - { series: 'coordination_full_in_seconds{job="c",instance="c",resource="memory"}', values: 300000x20 }
+      - { series: 'coordination_authority_expiry_seconds{job="c",instance="c",subject="old"}', values: 5000000x20 }
+      - { series: 'coordination_authority_expiry_seconds{job="c",instance="c",subject="new"}', values: 6000000x20 }
+    promql_expr_test:
+      - eval_time: 15m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="CoordinatorClockDiffers",alertstate="firing",job="c",instance="a",severity="warning"}', value: 1 }
+          - { labels: 'ALERTS{alertname="CoordinatorMemberIsSlow",alertstate="firing",job="c",instance="b",severity="warning"}', value: 1 }
+          - { labels: 'ALERTS{alertname="CoordinatorWillBeFull",alertstate="firing",job="c",instance="c",resource="disk",severity="warning"}', value: 1 }
+          - { labels: 'ALERTS{alertname="CoordinatorAuthorityExpires",alertstate="firing",job="c",instance="c",subject="old",severity="warning"}', value: 1 }

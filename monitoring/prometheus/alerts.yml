@@ -1,4 +1,5 @@
 # Alerts for coordinators and proxies. The rules of etcd's own mixin work as well.
+# `coordctl doctor` finds the same problems, and says what to do.
 groups:
   - name: coordinator
     rules:
@@ -8,7 +9,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "No member of {{ $labels.job }} responds."
-          description: "Start the members. If their data is lost, restore a backup: docs/operations.md."
+          description: "Start the members. If they do not start, see docs/runbooks/lost-majority.md."
       - alert: CoordinatorHasNoLeader
         expr: etcd_server_has_leader == 0
         for: 1m
@@ -41,7 +42,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} is full."
-          description: "If the disks of a majority are full, the cluster refuses writes. Free some space; a restart is not necessary."
+          description: "If the disks of a majority are full, the cluster refuses writes. Free some space: docs/runbooks/full-disk.md."
       - alert: CoordinatorStoreIsNearlyFull
         expr: etcd_mvcc_db_total_size_in_bytes / (etcd_server_quota_backend_bytes > 0) > 0.8
         for: 10m
@@ -65,6 +66,33 @@ groups:
         annotations:
           summary: "The keys of {{ $labels.instance }} use {{ $value | humanizePercentage }} of the memory that it has for them."
           description: "At 100%, the cluster refuses writes. Delete keys, compact their history, or give the member more memory: docs/operations.md."
+      - alert: CoordinatorWillBeFull
+        expr: coordination_full_in_seconds < 3 * 24 * 3600
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "At today's rate, the {{ $labels.resource }} of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}."
+          description: "Find what grows, or add space: docs/runbooks/full-disk.md."
+      - alert: CoordinatorMemberIsSlow
+        expr: |
+          histogram_quantile(0.5, sum by (job, instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.02
+            > on (job) group_left () 5 * quantile by (job) (
+              0.5, histogram_quantile(0.5, sum by (job, instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0)
+            or max by (job, To) (coordination_partition_lag_entries) > 10000
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Member {{ $labels.instance }}{{ $labels.To }} of {{ $labels.job }} is much slower than the others."
+          description: "Clients notice it when another member fails. Check its disk, processors and network: coordctl doctor."
+      - alert: CoordinatorClockDiffers
+        expr: |
+          abs(coordination_clock_seconds - timestamp(coordination_clock_seconds)
+            - on (job) group_left () quantile by (job) (0.5, coordination_clock_seconds - timestamp(coordination_clock_seconds))) > 2
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the others by {{ $value | humanizeDuration }}."
+          description: "Certificates and tokens can be rejected because of it. Set the clock: docs/runbooks/wrong-clock.md."
       - alert: CoordinatorDiskIsSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5
         for: 10m
@@ -99,6 +127,12 @@ groups:
         annotations:
           summary: "The certificate {{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
           description: "Replace the file. The member loads it without a restart."
+      - alert: CoordinatorAuthorityExpires
+        expr: coordination_authority_expiry_seconds - time() < 60 * 24 * 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "The authority {{ $labels.subject }} that {{ $labels.instance }} trusts expires in {{ $value | humanizeDuration }}."
+          description: "All its certificates end with it. Change to a new authority: docs/runbooks/new-authority.md."
       - alert: CoordinatorSignInsFail
         expr: rate(coordination_failed_sign_ins_total[5m]) > 1
         for: 5m

@@ -11,6 +11,14 @@ public static class DataFolders
     /// <summary>The name of the folder with the stores of the partitions.</summary>
     public const string State = "state";
 
+    /// <summary>Returns the free space of a data directory, or of its log if that is on a disk with less.</summary>
+    public static long ReadFreeBytes(string dataDirectory)
+    {
+        var directory = Path.GetFullPath(dataDirectory);
+        var files = RealFileSystem.Instance;
+        return Math.Min(files.GetFreeBytes(directory), files.GetFreeBytes(Path.Combine(directory, Log)));
+    }
+
     /// <summary>
     /// Creates the folder of <c>--wal-dir</c> for a data directory without a log. The directory gets a link to it, so the log is also found
     /// without the setting.

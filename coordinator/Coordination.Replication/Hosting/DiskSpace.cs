@@ -1,6 +1,4 @@
 using Coordination.Raft.Messages;
-using Coordination.Replication.Directories;
-using Coordination.Storage.Files;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Replication.Hosting;
@@ -62,14 +60,6 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
 
     /// <summary>Gets the <see cref="State"/> as it was read last, which may be long ago.</summary>
     public DiskState LastState => (DiskState)Volatile.Read(ref _state);
-
-    /// <summary>Returns the free space of a data directory, or of its log if that is on a disk with less.</summary>
-    public static long ReadFreeBytes(string dataDirectory)
-    {
-        var directory = Path.GetFullPath(dataDirectory);
-        var files = RealFileSystem.Instance;
-        return Math.Min(files.GetFreeBytes(directory), files.GetFreeBytes(Path.Combine(directory, DataFolders.Log)));
-    }
 
     /// <summary>
     /// Returns whether the disk has space for a client's write. A write of 0 bytes fits as long as the log can grow: deletions make space.

@@ -53,7 +53,7 @@ public sealed class PartitionHost : IAsyncDisposable
     {
         _committer = new GroupCommitter(log, CommitterOptions, failure => _failed.TrySetResult(failure));
         var disk = new DiskSpace(
-            () => DiskSpace.ReadFreeBytes(options.DataDirectory), () => _memory!.UnflushedBytes, time, logger)
+            () => DataFolders.ReadFreeBytes(options.DataDirectory), () => _memory!.UnflushedBytes, time, logger)
         {
             IsLogWaiting = () => _committer.IsWaitingForSpace,
         };

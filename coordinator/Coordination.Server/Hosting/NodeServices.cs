@@ -65,6 +65,7 @@ internal static class NodeServices
     {
         foundation.Replicas.Answer(services.GetRequiredService<IPartitionCalls>());
         services.GetRequiredService<PeerMetrics>();
+        services.GetRequiredService<SpaceMetrics>();
         StartPartitions(services);
         foundation.Metrics.Observe(foundation.Store, foundation.Members, options, services.GetRequiredService<CallMetrics>());
         foundation.Metrics.Observe(foundation.Silo);
@@ -114,6 +115,8 @@ internal static class NodeServices
             foundation.Silo, foundation.Replicas, foundation.Members, options.ElectionTimeout,
             provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton<PeerMetrics>();
+        services.AddSingleton(provider => new SpaceMetrics(
+            foundation.Meters, foundation.Store, foundation.Directory.Path, options, provider.GetRequiredService<TimeProvider>()));
     }
 
     /// <summary>Adds the way to the partitions, for this member's clients and for other members.</summary>

@@ -19,6 +19,9 @@ internal sealed class ProcessMetrics
             "process_resident_memory_bytes", () => Environment.WorkingSet, null, "Memory that the process occupies.");
         meter.CreateObservableGauge("process_virtual_memory_bytes", ReadVirtualMemory, null, "Address space of the process.");
         meter.CreateObservableGauge("process_start_time_seconds", ReadStartTime, null, "When the process began, in seconds since 1970.");
+        meter.CreateObservableGauge(
+            "coordination_clock_seconds", static () => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() / 1000.0, null,
+            "The time of this machine, in seconds since 1970.");
         if (Directory.Exists(DescriptorsFolder))
         {
             meter.CreateObservableGauge("process_open_fds", CountDescriptors, null, "Files and sockets that are open.");

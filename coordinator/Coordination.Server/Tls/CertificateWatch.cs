@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Coordination.Server.Tls;
 
 /// <summary>
-/// Logs reloaded and invalid files, and certificates of this node that expire soon. Handshakes reload the files themselves. One loop from
-/// <see cref="Start"/> to disposal.
+/// Logs reloaded and invalid files, and certificates and authorities that expire soon. Handshakes reload the files themselves. One loop
+/// from <see cref="Start"/> to disposal.
 /// </summary>
 internal sealed partial class CertificateWatch : IAsyncDisposable
 {
@@ -32,6 +32,9 @@ internal sealed partial class CertificateWatch : IAsyncDisposable
     /// <summary>Gets the remaining validity of a certificate from which it is logged.</summary>
     public static TimeSpan WarnedBefore { get; } = TimeSpan.FromDays(30);
 
+    /// <summary>Gets the same for an authority. It is longer, because all members and clients need new certificates.</summary>
+    public static TimeSpan AuthorityWarnedBefore { get; } = TimeSpan.FromDays(60);
+
     /// <summary>Gets the time between two warnings about certificates that expire.</summary>
     public static TimeSpan WarningInterval { get; } = TimeSpan.FromDays(1);
 
@@ -50,6 +53,12 @@ internal sealed partial class CertificateWatch : IAsyncDisposable
                 () => Own(ports).Select(static own => new Measurement<long>(
                     new DateTimeOffset(own.Certificate.NotAfter).ToUnixTimeSeconds(), new KeyValuePair<string, object?>("file", own.File))),
                 null, "When a certificate of this node expires, in seconds since 1970.");
+            meter.CreateObservableGauge(
+                "coordination_authority_expiry_seconds",
+                () => Authorities(ports).Select(static trusted => new Measurement<long>(
+                    new DateTimeOffset(trusted.Certificate.NotAfter).ToUnixTimeSeconds(), new("file", trusted.File),
+                    new("subject", trusted.Certificate.Subject))),
+                null, "When a trusted authority expires, in seconds since 1970.");
         }
 
         return new CertificateWatch(ports, time, logger);
@@ -66,6 +75,9 @@ internal sealed partial class CertificateWatch : IAsyncDisposable
     /// <summary>Two ports can have one certificate.</summary>
     private static IEnumerable<(string File, X509Certificate2 Certificate)> Own(IReadOnlyList<PortCertificates> ports) =>
         ports.SelectMany(static port => port.Own).DistinctBy(static own => own.File);
+
+    private static IEnumerable<(string File, X509Certificate2 Certificate)> Authorities(IReadOnlyList<PortCertificates> ports) =>
+        ports.SelectMany(static port => port.Authorities).DistinctBy(static trusted => (trusted.File, trusted.Certificate.Subject));
 
     private async Task RunAsync()
     {
@@ -118,6 +130,15 @@ internal sealed partial class CertificateWatch : IAsyncDisposable
                 LogExpiry(file, end <= now ? "has expired" : "expires soon", end.ToUniversalTime());
             }
         }
+
+        foreach ((var file, var authority) in Authorities(_ports))
+        {
+            DateTimeOffset end = authority.NotAfter;
+            if (end - now < AuthorityWarnedBefore)
+            {
+                LogAuthorityExpiry(authority.Subject, file, end <= now ? "has expired" : "expires soon", end.ToUniversalTime());
+            }
+        }
     }
 
     [LoggerMessage(EventId = 5022, Level = LogLevel.Information, Message = "{Setting}: the changed files are used for new connections")]
@@ -132,6 +153,11 @@ internal sealed partial class CertificateWatch : IAsyncDisposable
         EventId = 5024, Level = LogLevel.Warning,
         Message = "the certificate {File} {State} ({NotAfter:u}); replace the file, which needs no restart")]
     private partial void LogExpiry(string file, string state, DateTimeOffset notAfter);
+
+    [LoggerMessage(
+        EventId = 5025, Level = LogLevel.Warning,
+        Message = "the trusted authority {Subject} in {File} {State} ({NotAfter:u}); see docs/runbooks/new-authority.md")]
+    private partial void LogAuthorityExpiry(string subject, string file, string state, DateTimeOffset notAfter);
 
     /// <summary>Watched files, with their last logged state.</summary>
     private sealed class WatchedFiles(IReloadable files)

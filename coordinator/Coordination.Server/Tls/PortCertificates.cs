@@ -53,6 +53,11 @@ internal sealed class PortCertificates
         }
     }
 
+    /// <summary>Gets the trusted authorities with their file. Of an authority that was renewed, only the last certificate counts.</summary>
+    public IEnumerable<(string File, X509Certificate2 Certificate)> Authorities =>
+        (_authorities?.Current ?? []).OrderByDescending(static authority => authority.NotAfter)
+        .DistinctBy(static authority => authority.Subject).Select(authority => (_options.AuthorityFile!, authority));
+
     /// <summary>Returns the certificate for a client of the port.</summary>
     /// <param name="input">The first bytes of the client, which are not consumed.</param>
     /// <param name="cancellationToken">Cancels waiting for them.</param>

@@ -40,6 +40,18 @@ public sealed class CertificateWatchTests : IDisposable
     }
 
     [Fact]
+    public async Task An_authority_that_expires_soon_is_logged()
+    {
+        _time.Advance(TimeSpan.FromDays(3600));
+        var options = new TlsOptions { AuthorityFile = _authority.CertificateFile };
+        await using var watch = CertificateWatch.Start(
+            [new PortCertificates(options, TlsFlags.Client)], _meter, _time, _loggers.CreateLogger<CertificateWatch>());
+
+        Assert.Contains(
+            $"CN=authority in {_authority.CertificateFile} expires soon", Assert.Single(_logs.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Files_that_stay_invalid_are_logged_once()
     {
         var server = _authority.IssueServer();
