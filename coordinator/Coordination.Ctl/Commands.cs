@@ -1,6 +1,7 @@
 using Coordination.Ctl.Access;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Completion;
+using Coordination.Ctl.Doctor;
 using Coordination.Ctl.Keys;
 using Coordination.Ctl.Leases;
 using Coordination.Ctl.Maintenance;
@@ -29,6 +30,7 @@ internal static class Commands
             DamagedEntriesCommand.Command,
             DefragCommand.Command,
             DelCommand.Command,
+            DoctorCommand.Command,
             DowngradeCommands.Command,
             ElectCommand.Command,
             ElectionsCommand.Command,

@@ -49,6 +49,9 @@ public sealed class ServerCluster : IAsyncDisposable
     /// <summary>Gets the flags that a member has in addition.</summary>
     public Func<int, IEnumerable<string>> FlagsOf { get; init; } = static _ => [];
 
+    /// <summary>Gets the program that starts a member, if it differs from <see cref="ServerCommand.Runner"/>.</summary>
+    public Func<int, IReadOnlyList<string>?> RunnerOf { get; init; } = static _ => null;
+
     public int Size => _ports.Length;
 
     public IReadOnlyList<LoopbackPorts> Ports => _ports;
@@ -65,6 +68,9 @@ public sealed class ServerCluster : IAsyncDisposable
     /// <summary>The process of a member that runs.</summary>
     public ServerProcess this[int member] =>
         _processes[member] ?? throw new InvalidOperationException($"{NameOf(member)} was killed.");
+
+    /// <summary>Returns whether a member was started, and was not stopped or killed since.</summary>
+    public bool IsStarted(int member) => _processes[member] is not null;
 
     /// <summary>Starts a server or a cluster. All members serve when this returns.</summary>
     /// <param name="kind">The server.</param>
@@ -105,7 +111,7 @@ public sealed class ServerCluster : IAsyncDisposable
     {
         var members = string.Join(',', _ports.Select(static (ports, number) => $"{NameOf(number)}={Text(ports.PeerUrl)}"));
         _processes[member] = ServerProcess.Start(
-            _command, _ports[member], _folder.CreateSubdirectory(NameOf(member)),
+            _command with { Runner = RunnerOf(member) ?? _command.Runner }, _ports[member], _folder.CreateSubdirectory(NameOf(member)),
             [$"--initial-cluster={members}", .. _security, .. FlagsOf(member)], NameOf(member));
     }
 

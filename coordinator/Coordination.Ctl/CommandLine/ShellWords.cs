@@ -2,9 +2,15 @@ using System.Text;
 
 namespace Coordination.Ctl.CommandLine;
 
-/// <summary>Splits a line into arguments, with the quotes and backslashes of shells.</summary>
+/// <summary>Reads and writes arguments with the quotes and backslashes of shells.</summary>
 internal static class ShellWords
 {
+    /// <summary>Returns a text in a form that a shell reads as one argument, without a change.</summary>
+    public static string Quote(string text) =>
+        text.Length > 0 && text.All(static character => char.IsAsciiLetterOrDigit(character) || "-_.,:/=@+".Contains(character))
+            ? text
+            : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
     public static IReadOnlyList<string> Split(string line)
     {
         List<string> words = [];

@@ -1,37 +1,77 @@
 using System.Globalization;
 using System.Net.Security;
+using System.Net.Sockets;
+using System.Text.RegularExpressions;
+using Coordination.Client;
 
 namespace Coordination.Ctl.Connections;
 
-/// <summary>Reads the metrics of a server, which it serves as text over HTTP.</summary>
-internal static class ServerMetrics
+/// <summary>The metrics of a server at one moment, which it serves as text over HTTP.</summary>
+internal sealed partial class ServerMetrics
 {
-    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
+    private const int TextBytesMax = 64 << 20;
 
-    /// <summary>Returns the sum of a metric's values; null if the server does not have it or cannot be asked.</summary>
-    public static async Task<double?> FindAsync(Uri server, SslClientAuthenticationOptions? tls, string name) =>
-        (await ReadAsync(server, tls)).Where(metric => metric.Name.Split('{')[0] == name).Select(metric => (double?)metric.Value)
-            .DefaultIfEmpty(null).Aggregate((sum, value) => sum + value);
+    private readonly ILookup<string, MetricSample> _samples;
 
-    /// <summary>Returns all metrics, with their labels in the name; none if the server cannot be asked.</summary>
-    public static async Task<IReadOnlyList<(string Name, double Value)>> ReadAsync(Uri server, SslClientAuthenticationOptions? tls)
+    /// <summary>Reads Prometheus' text format. Other lines are ignored.</summary>
+    public ServerMetrics(string text) => _samples = text.Split('\n').Select(static line => Sample().Match(line))
+        .Where(static match => double.TryParse(match.Groups["number"].ValueSpan, CultureInfo.InvariantCulture, out _))
+        .ToLookup(static match => match.Groups["name"].Value, ReadSample);
+
+    /// <summary>Gets the values of a metric.</summary>
+    public IEnumerable<MetricSample> this[string name] => _samples[name];
+
+    /// <summary>Returns the metrics of a server, or why they cannot be read.</summary>
+    public static async Task<(ServerMetrics? Metrics, string Failure)> ReadAsync(Uri server, Connection connection)
     {
+        using var handler = CreateHandler(EndpointAddress.FindSocketFile(server), connection.Tls);
+        using var client = new HttpClient(handler) { MaxResponseContentBufferSize = TextBytesMax, Timeout = Timeout.InfiniteTimeSpan };
+        using var limit = new CancellationTokenSource(connection.Timeout);
+        var root = server.Scheme switch { "unix" => new Uri("http://localhost"), "unixs" => new Uri("https://localhost"), _ => server };
         try
         {
-            using var handler = new SocketsHttpHandler();
-            handler.SslOptions = tls ?? handler.SslOptions;
-            using var client = new HttpClient(handler) { Timeout = AnswerMax };
-            var text = await client.GetStringAsync(new Uri(server, "/metrics"));
-            return
-            [
-                .. text.Split('\n').Where(line => line.Length > 0 && line[0] != '#').Select(line => (Line: line, At: line.LastIndexOf(' ')))
-                    .Where(part => part.At > 0 && double.TryParse(part.Line.AsSpan(part.At), CultureInfo.InvariantCulture, out _))
-                    .Select(part => (part.Line[..part.At], double.Parse(part.Line.AsSpan(part.At), CultureInfo.InvariantCulture))),
-            ];
+            return (new ServerMetrics(await client.GetStringAsync(new Uri(root, "/metrics"), limit.Token)), "");
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or NotSupportedException)
+        catch (HttpRequestException failure)
         {
-            return [];
+            return (null, CallFailure.ReasonOf(failure));
+        }
+        catch (OperationCanceledException)
+        {
+            return (null, "no response in time");
         }
     }
+
+    /// <summary>Returns the sum of a metric's values; null if the server does not have it.</summary>
+    public double? Find(string name) => _samples.Contains(name) ? _samples[name].Sum(static sample => sample.Value) : null;
+
+    private static SocketsHttpHandler CreateHandler(string? socketFile, SslClientAuthenticationOptions? tls)
+    {
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+        handler.SslOptions = tls ?? handler.SslOptions;
+        if (socketFile is not null)
+        {
+            handler.ConnectCallback = (_, cancellationToken) =>
+                Endpoint.ConnectAsync(new UnixDomainSocketEndPoint(socketFile), tls: null, host: "", cancellationToken);
+        }
+
+        return handler;
+    }
+
+    private static MetricSample ReadSample(Match match)
+    {
+        Dictionary<string, string> labels = [];
+        foreach (var (label, text) in match.Groups["label"].Captures.Zip(match.Groups["text"].Captures))
+        {
+            labels[label.Value] = Escape().Replace(text.Value, static escape => escape.Value is @"\n" ? "\n" : escape.Value[1..]);
+        }
+
+        return new MetricSample(labels, double.Parse(match.Groups["number"].ValueSpan, CultureInfo.InvariantCulture));
+    }
+
+    [GeneratedRegex("""^(?<name>\w+)(\{((?<label>\w+)="(?<text>(?>[^"\\]+|\\.)*)",?)*\})? (?<number>\S+)""")]
+    private static partial Regex Sample();
+
+    [GeneratedRegex(@"\\.")]
+    private static partial Regex Escape();
 }

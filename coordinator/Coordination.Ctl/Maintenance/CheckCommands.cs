@@ -84,8 +84,8 @@ internal static class CheckCommands
         return ExitCode.Success;
     }
 
-    private static Task<double?> FindMemoryAsync(Connection connection) =>
-        ServerMetrics.FindAsync(connection.Servers[0].Calls.Address, connection.Tls, "process_resident_memory_bytes");
+    private static async Task<double?> FindMemoryAsync(Connection connection) =>
+        (await ServerMetrics.ReadAsync(connection.Servers[0].Calls.Address, connection)).Metrics?.Find("process_resident_memory_bytes");
 
     private static bool Show(bool isPassed, FormattableString success, FormattableString failure)
     {

@@ -1,11 +1,34 @@
+using Coordination.Replication.Hosting;
+using Coordination.Replication.Repairs;
 using Coordination.Storage.Files;
 using Coordination.Storage.State;
+using Coordination.Storage.Wal;
 
 namespace Coordination.Replication.Directories;
 
 /// <summary>Maintains the data directory of a member that does not run.</summary>
 public static class StoppedMember
 {
+    /// <summary>Reads the identity and the log, and changes nothing.</summary>
+    /// <param name="dataDirectory">The data directory.</param>
+    /// <exception cref="DataDirectoryException">
+    /// A node uses the directory, it is no data directory, or its log is damaged; the message says why.
+    /// </exception>
+    public static StoredMember Read(string dataDirectory) => Use(
+        dataDirectory,
+        static (path, identity) =>
+        {
+            var log = DamagedLog.Read(path, identity.ClusterId, identity.MemberId);
+            var partitions = log.Partitions.Where(static partition => SoleMember.HasData(partition.Value))
+                .ToDictionary(static partition => partition.Key.Value, static partition => partition.Value);
+            return new StoredMember(
+                identity,
+                partitions.TryGetValue(0, out var first) ? [.. SoleMember.FindMembership(first).Voters.Select(static id => id.Value)] : [],
+                partitions.ToDictionary(static partition => partition.Key, static partition => EndOf(partition.Value)),
+                log.FindDamaged().Count(static entry => !entry.IsSkipped), DataFolders.ReadFreeBytes(path));
+        },
+        whenRunning: ", or examine the running cluster with --endpoints");
+
     /// <summary>Rewrites the stores of all partitions without deleted data.</summary>
     /// <param name="dataDirectory">The data directory.</param>
     /// <exception cref="DataDirectoryException">
@@ -56,6 +79,10 @@ public static class StoppedMember
             throw new DataDirectoryException(failure.Message, failure);
         }
     }
+
+    private static LogEnd EndOf(RecoveredPartition log) => log.Entries is [.., var last]
+        ? new LogEnd(last.Term.Value, last.Index.Value)
+        : new LogEnd(log.Snapshot.Term.Value, log.Snapshot.Index.Value);
 
     /// <summary>
     /// Returns the directories of complete stores that have a database for themselves. Others have names with letters, and the next start

@@ -57,7 +57,7 @@ internal static class SoleMember
             : recovered.Snapshot.Membership;
 
     /// <summary>Returns false for a replica that joined its group and received nothing yet.</summary>
-    private static bool HasData(RecoveredPartition recovered) =>
+    internal static bool HasData(RecoveredPartition recovered) =>
         recovered.Entries.Count > 0 || recovered.Snapshot.Membership.Members.Count > 0;
 
     private static RecoveredPartition TakeOver(WriteAheadLog log, PartitionId partition, RecoveredPartition recovered, ReplicaId member)

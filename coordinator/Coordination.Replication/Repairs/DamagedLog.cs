@@ -22,6 +22,9 @@ public sealed class DamagedLog
         _log = log;
     }
 
+    /// <summary>Gets the content of the log.</summary>
+    internal IReadOnlyDictionary<PartitionId, RecoveredPartition> Partitions => _log.Partitions;
+
     /// <summary>Reads the log without a change.</summary>
     /// <param name="dataDirectory">The absolute path of the data directory.</param>
     /// <param name="clusterId">The id of the cluster.</param>

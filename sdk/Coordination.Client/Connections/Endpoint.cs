@@ -94,7 +94,7 @@ internal sealed class Endpoint : IDisposable
     /// <summary>
     /// Failures here surface in calls as the HTTP client's connection error or timeout, which mean that no request was sent.
     /// </summary>
-    private static async ValueTask<Stream> ConnectAsync(
+    internal static async ValueTask<Stream> ConnectAsync(
         EndPoint server, SslClientAuthenticationOptions? tls, string host, CancellationToken cancellationToken)
     {
         var socket = server is UnixDomainSocketEndPoint

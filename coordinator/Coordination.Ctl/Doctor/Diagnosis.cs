@@ -1,0 +1,91 @@
+using Coordination.Ctl.Printing;
+
+namespace Coordination.Ctl.Doctor;
+
+/// <summary>The result of <c>coordctl doctor</c>.</summary>
+/// <param name="Examined">Lines that say what was examined.</param>
+/// <param name="Findings">The findings, with the critical ones first.</param>
+internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<Finding> Findings)
+{
+    private const string Indent = "          ";
+    private const int Width = 100;
+
+    public static Diagnosis Of(IEnumerable<string> examined, IEnumerable<Finding> findings) =>
+        new([.. examined], [.. findings.OrderByDescending(static finding => finding.IsCritical)]);
+
+    public static Diagnosis Of(Examination cluster) => Of(
+        [
+            $"Members that respond: {cluster.Responding.Count()} of {cluster.Members.Count}."
+            + string.Concat(cluster.Responding.Where(static member => member.Now.Find("etcd_server_is_leader") > 0)
+                .Select(static leader => $" The leader is {leader.Name}.")),
+        ],
+        [
+            .. MemberChecks.Run(cluster), .. SpaceChecks.Run(cluster), .. ClockChecks.Run(cluster), .. SecurityChecks.Run(cluster),
+            .. SpeedChecks.Run(cluster), .. cluster.Proxies.SelectMany(ProxyChecks.Run),
+        ]);
+
+    public Reply ToReply() => new(Write)
+    {
+        Json = GoJson.Object(
+            ("examined", Examined),
+            ("findings", Findings.Select(static finding => GoJson.Object(
+                ("severity", finding.IsCritical ? "critical" : "warning"), ("problem", finding.Problem.ToString()),
+                ("subject", finding.Subject), ("summary", finding.Summary), ("advice", finding.Advice), ("commands", finding.Commands),
+                ("page", finding.Page.Length > 0 ? $"docs/{finding.Page}" : null))))),
+    };
+
+    /// <summary>Names come from servers, and must not control the terminal.</summary>
+    private static string Printable(string text) => string.Concat(text.Select(static letter => char.IsControl(letter) ? '?' : letter));
+
+    private static string Wrap(string text)
+    {
+        List<string> lines = [];
+        foreach (var word in Printable(text).Split(' '))
+        {
+            if (lines.Count > 0 && lines[^1].Length + word.Length < Width)
+            {
+                lines[^1] += $" {word}";
+            }
+            else
+            {
+                lines.Add(word);
+            }
+        }
+
+        return string.Join($"\n{Indent}", lines);
+    }
+
+    private static void Write(OutputBuffer output, Finding finding)
+    {
+        var (severity, color) = finding.IsCritical ? ("CRITICAL  ", CellColor.Red) : ("WARNING   ", CellColor.Yellow);
+        output.Line().Text(Terminal.HasColors ? $"\u001b[{(int)color}m{severity}\u001b[0m" : severity).Line(Wrap(finding.Summary))
+            .Text(Indent).Line(Wrap(finding.Advice));
+        foreach (var command in finding.Commands)
+        {
+            output.Line($"{Indent}    {Printable(command)}");
+        }
+
+        if (finding.Page.Length > 0)
+        {
+            output.Line($"{Indent}More: docs/{finding.Page}");
+        }
+    }
+
+    private void Write(OutputBuffer output)
+    {
+        foreach (var line in Examined)
+        {
+            output.Line(Printable(line));
+        }
+
+        foreach (var finding in Findings)
+        {
+            Write(output, finding);
+        }
+
+        if (Findings.Count == 0)
+        {
+            output.Line("No problem was found.");
+        }
+    }
+}

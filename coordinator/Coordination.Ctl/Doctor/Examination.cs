@@ -1,0 +1,122 @@
+using Coordination.Ctl.Connections;
+using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
+using Grpc.Core;
+using static Coordination.Protocol.V1.Partitions;
+
+namespace Coordination.Ctl.Doctor;
+
+/// <summary>
+/// What the servers of a cluster report. Most of it comes from metrics, because these need neither a leader nor a user.
+/// </summary>
+/// <param name="Members">All members, or the servers of <c>--endpoints</c> if the list of members cannot be read.</param>
+internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
+{
+    /// <summary>Gets why the list of members cannot be read; null if it was.</summary>
+    public string? ListFailure { get; init; }
+
+    /// <summary>Gets the partitions; none if they cannot be listed.</summary>
+    public IReadOnlyList<Partition> Partitions { get; init; } = [];
+
+    public IReadOnlyList<ObservedServer> Proxies { get; init; } = [];
+
+    public IEnumerable<ObservedServer> Responding => Members.Where(static member => member.Responds);
+
+    /// <summary>Observes all members and the given proxies for some time.</summary>
+    public static async Task<Examination> RunAsync(Connection connection, IEnumerable<(string Name, Uri Address)> proxies, TimeSpan time)
+    {
+        var (listing, members, listFailure) = await ListMembersAsync(connection);
+        var observedMembers = Task.WhenAll(listFailure is null
+            ? members.Select(member => ObserveAsync(member, connection, time))
+            : connection.Servers.Select(server => ObserveAsync(new ObservedServer(server.Name), server.Calls.Address, connection, time)));
+        var observedProxies = Task.WhenAll(proxies.Select(
+            proxy => ObserveAsync(new ObservedServer(proxy.Name), proxy.Address, connection, time)));
+        var partitions = listing is null ? [] : await ListPartitionsAsync(connection, listing);
+        return new Examination(await observedMembers)
+        {
+            ListFailure = listFailure,
+            Partitions = partitions,
+            Proxies = await observedProxies,
+        };
+    }
+
+    /// <summary>Returns the name of the member with an id from a metric.</summary>
+    public string NameOf(string id) => Members.FirstOrDefault(member => member.Id == id)?.Name ?? $"member {id}";
+
+    /// <summary>Asks all servers at once, because one that hangs would use up the time.</summary>
+    private static async Task<(ServerEndpoint? Server, IReadOnlyList<Member> Members, string? Failure)> ListMembersAsync(
+        Connection connection)
+    {
+        string? failure = null;
+        var calls = connection.Servers.Select(async server => (
+            Server: server, List: await connection.CallAsync(server, static (calls, call) => calls.Cluster.MemberListAsync(new(), call))));
+        await foreach (var call in Task.WhenEach(calls))
+        {
+            try
+            {
+                var (server, list) = await call;
+                return (server, list.Members, null);
+            }
+            catch (RpcException error)
+            {
+                failure ??= ErrorText.Of(error);
+            }
+        }
+
+        return (null, [], failure);
+    }
+
+    private static async Task<IReadOnlyList<Partition>> ListPartitionsAsync(Connection connection, ServerEndpoint server)
+    {
+        try
+        {
+            return (await connection.CallAsync(
+                server, static (calls, call) => new PartitionsClient(calls.Calls).ListPartitionsAsync(new(), call))).Partitions;
+        }
+        catch (RpcException)
+        {
+            // The metrics still show the partitions that have a replica on a running member.
+            return [];
+        }
+    }
+
+    private static async Task<ObservedServer> ObserveAsync(Member member, Connection connection, TimeSpan time)
+    {
+        var server = new ObservedServer(member.Name.Length > 0 ? member.Name : $"member {member.ID:x}")
+        {
+            Member = member,
+            Failure = "it has no client URL",
+        };
+        string[] urls = [.. member.ClientURLs, .. member.StatusURLs];
+        foreach (var url in urls.TakeWhile(_ => !server.Responds))
+        {
+            server = await ObserveAsync(server, ConnectionSettings.ReadAddresses(url, hasTls: false)[0].Address, connection, time);
+        }
+
+        return server;
+    }
+
+    private static async Task<ObservedServer> ObserveAsync(ObservedServer server, Uri address, Connection connection, TimeSpan time)
+    {
+        var (before, failure) = await ServerMetrics.ReadAsync(address, connection);
+        if (before is null)
+        {
+            return server with { Failure = failure };
+        }
+
+        var began = TimeProvider.System.GetTimestamp();
+        await Task.Delay(time);
+        var asked = DateTimeOffset.UtcNow;
+        (var now, failure) = await ServerMetrics.ReadAsync(address, connection);
+        return now is null
+            ? server with { Failure = failure }
+            : server with
+            {
+                Failure = null,
+                Before = before,
+                Now = now,
+                Interval = TimeProvider.System.GetElapsedTime(began),
+                ReadAt = (asked, DateTimeOffset.UtcNow),
+            };
+    }
+}

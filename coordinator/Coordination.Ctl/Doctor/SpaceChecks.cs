@@ -1,0 +1,114 @@
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Overview;
+using Coordination.Ctl.Printing;
+
+namespace Coordination.Ctl.Doctor;
+
+/// <summary>Finds alarms, and disks, quotas and memory that are full or soon will be.</summary>
+internal static class SpaceChecks
+{
+    private const double NearlyFull = 0.8;
+    private const string FullDisk = "runbooks/full-disk.md";
+    private const string Disarm = "coordctl alarm disarm";
+    private const string Defragment = "coordctl defrag --cluster --command-timeout=10m";
+    private const string MoreMemory =
+        "Give the member more memory (--memory-limit-bytes, or the limit of its container), and restart it. Or delete keys, and compact "
+        + "their history.";
+
+    private static readonly TimeSpan WarnedBefore = TimeSpan.FromDays(3);
+
+    public static IEnumerable<Finding> Run(Examination cluster)
+    {
+        ObservedServer[] shortOfMemory = [.. cluster.Responding.Where(static member => MemoryUsedBy(member) > NearlyFull)];
+        var alarms = cluster.Responding.SelectMany(static member => member.Now["coordination_partition_alarm"])
+            .Where(static alarm => alarm.Value > 0).Select(static alarm => (alarm["partition"], alarm["alarm"])).Distinct();
+        return
+        [
+            .. cluster.Responding.Where(static member => member.Now.Find("coordination_disk_full") > 0).Select(DiskIsFull),
+            .. shortOfMemory.Select(MemoryIsNearlyFull),
+            .. alarms.Select(alarm => Describe(alarm.Item1, alarm.Item2, isMemoryShort: shortOfMemory.Length > 0)),
+            .. FindNearQuota(cluster),
+            .. cluster.Responding.SelectMany(Predict),
+        ];
+    }
+
+    private static double? MemoryUsedBy(ObservedServer member) =>
+        member.Now.Find("coordination_state_memory_bytes") / member.Now.Find("coordination_state_memory_limit_bytes");
+
+    private static string Percent(double? share) => $"{(int)(100 * share ?? 0)}%";
+
+    private static string Compact(string partition) => $"coordctl partitions compact {ShellWords.Quote(partition)}";
+
+    private static Finding DiskIsFull(ObservedServer member) => Finding.Critical(
+        Problem.CoordinatorDiskIsFull, member.Name,
+        $"The disk of {member.Name} is full. If the disks of a majority are full, the cluster refuses writes.",
+        "Make the disk larger, or delete other files on it, but none in the data directory. The member needs no restart.") with
+    {
+        Page = FullDisk,
+    };
+
+    private static Finding MemoryIsNearlyFull(ObservedServer member) => Finding.Critical(
+        Problem.CoordinatorMemoryIsNearlyFull, member.Name,
+        $"The keys use {Percent(MemoryUsedBy(member))} of the memory that {member.Name} has for them. At 100%, the cluster refuses writes.",
+        MoreMemory) with
+    {
+        Page = FullDisk,
+    };
+
+    private static Finding Describe(string partition, string alarm, bool isMemoryShort)
+    {
+        var refuses = $"{(partition == "0" ? "The cluster" : $"Partition {partition}")} refuses writes";
+        var (reason, advice, commands, page) = (alarm, isMemoryShort) switch
+        {
+            ("CORRUPT", _) => (
+                "the data of a member differ from the others",
+                "The first command names that member. Stop it, run the second one, and replace the member:",
+                new[] { "coordctl alarm list", Disarm }, "operations.md"),
+            (_, true) => ("the memory of a member was full", "First make space in its memory. Then end the alarm:", [Disarm], FullDisk),
+            _ => (
+                "its quota or the memory of a member was full",
+                "Remove the history, and end the alarm. If it returns, delete keys or raise --quota-backend-bytes:",
+                [Compact(partition), Defragment, Disarm], FullDisk),
+        };
+        return Finding.Critical(Problem.CoordinatorRefusesWrites, "", $"{refuses}, because {reason} (alarm {alarm}).", advice) with
+        {
+            Commands = commands,
+            Page = page,
+        };
+    }
+
+    /// <summary>All replicas of a partition have about the same size, so only the fullest one is reported.</summary>
+    private static IEnumerable<Finding> FindNearQuota(Examination cluster) =>
+        from member in cluster.Responding
+        let quota = member.Now.Find("etcd_server_quota_backend_bytes")
+        from size in member.Now["coordination_partition_size_bytes"]
+        where quota > 0 && size.Value / quota > NearlyFull
+        group (Member: member.Name, Share: size.Value / quota) by size["partition"] into partition
+        let fullest = partition.MaxBy(static replica => replica.Share)
+        select Finding.Critical(
+            partition.Key == "0" ? Problem.CoordinatorStoreIsNearlyFull : Problem.CoordinatorPartitionIsNearlyFull, fullest.Member,
+            $"{(partition.Key == "0" ? "The store" : $"Partition {partition.Key}")} uses {Percent(fullest.Share)} of its quota on "
+            + $"{fullest.Member}. At 100%, it refuses writes.",
+            "Raise --quota-backend-bytes, delete keys, or remove the history:") with
+        {
+            Commands = [Compact(partition.Key), Defragment],
+            Page = FullDisk,
+        };
+
+    private static IEnumerable<Finding> Predict(ObservedServer member) =>
+        from left in member.Now["coordination_full_in_seconds"]
+        where left.Value < WarnedBefore.TotalSeconds
+        select Finding.Warning(
+            Problem.CoordinatorWillBeFull, member.Name,
+            $"At today's rate, the {left["resource"]} of {member.Name} is full in {Ages.Format(TimeSpan.FromSeconds(left.Value))}.",
+            left["resource"] switch
+            {
+                "disk" => $"It has {ByteSize.Format((long)(member.Now.Find("coordination_disk_free_bytes") ?? 0))} left. Find what "
+                    + "grows on it, or make it larger.",
+                "memory" => MoreMemory,
+                _ => "Let the members remove old history with --auto-compaction-retention=1h, or raise --quota-backend-bytes.",
+            }) with
+        {
+            Page = FullDisk,
+        };
+}

@@ -1,0 +1,90 @@
+using System.Globalization;
+using Coordination.Ctl.Connections;
+
+namespace Coordination.Ctl.Doctor;
+
+/// <summary>Finds slow disks and members, frequent elections, and requests that fail.</summary>
+internal static class SpeedChecks
+{
+    private const string Syncs = "etcd_disk_wal_fsync_duration_seconds";
+    private const string FasterDisk = "Find what else uses its disk, or move its log to a faster one with --wal-dir.";
+    private const double SlowSyncSeconds = 0.5;
+    private const double NoticeableSyncSeconds = 0.02;
+    private const int SlowerTimes = 5;
+    private const int LagEntriesMax = 10_000;
+    private const int LeaderChangesMin = 4;
+
+    private static readonly TimeSpan LeaderChangesPeriod = TimeSpan.FromMinutes(15);
+
+    public static IEnumerable<Finding> Run(Examination cluster) =>
+    [
+        .. cluster.Responding.Where(HasSlowSyncs).Select(static member => Finding.Warning(
+            Problem.CoordinatorDiskIsSlow, member.Name,
+            $"More than 1% of the log writes of {member.Name} take over half a second. Clients wait for them.", FasterDisk)),
+        .. FindSlowerDisks(cluster),
+        .. FindBehind(cluster),
+        .. cluster.Responding.Where(ChangesLeaderOften).Take(1).Select(static _ => Finding.Warning(
+            Problem.CoordinatorChangesLeaderOften, "", "The leader changes often. Writes wait during each election.",
+            "Check the disks, processors and network of the members. Each of them can delay heartbeats.")),
+        .. cluster.Responding.SelectMany(FindFailures),
+    ];
+
+    private static bool HasSlowSyncs(ObservedServer member)
+    {
+        // A bucket also counts all shorter times.
+        var limit = member.Now[$"{Syncs}_bucket"].Select(static bucket => bucket["le"]).FirstOrDefault(
+            static limit => double.TryParse(limit, CultureInfo.InvariantCulture, out var seconds) && seconds >= SlowSyncSeconds);
+        return limit is not null
+            && member.IncreaseOf($"{Syncs}_bucket", bucket => bucket["le"] == limit) < 0.99 * member.IncreaseOf($"{Syncs}_count");
+    }
+
+    private static IEnumerable<Finding> FindSlowerDisks(Examination cluster)
+    {
+        var disks = cluster.Responding.Where(static member => member.IncreaseOf($"{Syncs}_count") > 0)
+            .Select(static member => (member.Name, Seconds: member.IncreaseOf($"{Syncs}_sum") / member.IncreaseOf($"{Syncs}_count")))
+            .OrderBy(static disk => disk.Seconds).ToList();
+        return
+            from disk in disks
+            let usual = disks[(disks.Count - 1) / 2].Seconds
+            where disk.Seconds > NoticeableSyncSeconds && disk.Seconds > SlowerTimes * usual
+            select Finding.Warning(
+                Problem.CoordinatorMemberIsSlow, disk.Name,
+                $"A log write takes {(int)(1000 * disk.Seconds)} ms on {disk.Name}, and {(int)Math.Ceiling(1000 * usual)} ms on the other "
+                + "members. Clients notice it when another member fails.",
+                FasterDisk);
+    }
+
+    private static IEnumerable<Finding> FindBehind(Examination cluster) =>
+        from leader in cluster.Responding
+        from lag in leader.Now["coordination_partition_lag_entries"]
+        where lag.Value > LagEntriesMax && cluster.Responding.Any(member => member.Id == lag["To"])
+        let name = cluster.NameOf(lag["To"])
+        select Finding.Warning(
+            Problem.CoordinatorMemberIsSlow, name, $"{name} is {(long)lag.Value} changes behind in partition {lag["partition"]}.",
+            "Wait if it has just started. Otherwise check its disk, processors and network.");
+
+    /// <summary>A member counts changes since its start, so the average since then stands for the last minutes.</summary>
+    private static bool ChangesLeaderOften(ObservedServer member)
+    {
+        const string Changes = "etcd_server_leader_changes_seen_total";
+        var running = member.Now.Find(ClockChecks.Metric) - member.Now.Find("process_start_time_seconds") ?? double.MaxValue;
+        return member.IncreaseOf(Changes) > 1
+            || member.Now.Find(Changes) / Math.Max(1, running / LeaderChangesPeriod.TotalSeconds) >= LeaderChangesMin;
+    }
+
+    private static IEnumerable<Finding> FindFailures(ObservedServer member)
+    {
+        const string Calls = "grpc_server_handled_total";
+        return
+            from method in member.Now[Calls].Where(HasFailed).Select(static call => call["grpc_method"]).Distinct()
+            let failed = member.IncreaseOf(Calls, call => call["grpc_method"] == method && HasFailed(call))
+            let all = member.IncreaseOf(Calls, call => call["grpc_method"] == method)
+            where failed > 0.05 * all
+            select Finding.Warning(
+                Problem.CoordinatorRequestsFail, member.Name, $"{(long)failed} of {(long)all} {method} calls on {member.Name} failed.",
+                "Correct the other findings first. If there are none, read the log of the member.");
+    }
+
+    private static bool HasFailed(MetricSample call) => call["grpc_service"].StartsWith("etcdserverpb", StringComparison.Ordinal)
+        && call["grpc_code"] is "Unknown" or "Internal" or "Unavailable" or "DataLoss" or "DeadlineExceeded";
+}

@@ -1,0 +1,140 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Coordination.Ctl.Connections;
+using Coordination.Ctl.Doctor;
+using Coordination.Ctl.Printing;
+using Coordination.Protocol.Etcd;
+
+namespace Coordination.Ctl.Tests.Doctor;
+
+/// <summary>Gives the doctor the metrics of three members and a proxy. Each case changes those of one server.</summary>
+public sealed partial class DiagnosisTests
+{
+    private const string Syncs = "etcd_disk_wal_fsync_duration_seconds";
+    private const string Calls = """grpc_server_handled_total{grpc_service="etcdserverpb.KV",grpc_method="Put",""";
+    private static readonly DateTimeOffset Now = DateTimeOffset.FromUnixTimeSeconds(1_000_000);
+
+    /// <summary>For each alert: the metrics that cause it, and a part of the summary.</summary>
+    private static readonly Dictionary<string, (string Metrics, string Summary)> Alerts = new()
+    {
+        ["CoordinatorHasNoLeader"] = ("etcd_server_has_leader 0", "a has no leader"),
+        ["CoordinatorMemberDisconnected"] = ("""etcd_network_active_peers{Local="1",Remote="2"} 0""", "a cannot connect to b"),
+        ["CoordinatorChangesLeaderOften"] = ("etcd_server_leader_changes_seen_total 4\nprocess_start_time_seconds 999400", "often"),
+        ["CoordinatorPartitionHasNoLeader"] = ("""coordination_partition_has_leader{partition="2"} 0""", "Partition 2 has no leader"),
+        ["CoordinatorRefusesWrites"] = ("""coordination_partition_alarm{partition="0",alarm="CORRUPT"} 1""", "differ from the others"),
+        ["CoordinatorDiskIsFull"] = ("coordination_disk_full 1", "The disk of a is full"),
+        ["CoordinatorStoreIsNearlyFull"] = (
+            "etcd_server_quota_backend_bytes 100\ncoordination_partition_size_bytes{partition=\"0\"} 81", "The store uses 81%"),
+        ["CoordinatorPartitionIsNearlyFull"] = (
+            "etcd_server_quota_backend_bytes 100\ncoordination_partition_size_bytes{partition=\"1\"} 90", "Partition 1 uses 90%"),
+        ["CoordinatorMemoryIsNearlyFull"] = ("coordination_state_memory_bytes 85\ncoordination_state_memory_limit_bytes 100", "85%"),
+        ["CoordinatorWillBeFull"] = ("""coordination_full_in_seconds{resource="disk"} 180000""", "the disk of a is full in 2d2h"),
+        ["CoordinatorDiskIsSlow"] = ($$"""{{Syncs}}_bucket{le="0.512"} 98""", "log writes of a"),
+        ["CoordinatorMemberIsSlow"] = ($"{Syncs}_sum 5", "50 ms on a, and 2 ms on the other"),
+        ["CoordinatorRequestsFail"] = ($"{Calls}grpc_code=\"OK\"}} 9\n{Calls}grpc_code=\"Unavailable\"}} 1", "1 of 10 Put calls"),
+        ["CoordinatorClockDiffers"] = ("coordination_clock_seconds 999910", "The clock of a is 1m29s behind"),
+        ["CoordinatorCertificateExpires"] = ("""coordination_certificate_expiry_seconds{file="a,\"b\""} 996400""", "a,\"b\" of a expired"),
+        ["CoordinatorAuthorityExpires"] = (
+            """coordination_authority_expiry_seconds{file="ca.pem",subject="CN=ca"} 5320000""", "CN=ca in ca.pem of a expires in 50d"),
+        ["CoordinatorSignInsFail"] = ("coordination_failed_sign_ins_total 4", "4 sign-ins in 3s"),
+        ["CoordinatorAuditLogIsIncomplete"] = ("coordination_audit_lost_total 1", "audit log"),
+        ["ProxyRequestsFail"] = ("""coordination_proxy_requests_total{service="web",code="503"} 2""", "2 of 2 requests for web"),
+        ["ProxyRegistryLostInstances"] = ("""coordination_proxy_kept_instances{registry="main"} 3""", "3 instances"),
+        ["ProxyCertificateExpires"] = ("""coordination_proxy_certificate_expiry_seconds{certificate="shop"} 1086400""", "expires in 1d"),
+    };
+
+    public static TheoryData<string> AlertNames => [.. Alerts.Keys];
+
+    [Fact]
+    public void The_doctor_knows_every_alert() => Assert.Equal(
+        AlertName().Matches(RepositoryFile.Read("monitoring/prometheus/alerts.yml")).Select(static alert => alert.Value).Order(),
+        Alerts.Keys.Append(nameof(Problem.CoordinatorsAreDown)).Order());
+
+    [Theory, MemberData(nameof(AlertNames))]
+    public void The_cause_of_an_alert_gives_one_finding(string alert)
+    {
+        var (metrics, summary) = Alerts[alert];
+        var isProxy = alert.StartsWith("Proxy", StringComparison.Ordinal);
+        var finding = Assert.Single(Diagnosis.Of(
+            new Examination([Member(1, isProxy ? "" : metrics), Member(2), Member(3)]) { Proxies = [Member(4, isProxy ? metrics : "")] })
+            .Findings);
+
+        Assert.Equal(alert, finding.Problem.ToString());
+        Assert.Contains(summary, finding.Summary, StringComparison.Ordinal);
+        Assert.True(finding.Page.Length == 0 || RepositoryFile.Read($"docs/{finding.Page}").Length > 0);
+    }
+
+    [Fact]
+    public void A_healthy_cluster_has_no_finding() => Assert.Equal(
+        "Members that respond: 3 of 3. The leader is b.\nNo problem was found.\n",
+        Print(Member(1), Member(2, "etcd_server_is_leader 1"), Member(3)));
+
+    [Fact]
+    public void No_member_is_replaced_without_a_majority()
+    {
+        Assert.Equal([Problem.MemberIsDown], ProblemsOf(Member(1), Member(2), Down(3)));
+        Assert.Equal([Problem.MajorityIsLost], ProblemsOf(Member(1), Down(2), Down(3)));
+        Assert.Equal([Problem.CoordinatorsAreDown], ProblemsOf(Down(1), Down(2), Down(3)));
+    }
+
+    [Fact]
+    public void A_member_that_only_this_machine_cannot_reach_is_not_down() => Assert.Equal(
+        [Problem.NotExamined, Problem.MemberIsDown],
+        ProblemsOf(Member(1, """etcd_network_active_peers{Local="1",Remote="2"} 1"""), Down(2), Down(3)));
+
+    [Fact]
+    public void A_slow_response_is_no_wrong_clock() => Assert.Empty(
+        ProblemsOf(Member(1) with { ReadAt = (Now.AddSeconds(-30), Now.AddSeconds(30)) }, Member(2), Member(3)));
+
+    [Fact]
+    public void This_machine_is_named_if_the_members_agree()
+    {
+        const string Ahead = "coordination_clock_seconds 1003600";
+        var finding = Assert.Single(Diagnosis.Of(new Examination([Member(1, Ahead), Member(2, Ahead), Member(3, Ahead)])).Findings);
+
+        Assert.StartsWith("The clock of this machine is 1h0m behind that of a.", finding.Summary, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_name_of_a_member_stays_text_in_commands_and_on_the_terminal()
+    {
+        var down = Down(3);
+        down.Member!.Name = "it's $(x)\u001b[2J";
+
+        Assert.Contains(@"-- 'it'\''s $(x)?[2J'" + "\n", Print(Member(1), Member(2), down), StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<Problem> ProblemsOf(params ObservedServer[] members) =>
+        Diagnosis.Of(new Examination(members)).Findings.Select(static finding => finding.Problem);
+
+    private static string Print(params ObservedServer[] members)
+    {
+        var output = new OutputBuffer();
+        Diagnosis.Of(new Examination(members)).ToReply().Simple(output);
+        return Encoding.UTF8.GetString(output.Written);
+    }
+
+    private static ObservedServer Down(ulong id) => new(Member(id).Name) { Member = Member(id).Member, Failure = "Connection refused" };
+
+    /// <summary>Returns a healthy member with some other metrics. All its counters were 0 at the first reading.</summary>
+    private static ObservedServer Member(ulong id, string changed = "")
+    {
+        string[] healthy = ["coordination_clock_seconds 1000000", "etcd_server_has_leader 1", $"{Syncs}_count 100", $"{Syncs}_sum 0.2"];
+        string[] lines = [.. changed.Split('\n').Concat(healthy).DistinctBy(static line => line.Split(' ')[0])];
+        var name = $"{(char)('a' + id - 1)}";
+        return new ObservedServer(name)
+        {
+            Member = new Member { ID = id, Name = name, PeerURLs = { $"http://{name}:2380" } },
+            Before = new ServerMetrics(string.Join('\n', lines.Where(static line => !Counter().IsMatch(line)))),
+            Now = new ServerMetrics(string.Join('\n', lines)),
+            Interval = TimeSpan.FromSeconds(3),
+            ReadAt = (Now.AddMilliseconds(-10), Now),
+        };
+    }
+
+    [GeneratedRegex(@"(?<=- alert: )\w+")]
+    private static partial Regex AlertName();
+
+    [GeneratedRegex(@"_(total|count|sum|bucket)\b")]
+    private static partial Regex Counter();
+}
