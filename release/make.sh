@@ -10,7 +10,8 @@ release/make.sh [OPTION...] [PART...]
 
 Parts (all by default):
   packages             NuGet packages, .NET tools and templates
-  programs             coordinator and coordctl, compiled natively for Linux; needs gcc for each architecture
+  programs             coordinator and coordctl, compiled natively for Linux, as archives and Debian packages; needs dpkg-deb,
+                       and gcc for each architecture
   images               container images of the coordinator and the proxy, as files for `docker load`
 
 Options:
@@ -70,6 +71,7 @@ make_programs() {
             "$work/$name"
         tar --create --directory "$work" --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner \
             --mode=go=rX "$name" | gzip --no-name > "$output/programs/$name.tar.gz"
+        coordinator/packaging/debian/make.sh "$work/$name" "$version" "$output/programs"
     done
 }
 
@@ -111,6 +113,7 @@ for architecture in "${architectures[@]}"; do
     fi
 done
 
+if [[ ${parts[*]} == *programs* ]] && ! command -v dpkg-deb > /dev/null; then fail "The Debian packages need dpkg-deb. Install dpkg."; fi
 version=${version:-$(cd "$root" && find_version)}
 for part in "${parts[@]}"; do
     if compgen -G "$output/$part/*" > /dev/null; then fail "$output/$part is not empty. Remove it, or choose another --output."; fi

@@ -1,0 +1,106 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: coordinator
+spec:
+  # Another number needs another ETCD_INITIAL_CLUSTER, and in a running cluster "coordctl member add" or "remove".
+  replicas: 3
+  serviceName: coordinator-members
+  # No member is ready without a majority, so they start together. Upgrades still go one member at a time.
+  podManagementPolicy: Parallel
+  minReadySeconds: 10
+  selector:
+    matchLabels: { app.kubernetes.io/name: coordinator }
+  template:
+    metadata:
+      labels: { app.kubernetes.io/name: coordinator }
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 40
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654
+        runAsGroup: 1654
+        fsGroup: 1654
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      # Members are on different machines, and in different zones, as far as there are enough of them.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: coordinator }
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: coordinator }
+      containers:
+        - name: coordinator
+          image: coordinator
+          envFrom:
+            - configMapRef: { name: coordinator }
+          env:
+            - name: ETCD_NAME
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+            - { name: DOMAIN, value: coordinator-members.$(NAMESPACE).svc }
+            - name: ETCD_INITIAL_CLUSTER
+              value: "coordinator-0=https://coordinator-0.$(DOMAIN):2380,\
+                coordinator-1=https://coordinator-1.$(DOMAIN):2380,\
+                coordinator-2=https://coordinator-2.$(DOMAIN):2380"
+            - { name: ETCD_INITIAL_ADVERTISE_PEER_URLS, value: "https://$(ETCD_NAME).$(DOMAIN):2380" }
+            - { name: ETCD_ADVERTISE_CLIENT_URLS, value: "https://$(ETCD_NAME).$(DOMAIN):2379" }
+            - { name: ETCD_LISTEN_CLIENT_URLS, value: "https://0.0.0.0:2379" }
+            - { name: ETCD_LISTEN_PEER_URLS, value: "https://0.0.0.0:2380" }
+            - { name: ETCD_LISTEN_METRICS_URLS, value: "http://0.0.0.0:2381" }
+            - { name: ETCD_DATA_DIR, value: /home/app/data }
+            - { name: ETCD_CERT_FILE, value: /tls/tls.crt }
+            - { name: ETCD_KEY_FILE, value: /tls/tls.key }
+            - { name: ETCD_TRUSTED_CA_FILE, value: /tls/ca.crt }
+            - { name: ETCD_CLIENT_CERT_AUTH, value: "true" }
+            - { name: ETCD_PEER_CERT_FILE, value: /tls/tls.crt }
+            - { name: ETCD_PEER_KEY_FILE, value: /tls/tls.key }
+            - { name: ETCD_PEER_TRUSTED_CA_FILE, value: /tls/ca.crt }
+            - { name: ETCD_PEER_CLIENT_CERT_AUTH, value: "true" }
+            # DNS learns the address of a new pod late, so members know each other by the common name instead.
+            - { name: ETCD_PEER_CERT_ALLOWED_CN, value: coordinator member }
+            - { name: ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION, value: "true" }
+          ports:
+            - { name: client, containerPort: 2379 }
+            - { name: peer, containerPort: 2380 }
+            - { name: metrics, containerPort: 2381 }
+          # A start can take long: it recovers the data, and the first one waits for the other members.
+          startupProbe:
+            httpGet: { path: /livez, port: metrics }
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 900
+          livenessProbe:
+            httpGet: { path: /livez, port: metrics }
+            timeoutSeconds: 10
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: { path: /readyz, port: metrics }
+            periodSeconds: 2
+            timeoutSeconds: 5
+          # The member serves until the service sends it no new connections.
+          lifecycle:
+            preStop:
+              sleep: { seconds: 5 }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /home/app }
+            - { name: tls, mountPath: /tls, readOnly: true }
+      volumes:
+        # The keys are those that cert-manager writes. Members load renewed files without a restart.
+        - name: tls
+          secret: { secretName: coordinator-tls, defaultMode: 0440 }
+  volumeClaimTemplates:
+    - metadata: { name: data }
