@@ -57,6 +57,9 @@ internal sealed class PartitionPictures(ClusterMembers members, IReplicaRequests
             replica.Term = report.Term;
             replica.CommittedIndex = report.CommittedIndex;
             replica.AppliedIndex = report.AppliedIndex;
+            replica.Revision = report.Revision;
+            replica.KeyCount = report.KeyCount;
+            replica.SizeBytes = report.SizeBytes;
         }
         catch (MemberUnreachableException exception)
         {

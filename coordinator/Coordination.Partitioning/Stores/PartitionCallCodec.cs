@@ -93,6 +93,9 @@ internal static class PartitionCallCodec
         writer.WriteUInt64(report.AppliedIndex);
         writer.WriteUInt64(report.CommittedIndex);
         writer.WriteBool(report.IsLearner);
+        writer.WriteInt64(report.Revision);
+        writer.WriteInt64(report.KeyCount);
+        writer.WriteInt64(report.SizeBytes);
         writer.Flush();
         return output.WrittenSpan.ToArray();
     }
@@ -143,8 +146,13 @@ internal static class PartitionCallCodec
     public static ReplicaReport DecodeReport(ReadOnlyMemory<byte> answer)
     {
         var reader = new FieldReader(PayloadOf(answer).ToArray());
-        return new ReplicaReport(
+        var report = new ReplicaReport(
             reader.ReadUInt64(), reader.ReadFixed64(), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadBool());
+
+        // Earlier releases do not send the rest, and ignore it.
+        return reader.Remaining == 0
+            ? report
+            : report with { Revision = reader.ReadInt64(), KeyCount = reader.ReadInt64(), SizeBytes = reader.ReadInt64() };
     }
 
     /// <summary>Decodes the last entry of a log.</summary>

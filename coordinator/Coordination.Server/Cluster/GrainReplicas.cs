@@ -41,8 +41,14 @@ internal sealed class GrainReplicas(PartitionHost store, ReplicaLifecycle replic
     /// <inheritdoc/>
     public ReplicaReport GetReport(uint partition)
     {
-        var status = Find(partition).GetStatus();
-        return new ReplicaReport(status.Term, status.Leader, status.AppliedIndex, status.CommittedIndex, status.IsLearner);
+        var replica = Find(partition);
+        var status = replica.GetStatus();
+        return new ReplicaReport(status.Term, status.Leader, status.AppliedIndex, status.CommittedIndex, status.IsLearner)
+        {
+            Revision = replica.View.Revision,
+            KeyCount = replica.View.KeyCount,
+            SizeBytes = replica.SizeBytes,
+        };
     }
 
     private PartitionReplica Find(uint partition) =>

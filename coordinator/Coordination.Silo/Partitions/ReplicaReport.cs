@@ -14,4 +14,17 @@ public sealed record ReplicaReport(
     [property: Id(1)] ulong Leader,
     [property: Id(2)] ulong AppliedIndex,
     [property: Id(3)] ulong CommittedIndex,
-    [property: Id(4)] bool IsLearner);
+    [property: Id(4)] bool IsLearner)
+{
+    /// <summary>Gets the revision of the data. It is 0, like the next two, in the report of an earlier release.</summary>
+    [Id(5)]
+    public long Revision { get; init; }
+
+    /// <summary>Gets the number of keys.</summary>
+    [Id(6)]
+    public long KeyCount { get; init; }
+
+    /// <summary>Gets the size that counts against the quota.</summary>
+    [Id(7)]
+    public long SizeBytes { get; init; }
+}

@@ -9,6 +9,7 @@ public sealed class PartitionCommandTests(SharedServer server) : IClassFixture<S
         await Run("put", "orders/1", "v");
         var row = (await Run("partitions")).Split('\n')[1].Split('\t');
         Assert.Equal(["1", "orders/", "serving"], row[..3]);
+        Assert.Equal(("1", "0"), (row[8], row[10]));
 
         Assert.Equal($"{row[3]} leads partition 1\n", await Run("partitions", "move-leader", "1", row[3]));
         Assert.Matches("^compacted revision [0-9]+ of partition 1\n$", await Run("partitions", "compact", "1"));
@@ -16,6 +17,27 @@ public sealed class PartitionCommandTests(SharedServer server) : IClassFixture<S
         await Run("del", "orders/1");
         Assert.Equal("partition 1 dropped\n", await Run("partitions", "drop", "1"));
         Assert.Equal("Error: coordination: there is no partition 1\n", await Fail("partitions", "compact", "1"));
+    }
+
+    [Fact]
+    public async Task The_list_shows_the_size_and_the_writes()
+    {
+        string[] row;
+        do
+        {
+            // On a busy machine, no put may end while the command counts.
+            var listing = Run("partitions");
+            while (!listing.IsCompleted)
+            {
+                await Run("put", "busy", "v");
+            }
+
+            row = (await listing).Split('\n')[0].Split('\t');
+        }
+        while (row[10] == "0");
+
+        Assert.Matches("^1 [0-9.]+ [kM]?B [0-9]+$", string.Join(' ', row[8..]));
+        Assert.EndsWith("B\t-", (await Run("partitions", "--observe=0s")).Split('\n')[0], StringComparison.Ordinal);
     }
 
     [Theory]

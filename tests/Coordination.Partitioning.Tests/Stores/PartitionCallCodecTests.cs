@@ -43,9 +43,13 @@ public sealed class PartitionCallCodecTests
     public void An_answer_about_a_replica_has_these_bytes()
     {
         var report = new ReplicaReport(3, 0x0102030405060708, 300, 301, IsLearner: true);
-        var bytes = PartitionCallCodec.Answer(report);
-        Assert.Equal("00030807060504030201AC02AD0201", Convert.ToHexString(bytes));
-        Assert.Equal(report, PartitionCallCodec.DecodeReport(bytes));
+        var withSizes = report with { Revision = 7, KeyCount = 8, SizeBytes = 9 };
+        var bytes = PartitionCallCodec.Answer(withSizes);
+        Assert.Equal("00030807060504030201AC02AD0201070809", Convert.ToHexString(bytes));
+        Assert.Equal(withSizes, PartitionCallCodec.DecodeReport(bytes));
+
+        // Earlier releases send no sizes.
+        Assert.Equal(report, PartitionCallCodec.DecodeReport(bytes.AsMemory(..^3)));
         Assert.Equal(LeadershipMove.TimedOut, PartitionCallCodec.DecodeMove(PartitionCallCodec.Answer(LeadershipMove.TimedOut)));
         Assert.Equal((9, 10), ((byte)PartitionCallKind.ReplicaReport, (byte)PartitionCallKind.TransferLeadership));
     }
