@@ -8,6 +8,7 @@ using Coordination.Ctl.Maintenance;
 using Coordination.Ctl.Members;
 using Coordination.Ctl.Migration;
 using Coordination.Ctl.Overview;
+using Coordination.Ctl.Sizing;
 using Coordination.Ctl.Ui;
 
 namespace Coordination.Ctl;
@@ -53,6 +54,7 @@ internal static class Commands
             QueuesCommand.Command,
             RoleCommands.Command,
             ServicesCommand.Command,
+            SizeCommand.Command,
             SnapshotCommands.Command,
             TopCommand.Command,
             TxnCommand.Command,

@@ -12,6 +12,7 @@ using Coordination.Benchmarks.Raft;
 using Coordination.Benchmarks.Recipes;
 using Coordination.Benchmarks.Shop;
 using Coordination.Benchmarks.Silos;
+using Coordination.Benchmarks.Sites;
 using Coordination.Benchmarks.State;
 using Coordination.Benchmarks.Storage;
 using Coordination.Benchmarks.Web;
@@ -32,6 +33,7 @@ return args switch
     [PlainYarp.Role, var listen, var services] => await PlainYarp.RunAsync(listen, services),
     ["silos", .. var rest] => await SilosCommand.RunAsync(rest),
     ["web", .. var rest] => await WebCommand.RunAsync(rest),
+    ["site", var coordinator] => await SiteCommand.RunAsync(coordinator),
     ["shop"] => await ShopCommand.RunAsync(),
     ["discovery", .. var rest] => await DiscoveryCommand.RunAsync(rest),
     ["console", .. var rest] => await ConsoleCommand.RunAsync(rest),
@@ -48,6 +50,6 @@ static int Usage()
         + "raft | wal [directory] | state [directory] | authority | load [options] | load --help | light COORDINATOR [seconds] | "
         + "history COORDINATOR [seconds] | outage COORDINATOR [options] | copies COORDINATOR [megabytes] | "
         + "partitions COORDINATOR | recipes COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
-        + "web COORDINATOR | shop | discovery COORDINATOR | console COORDINATOR | allocations PID SECONDS");
+        + "web COORDINATOR | shop | site COORDINATOR | discovery COORDINATOR | console COORDINATOR | allocations PID SECONDS");
     return 2;
 }

@@ -1,0 +1,79 @@
+namespace Coordination.Ctl.Sizing;
+
+/// <summary>
+/// Estimates what each of three members needs for a site. The costs are those of the benchmark <c>site</c>; <c>docs/sizing.md</c> has them,
+/// and explains the reserves.
+/// </summary>
+internal sealed record SiteSize
+{
+    private const int KeyBytes = 40;
+    private const int InstanceValueBytes = 130;
+
+    private const int KeyMemoryBytes = 186 + 122;
+    private const int LeaseMemoryBytes = 320 + 56;
+    private const int ChangeMemoryBytes = 14;
+    private const int WatchMemoryBytes = 1_500;
+    private const int ConnectionMemoryBytes = 59_000;
+    private const int PartitionMemoryBytes = 95_000;
+    private const long EmptyMemberBytes = 256L << 20;
+    private const long LogBytes = 1L << 30;
+
+    private const double HeartbeatSeconds = 214e-6;
+    private const double LoneChangeSeconds = 1380e-6;
+    private const double BatchedChangeSeconds = 54e-6;
+    private const double EventSeconds = 30e-6;
+
+    /// <summary>Keys can take 38% of the heap, which is 75% of the memory.</summary>
+    private const double ShareOfKeys = 0.38 * 0.75;
+
+    /// <summary>Alerts begin at this share of a limit.</summary>
+    private const double UsedMax = 0.8;
+
+    /// <summary>Gets the registered instances. Each has a key, a lease and a connection.</summary>
+    public double Instances { get; init; }
+
+    /// <summary>Gets the proxies, and other clients that follow all instances.</summary>
+    public double Proxies { get; init; }
+
+    public double Keys { get; init; }
+
+    public double ValueBytes { get; init; }
+
+    public double Watches { get; init; }
+
+    public double Connections { get; init; }
+
+    public double Partitions { get; init; }
+
+    public double ChangesPerSecond { get; init; }
+
+    public TimeSpan TimeToLive { get; init; }
+
+    /// <summary>Gets the time for which changes are kept.</summary>
+    public TimeSpan Retention { get; init; }
+
+    public double MemoryBytes => EmptyMemberBytes + (Partitions * PartitionMemoryBytes)
+        + ((((Instances + Keys) * KeyMemoryBytes) + (Instances * LeaseMemoryBytes) + (Changes * ChangeMemoryBytes)) / ShareOfKeys / UsedMax)
+        + ShareOfMember((AllConnections * ConnectionMemoryBytes) + ((Watches + Proxies) * WatchMemoryBytes));
+
+    /// <summary>Gets the quota. It assumes that values cannot be compressed.</summary>
+    public double QuotaBytes => ((Instances * (KeyBytes + InstanceValueBytes)) + (Keys * (KeyBytes + ValueBytes))
+        + (Changes * (KeyBytes + Math.Max(InstanceValueBytes, Keys > 0 ? ValueBytes : 0)))) / UsedMax;
+
+    /// <summary>Gets the disk space. A defragmentation or a snapshot from another member needs a second copy of the store.</summary>
+    public double DiskBytes => (2 * QuotaBytes) + LogBytes;
+
+    /// <summary>Gets the cores that all members use together. The leader does most of the work, so each member should have them.</summary>
+    public double Cores => (Instances * 3 / TimeToLive.TotalSeconds * HeartbeatSeconds) + (ChangesPerSecond * Proxies * EventSeconds)
+        + Math.Min(ChangesPerSecond * LoneChangeSeconds, 1 + (ChangesPerSecond * BatchedChangeSeconds));
+
+    /// <summary>Gets the limit of open files. A member keeps a quarter of it for itself.</summary>
+    public double OpenFiles => 1024 + (ShareOfMember(AllConnections) / 0.75);
+
+    private double Changes => ChangesPerSecond * Retention.TotalSeconds;
+
+    private double AllConnections => Instances + Proxies + Connections;
+
+    /// <summary>While one member is down, each of the others has half of the clients.</summary>
+    private static double ShareOfMember(double all) => all / 2;
+}
