@@ -7,7 +7,6 @@ namespace Coordination.Conformance.Tests.Clients;
 public sealed class NodeClientTests(Servers servers) : IClassFixture<Servers>
 {
     private static readonly TimeSpan StepMax = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan InstallationMax = TimeSpan.FromMinutes(5);
     private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Clients", "Node");
 
     [Theory]
@@ -21,7 +20,7 @@ public sealed class NodeClientTests(Servers servers) : IClassFixture<Servers>
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var node = await DebianPackage.Require("nodejs", command: "node", cancellationToken);
-        await InstallModules(cancellationToken);
+        await NodeModules.Install(Folder, cancellationToken);
         var session = await servers.Open(target);
         var endpoint = session.Ports.ClientUrl.GetLeftPart(UriPartial.Authority);
 
@@ -38,21 +37,7 @@ public sealed class NodeClientTests(Servers servers) : IClassFixture<Servers>
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var node = await DebianPackage.Require("nodejs", command: "node", cancellationToken);
-        await InstallModules(cancellationToken);
+        await NodeModules.Install(Folder, cancellationToken);
         return await ProgramRun.Of(node, ["session.js", endpoint, prefix, step, user, password], StepMax, cancellationToken, Folder);
-    }
-
-    private static async Task InstallModules(CancellationToken cancellationToken)
-    {
-        // npm writes this file last, so it shows that the installation is complete.
-        var installed = new FileInfo(Path.Combine(Folder, "node_modules", ".package-lock.json"));
-        if (installed.Exists && installed.LastWriteTimeUtc >= File.GetLastWriteTimeUtc(Path.Combine(Folder, "package-lock.json")))
-        {
-            return;
-        }
-
-        var npm = await DebianPackage.Require("npm", command: "npm", cancellationToken);
-        string[] arguments = ["ci", "--ignore-scripts", "--no-audit", "--no-fund"];
-        await ProgramRun.Expect(npm, arguments, InstallationMax, cancellationToken, Folder);
     }
 }
