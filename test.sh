@@ -128,10 +128,10 @@ install_packages() {
         { echo "warning: not all of these packages could be installed: ${missing[*]}"; tail -n 3 artifacts/packages.log; }
 }
 
-# The same for the packages of npm that the conformance tests use.
+# The same for the packages of npm that a test program uses: its name, and the folder of the lock file.
 install_modules() {
-    local folder=artifacts/bin/Coordination.Conformance.Tests/release/Clients/Node
-    if [[ $programs != *Conformance* ]] || [ "$folder/node_modules/.package-lock.json" -nt "$folder/package-lock.json" ]; then return; fi
+    local folder=artifacts/bin/Coordination.$1.Tests/release/$2
+    if [[ $programs != *.$1.* ]] || [ "$folder/node_modules/.package-lock.json" -nt "$folder/package-lock.json" ]; then return; fi
     (cd "$folder" && npm ci --ignore-scripts --no-audit --no-fund) &> artifacts/modules.log || tail -n 3 artifacts/modules.log
 }
 
@@ -143,7 +143,8 @@ trap 'echo "0 passed, 1 failed"' ERR
 DOTNET_gcServer=0 dotnet build "$target" --configuration Release --nologo --verbosity quiet
 trap - ERR
 wait "$installer" || true
-install_modules
+install_modules Conformance Clients/Node
+install_modules Ctl Backups/Places/S3Server
 
 # All tests together start the server and coordctl so often that compiling them natively saves a third of the time. Meanwhile, tests run
 # that do not need them.

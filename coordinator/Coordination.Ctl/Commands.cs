@@ -1,4 +1,5 @@
 using Coordination.Ctl.Access;
+using Coordination.Ctl.Backups;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Completion;
 using Coordination.Ctl.Doctor;
@@ -23,6 +24,7 @@ internal static class Commands
         [
             AlarmCommands.Command,
             AuthCommands.Command,
+            BackupCommands.Command,
             CheckCommands.Command,
             CompactionCommand.Command,
             CompletionCommands.Command,

@@ -48,6 +48,26 @@ tests:
       - eval_time: 6m
         expr: ALERTS{alertstate="firing"}
 
+  # Two clusters get no more backups. One has a worker for hourly backups, which fails.
+  - interval: 1m
+    input_series:
+      - { series: 'coordination_backup_age_seconds{job="hourly",instance="a"}', values: 0+60x2400 }
+      - { series: 'coordination_backup_interval_seconds{job="hourly",instance="a"}', values: 3600x2400 }
+      - { series: 'coordination_backup_failing{job="hourly",instance="a"}', values: 0x89 1x90 0x2220 }
+      - { series: 'coordination_backup_age_seconds{job="cron",instance="a"}', values: 0+60x2400 }
+    promql_expr_test:
+      - eval_time: 95m
+        expr: ALERTS{alertstate="firing"}
+      - eval_time: 2h
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="CoordinatorBackupIsOld",alertstate="firing",job="hourly",severity="critical"}', value: 1 }
+          - { labels: 'ALERTS{alertname="CoordinatorBackupsFail",alertstate="firing",job="hourly",severity="warning"}', value: 1 }
+      - eval_time: 37h
+        expr: ALERTS{alertstate="firing",job="cron"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="CoordinatorBackupIsOld",alertstate="firing",job="cron",severity="critical"}', value: 1 }
+
   # Member b has the only replica of partition 1, and stops in the third minute.
   - interval: 1m
     input_series:

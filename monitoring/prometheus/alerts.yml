@@ -133,6 +133,22 @@ groups:
         annotations:
           summary: "The authority {{ $labels.subject }} that {{ $labels.instance }} trusts expires in {{ $value | humanizeDuration }}."
           description: "All its certificates end with it. Change to a new authority: docs/runbooks/new-authority.md."
+      - alert: CoordinatorBackupIsOld
+        # Backups without --every are expected once a day.
+        expr: |
+          min by (job) (coordination_backup_age_seconds)
+            > 600 + 1.5 * (max by (job) (coordination_backup_interval_seconds) or min by (job) (coordination_backup_age_seconds) * 0 + 86400)
+        labels: { severity: critical }
+        annotations:
+          summary: "The last good backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old."
+          description: "Check that 'coordctl backup save' runs, and read its log: docs/backups.md."
+      - alert: CoordinatorBackupsFail
+        expr: min by (job) (coordination_backup_failing) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Backups or changes of {{ $labels.job }} cannot be saved."
+          description: "'coordctl backup list' shows the error: docs/backups.md."
       - alert: CoordinatorSignInsFail
         expr: rate(coordination_failed_sign_ins_total[5m]) > 1
         for: 5m

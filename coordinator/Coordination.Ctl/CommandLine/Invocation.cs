@@ -49,10 +49,14 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
         }
     }
 
-    private Connection Connect()
+    /// <summary>Opens another connection, which the caller disposes.</summary>
+    /// <param name="skipped">The number of servers that are tried last instead of first.</param>
+    public Connection Connect(int skipped = 0)
     {
         var options = Options;
-        return new Connection(ReadAddresses(options), options, parsed.Duration("command-timeout"));
+        var servers = ReadAddresses(options);
+        var first = skipped % Math.Max(1, servers.Count);
+        return new Connection([.. servers.Skip(first), .. servers.Take(first)], options, parsed.Duration("command-timeout"));
     }
 
     private IReadOnlyList<(string Name, Uri Address)> ReadAddresses(CoordinationClientOptions options)

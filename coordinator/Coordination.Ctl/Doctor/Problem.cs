@@ -21,6 +21,8 @@ internal enum Problem
     CoordinatorClockDiffers,
     CoordinatorCertificateExpires,
     CoordinatorAuthorityExpires,
+    CoordinatorBackupIsOld,
+    CoordinatorBackupsFail,
     CoordinatorSignInsFail,
     CoordinatorAuditLogIsIncomplete,
     ProxyRequestsFail,

@@ -44,6 +44,7 @@ internal sealed class NodeMetrics
         ObserveIdentity(store, members, options);
         ObserveConsensus(store);
         ObserveKeys(store.Default, calls);
+        BackupMetrics.Observe(_meter, store);
         ObserveWatches(store.Default.Watches);
         PartitionMetrics.Observe(_meter, store);
         Gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the write-ahead log.", () => store.GetLogStatus().BytesWritten);

@@ -111,9 +111,9 @@ internal static class ReferenceTable
             [
                 "Coordination.Snapshots", "Coordination.Replication", "Coordination.Transport", "Coordination.Protocol",
                 "Coordination.Client", "Coordination.Recipes", "Coordination.Certificates", "Coordination.WebConsole.Hosting",
-                "Coordination.Primitives", "Coordination.Programs",
+                "Coordination.Primitives", "Coordination.Programs", "Coordination.Storage",
             ],
-            []),
+            ["AWSSDK.S3"]),
 
         // What the server, the proxy and coordctl have in common as programs.
         ["Coordination.Programs"] = new("programs", [], ["YamlDotNet"]),

@@ -36,6 +36,8 @@ public sealed partial class DiagnosisTests
         ["CoordinatorCertificateExpires"] = ("""coordination_certificate_expiry_seconds{file="a,\"b\""} 996400""", "a,\"b\" of a expired"),
         ["CoordinatorAuthorityExpires"] = (
             """coordination_authority_expiry_seconds{file="ca.pem",subject="CN=ca"} 5320000""", "CN=ca in ca.pem of a expires in 50d"),
+        ["CoordinatorBackupIsOld"] = ("coordination_backup_age_seconds 7200\ncoordination_backup_interval_seconds 3600", "is 2h0m old"),
+        ["CoordinatorBackupsFail"] = ("coordination_backup_failing 1", "last attempt to save"),
         ["CoordinatorSignInsFail"] = ("coordination_failed_sign_ins_total 4", "4 sign-ins in 3s"),
         ["CoordinatorAuditLogIsIncomplete"] = ("coordination_audit_lost_total 1", "audit log"),
         ["ProxyRequestsFail"] = ("""coordination_proxy_requests_total{service="web",code="503"} 2""", "2 of 2 requests for web"),

@@ -1,0 +1,13 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Coordination.Ctl.Backups.Saving;
+
+namespace Coordination.Ctl.Backups.Files;
+
+/// <summary>Reads and writes the documents about backups without reflection.</summary>
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(BackupDescription))]
+[JsonSerializable(typeof(BackupState))]
+internal sealed partial class BackupJson : JsonSerializerContext;

@@ -1,0 +1,48 @@
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Maintenance;
+using Coordination.Snapshots;
+
+namespace Coordination.Ctl.Backups.Restoring;
+
+/// <summary>The command <c>backup restore</c>.</summary>
+internal static class BackupRestoreCommand
+{
+    /// <summary>Clients and fencing tokens of the old cluster can have revisions after those of the backup.</summary>
+    public static readonly Flag BumpRevision = Flag.Number(
+        "bump-revision", "skip this number of revisions, and compact the history; 0 keeps both", 1_000_000_000);
+
+    public static readonly Command Command = new("restore", "Creates the data directory of a member of a new cluster", RunAsync)
+    {
+        Arguments = "<place>",
+        ArgumentsMax = 1,
+        Description = "Run the command for each member, with the same --at and --initial-cluster.",
+        Flags = [.. RestorePoint.Flags, .. SnapshotRestoreCommand.NodeFlags, BumpRevision],
+    };
+
+    /// <summary>Reads the settings of a new member. The path of the snapshot is still empty.</summary>
+    /// <exception cref="CommandException">A setting is invalid.</exception>
+    public static RestoreRequest ReadRequest(ParsedArguments parsed)
+    {
+        var added = parsed.Number(BumpRevision.Name);
+        return added is >= 0 and <= long.MaxValue / 2
+            ? SnapshotRestoreCommand.ReadRequest(parsed, snapshot: "") with { RevisionsAdded = added, MarksCompacted = added > 0 }
+            : throw CommandException.BadArguments($"--{BumpRevision.Name} must be between 0 and {long.MaxValue / 2}");
+    }
+
+    private static async Task<int> RunAsync(Invocation invocation)
+    {
+        var request = ReadRequest(invocation.Parsed);
+        using var point = await RestorePoint.FindAsync(invocation.Parsed);
+
+        // Members that begin with different data would never notice it.
+        if (request.Identity.Members.Count > 1 && !point.IsFixed)
+        {
+            throw CommandException.BadArguments(
+                $"all members must restore the same state; for the newest one, give --at={point.Time} to each of them");
+        }
+
+        SnapshotRestoreCommand.Restore(request with { Path = await point.WriteSnapshotAsync() });
+        invocation.Output.Line($"It has the state of {point.Time}.");
+        return ExitCode.Success;
+    }
+}

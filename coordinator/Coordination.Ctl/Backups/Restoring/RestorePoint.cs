@@ -1,0 +1,130 @@
+using Coordination.Ctl.Backups.Files;
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Maintenance;
+using Coordination.Snapshots;
+
+namespace Coordination.Ctl.Backups.Restoring;
+
+/// <summary>A moment whose state a place has: a good backup, and its changes up to one file. Used by one caller at a time.</summary>
+internal sealed class RestorePoint : IDisposable
+{
+    /// <summary>The flags that choose the place and the moment.</summary>
+    public static readonly Flag[] Flags =
+    [
+        .. ArchiveFlags.All,
+        Flag.Text("at", "use the last state saved up to this time, such as 2026-01-31T12:00Z [default: the newest]"),
+    ];
+
+    private readonly BackupArchive _archive;
+    private readonly BackupFile _last;
+    private readonly ScratchFolder _scratch = new();
+
+    private RestorePoint(BackupArchive archive, BackupFile last, bool isFixed)
+    {
+        _archive = archive;
+        _last = last;
+        IsFixed = isFixed;
+    }
+
+    /// <summary>Gets the moment, as <c>--at</c> accepts it.</summary>
+    public string Time => BackupTime.Show(_last.Time);
+
+    /// <summary>Gets a value that indicates whether the same arguments choose this moment also after more was saved.</summary>
+    public bool IsFixed { get; }
+
+    /// <summary>Finds the moment that the first argument and the <see cref="Flags"/> choose.</summary>
+    /// <exception cref="CommandException">An argument is invalid, or the place has no such moment.</exception>
+    public static async Task<RestorePoint> FindAsync(ParsedArguments parsed)
+    {
+        var at = !parsed.Has("at") ? DateTime.MaxValue : BackupTime.Parse(parsed.Text("at")) ?? throw CommandException.BadArguments(
+            $"--at={parsed.Text("at")} is not a time with a zone; write it like 2026-01-31T12:00Z or 2026-01-31T13:00:30+01:00");
+        var archive = ArchiveFlags.Open(parsed);
+        try
+        {
+            var files = await archive.ListAsync(CancellationToken.None);
+            var good = files.Where(static file => file.Kind == BackupFileKind.Description).Select(static file => file.Backup).ToHashSet();
+            BackupFile[] points =
+                [.. files.Where(file => file.Kind is BackupFileKind.Snapshot or BackupFileKind.Changes && good.Contains(file.Backup))];
+            var last = points.LastOrDefault(file => file.Time <= at) ?? throw new CommandException(ExitCode.Error, points.Length == 0
+                ? $"{archive.Address} has no good backup. Check the name of the place."
+                : $"{archive.Address} has no backup that old. The oldest one is of {BackupTime.Show(points[0].Time)}.");
+            return new RestorePoint(archive, last, at <= points[^1].Time);
+        }
+        catch
+        {
+            archive.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Returns the path of a temporary snapshot with the state.</summary>
+    /// <exception cref="CommandException">A file is damaged, or the key is missing or wrong.</exception>
+    public async Task<string> WriteSnapshotAsync()
+    {
+        if (_last.Kind == BackupFileKind.Snapshot)
+        {
+            return await _archive.ReadAsync(_last, _scratch, Verify, CancellationToken.None);
+        }
+
+        using var store = await OpenStoreAsync();
+        var path = _scratch.NewPath();
+        store.Save(path);
+        return path;
+    }
+
+    /// <summary>Returns a temporary store with the state.</summary>
+    /// <exception cref="CommandException">A file is damaged, or the key is missing or wrong.</exception>
+    public async Task<RestoredStore> OpenStoreAsync()
+    {
+        // Each file names its predecessor, so a missing file is noticed, and the file of a failed attempt is skipped.
+        Stack<(BackupFile File, string Path)> changes = [];
+        var file = _last;
+        while (file.Kind == BackupFileKind.Changes)
+        {
+            var current = file;
+            (var path, file) = await _archive.ReadAsync(file, _scratch, copy => (copy, ReadPrevious(current, copy)), default);
+            changes.Push((current, path));
+        }
+
+        var store = await _archive.ReadAsync(file, _scratch, Restore, CancellationToken.None);
+        try
+        {
+            store.DisarmAlarms();
+            foreach (var next in changes)
+            {
+                _archive.Explain(next.File, () => ChangeFile.Read(next.Path, lease => store.AddLease(lease.ID, lease.TTL), store.Apply));
+            }
+
+            return store;
+        }
+        catch
+        {
+            store.Dispose();
+            throw;
+        }
+    }
+
+    public void Dispose()
+    {
+        _scratch.Dispose();
+        _archive.Dispose();
+    }
+
+    private static BackupFile ReadPrevious(BackupFile file, string path) =>
+        ChangeFile.Read(path) is var previous && previous.Backup == file.Backup && previous.Time < file.Time
+            ? previous
+            : throw new InvalidDataException("it belongs to another backup");
+
+    private RestoredStore Restore(string path)
+    {
+        var store = RestoredStore.Open(path, _scratch.NewPath(), new ProgressLines(TimeProvider.System));
+        File.Delete(path);
+        return store;
+    }
+
+    private string Verify(string path)
+    {
+        SnapshotFile.Open(path, _scratch.NewPath(), skipsDigest: false).Dispose();
+        return path;
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text.Json;
+using Coordination.Ctl.Backups.Files;
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Connections;
+using Coordination.Protocol.Etcd;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Coordination.Ctl.Backups.Saving;
+
+/// <summary>The key with the <see cref="BackupState"/>. docs/registry-layout.md describes it.</summary>
+internal static class BackupStateKey
+{
+    private const string Name = "coordination/backups";
+    private const int AttemptsMax = 10;
+
+    private static readonly ByteString Key = ByteString.CopyFromUtf8(Name);
+
+    /// <summary>Returns the state, or null if the key is missing or unreadable, and the revision of the key.</summary>
+    public static async Task<(BackupState? State, long Revision)> ReadAsync(Connection connection)
+    {
+        var found = await connection.CallAsync(static (server, call) => server.KeyValues.RangeAsync(new RangeRequest { Key = Key }, call));
+        if (found.Kvs is not [var key])
+        {
+            return (null, 0);
+        }
+
+        try
+        {
+            var state = JsonSerializer.Deserialize(key.Value.Span, BackupJson.Default.BackupState);
+            return (state?.Backups.All(static backup => backup is not null) == true ? state : null, key.ModRevision);
+        }
+        catch (JsonException)
+        {
+            // The key was written by hand. The next backup replaces it.
+            return (null, key.ModRevision);
+        }
+    }
+
+    /// <summary>Changes the state. A failure is only a warning, because a cluster that refuses writes still needs backups.</summary>
+    /// <returns>Whether the cluster has the new state.</returns>
+    public static async Task<bool> TryChangeAsync(Func<Connection> connect, Func<BackupState, BackupState> change)
+    {
+        var reason = "other processes keep changing it";
+        try
+        {
+            using var connection = connect();
+            for (var attempt = 0; attempt < AttemptsMax; attempt++)
+            {
+                (var state, var revision) = await ReadAsync(connection);
+                var value = JsonSerializer.SerializeToUtf8Bytes(change(state ?? new BackupState([])), BackupJson.Default.BackupState);
+                var request = new TxnRequest
+                {
+                    Compare = { new Compare { Key = Key, Target = Compare.Types.CompareTarget.Mod, ModRevision = revision } },
+                    Success = { new RequestOp { RequestPut = new PutRequest { Key = Key, Value = ByteString.CopyFrom(value) } } },
+                };
+                if ((await connection.CallAsync((server, call) => server.KeyValues.TxnAsync(request, call))).Succeeded)
+                {
+                    return true;
+                }
+            }
+        }
+        catch (Exception failure) when (failure is RpcException or CommandException)
+        {
+            reason = BackupWorker.Describe(failure);
+        }
+
+        await Console.Error.WriteLineAsync($"warning: the key {Name} cannot be written, so the metrics of backups are outdated: {reason}");
+        return false;
+    }
+}
