@@ -18,8 +18,15 @@ public sealed class PageTests(ConsoleServer server)
         ("elections", "leads"), ("queues", "mail"), ("queues/mail", "broken address"),
         ("jobs", "No space left"), ("config", "web"), ("config/web", "in force"),
         ("keys?prefix=shop/", "products/"), ("key?name=shop/settings", "currency"), ("events?prefix=shop/", "shop/open"),
+        ("backups", "The bucket is full."),
         ("leases", "locks/nightly-report/"), ("partitions", "all others"), ("users", "Every client can read"),
     ];
+
+    private const string Backups = """
+        {"backups":[{"time":"2026-01-31T12:00:00.125Z","revision":4711,"keys":1200,"bytes":2457632,"encrypted":true,
+          "place":"s3://backups/prod","host":"ops-1"}],
+         "everySeconds":3600,"failure":{"time":"2026-01-31T12:20:00.5Z","host":"ops-1","error":"The bucket is full."}}
+        """;
 
     private const string Split =
         """{ "services": { "orders": { "split": [ { "version": "2.1.0", "weight": 95 }, { "version": "2.2.0", "weight": 5 } ] } } }""";
@@ -115,6 +122,7 @@ public sealed class PageTests(ConsoleServer server)
                 $"jobs/invoices/runs/{started:yyyy-MM-dd'T'HH:mm:ss'Z'}", JsonSerializer.Serialize(run), cancellationToken: Cancelled);
         }
 
+        await server.Client.KeyValues.PutAsync("coordination/backups", Backups, cancellationToken: Cancelled);
         await server.CallAsync("POST", "/v1/queues/mail/messages", new { text = "to: ada" });
         foreach (var folder in new[] { "locks/nightly-report", "elections/scheduler" })
         {

@@ -28,6 +28,7 @@ namespace Coordination.WebConsole.Api;
 [JsonSerializable(typeof(QueueCount))]
 [JsonSerializable(typeof(QueueList))]
 [JsonSerializable(typeof(DeadLetterList))]
+[JsonSerializable(typeof(BackupState))]
 [JsonSerializable(typeof(ConfigHistory))]
 [JsonSerializable(typeof(PartitionList))]
 [JsonSerializable(typeof(AuditEntries))]
