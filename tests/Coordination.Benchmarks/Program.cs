@@ -26,6 +26,8 @@ return args switch
     ["light", .. var rest] => await LightCommand.RunAsync(rest),
     ["outage", .. var rest] => await OutageCommand.RunAsync(rest),
     ["history", .. var rest] => await HistoryCommand.RunAsync(rest),
+    ["backup", var server, var coordctl, var size] when int.TryParse(size, out var megabytes) =>
+        await CopiesCommand.RunBackupAsync(server, coordctl, (long)megabytes << 20),
     ["copies", .. var rest] => await CopiesCommand.RunAsync(rest),
     ["partitions", .. var rest] => await PartitionsCommand.RunAsync(rest),
     ["recipes", .. var rest] => await RecipesCommand.RunAsync(rest),
@@ -49,6 +51,7 @@ static int Usage()
         "usage: dotnet run -c Release --project tests/Coordination.Benchmarks -- "
         + "raft | wal [directory] | state [directory] | authority | load [options] | load --help | light COORDINATOR [seconds] | "
         + "history COORDINATOR [seconds] | outage COORDINATOR [options] | copies COORDINATOR [megabytes] | "
+        + "backup COORDINATOR COORDCTL MEGABYTES | "
         + "partitions COORDINATOR | recipes COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
         + "web COORDINATOR | shop | site COORDINATOR | discovery COORDINATOR | console COORDINATOR | allocations PID SECONDS");
     return 2;

@@ -12,7 +12,11 @@ namespace Coordination.Benchmarks.Copies;
 /// </summary>
 internal static class CopiesCommand
 {
-    private const string Snapshot = "snapshot";
+    private const string NewMember = "new member";
+
+    private const string Titles =
+        "| Server | Copy | Time | Size | Memory, before and most | Puts/s alone | During the copy | 99th percentile alone "
+        + "| During the copy |\n|---|---|--:|--:|--:|--:|--:|--:|--:|";
 
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(8);
 
@@ -27,13 +31,39 @@ internal static class CopiesCommand
         var bytes = (arguments.Count > 1 ? long.Parse(arguments[1], CultureInfo.InvariantCulture) : 1024) << 20;
         return await Interruption.RunAsync(async cancellation =>
         {
-            Console.WriteLine(
-                "| Server | Copy | Time | Size | Memory, before and most | Puts/s alone | During the copy | 99th percentile alone "
-                + "| During the copy |");
-            Console.WriteLine("|---|---|--:|--:|--:|--:|--:|--:|--:|");
+            Console.WriteLine(Titles);
             await MeasureAsync("etcd", EtcdProgram.Locate("etcd"), bytes, cancellation);
             await MeasureAsync("coordinator", Path.GetFullPath(arguments[0]), bytes, cancellation);
         });
+    }
+
+    /// <summary>The "backup" command: the same for one encrypted backup with its check, on the same processors as the server.</summary>
+    public static Task<int> RunBackupAsync(string coordinator, string coordctl, long bytes) => Interruption.RunAsync(async cancellation =>
+    {
+        using var cluster = LaunchedCluster.Launch("coordinator", Path.GetFullPath(coordinator), nodes: 1, cancellation);
+        using var load = new PutLoad(cluster.Endpoints[0]);
+        await load.FillAsync(bytes, cancellation);
+        Console.WriteLine(Titles);
+        await ReportAsync("coordinator", "backup", cluster, load, () => SaveBackupAsync(coordctl, cluster, cancellation), cancellation);
+    });
+
+    private static async Task<long> SaveBackupAsync(string coordctl, LaunchedCluster cluster, CancellationToken cancellation)
+    {
+        var folder = Directory.CreateTempSubdirectory("backup-benchmark-");
+        var key = Path.Combine(folder.FullName, "key");
+        await File.WriteAllTextAsync(key, new string('0', 64), cancellation);
+        string[] command = [coordctl, $"--endpoints={cluster.Endpoints[0]}", "backup", "save", folder.FullName];
+        using var process = Process.Start("nice", [.. command, $"--encryption-key-file={key}"]);
+        try
+        {
+            await process.WaitForExitAsync(cancellation);
+            return process.ExitCode == 0 ? folder.GetFiles("*.db.enc").Single().Length : throw new IOException("The backup failed.");
+        }
+        finally
+        {
+            process.Kill();
+            folder.Delete(recursive: true);
+        }
     }
 
     private static async Task MeasureAsync(string name, string program, long bytes, CancellationToken cancellation)
@@ -41,8 +71,8 @@ internal static class CopiesCommand
         using var cluster = LaunchedCluster.Launch(name, program, nodes: 1, cancellation);
         using var load = new PutLoad(cluster.Endpoints[0]);
         await load.FillAsync(bytes, cancellation);
-        await ReportAsync(name, Snapshot, cluster, load, () => ReadSnapshotAsync(load, cancellation), cancellation);
-        await ReportAsync(name, "new member", cluster, load, () => AddMemberAsync(cluster, load, cancellation), cancellation);
+        await ReportAsync(name, "snapshot", cluster, load, () => ReadSnapshotAsync(load, cancellation), cancellation);
+        await ReportAsync(name, NewMember, cluster, load, () => AddMemberAsync(cluster, load, cancellation), cancellation);
     }
 
     private static async Task ReportAsync(
@@ -59,7 +89,7 @@ internal static class CopiesCommand
         var took = Stopwatch.GetElapsedTime(began);
         var size = await copying;
         var most = await memory;
-        if (kind == Snapshot)
+        if (kind != NewMember)
         {
             // The store grows while it is copied, and puts become slower, so that the time before the copy alone is no fair comparison.
             perSecond = (perSecond + (await load.MeasureAsync(Task.CompletedTask, Quiet, cancellation)).PerSecond) / 2;
