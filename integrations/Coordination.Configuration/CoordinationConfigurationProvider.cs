@@ -19,6 +19,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
     private ProblemReport? _problems;
     private long? _revision;
     private int _isFollowing;
+    private VersionReport? _report;
 
     private KeyRange Range => source.Document is { } document ? KeyRange.Of(document) : KeyRange.Prefix(source.Prefix);
 
@@ -39,6 +40,9 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
 
         if (source.ReloadOnChange && Interlocked.Exchange(ref _isFollowing, 1) == 0)
         {
+            _report = source is { Document: null, InstanceId: { Length: > 0 } id }
+                ? new VersionReport(_client.Root, source.Prefix, id)
+                : null;
             _ = Task.Run(FollowAsync);
         }
     }
@@ -47,6 +51,11 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
     public void Dispose()
     {
         _stopping.Cancel();
+        if (Interlocked.Exchange(ref _report, null) is { } report)
+        {
+            Blocking.Wait(() => report.DisposeAsync().AsTask());
+        }
+
         if (_client is { } client)
         {
             Blocking.Wait(() => client.DisposeAsync().AsTask());
@@ -181,6 +190,12 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
             if (Publish(Convert(found.KeyValues), found.Revision, isLatest: true))
             {
                 OnReload();
+            }
+
+            if (_report is { } report
+                && VersionedDocument.Find(found.KeyValues, source.Prefix, source.Labels.AsReadOnly()).Version is { } version)
+            {
+                report.Set(VersionedDocument.FindNumber(version, source.Prefix) ?? 0);
             }
         }
         catch (Exception failure)

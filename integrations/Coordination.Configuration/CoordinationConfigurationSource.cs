@@ -23,6 +23,12 @@ public sealed class CoordinationConfigurationSource : IConfigurationSource
     /// <summary>Gets the labels of this instance, which select the version of a document during a gray release.</summary>
     public IDictionary<string, string> Labels { get; } = new Dictionary<string, string>();
 
+    /// <summary>
+    /// Gets or sets the id under which the loaded version of a document is reported while changes are followed; null for no reports. See
+    /// <see cref="ConfigurationDocument.InstanceId"/>.
+    /// </summary>
+    public string? InstanceId { get; set; }
+
     /// <summary>Gets or sets the key of a JSON document to read in place of single keys; null for none.</summary>
     public string? Document { get; set; }
 

@@ -36,7 +36,8 @@ internal static class VersionedDocument
         }
     }
 
-    private static long? FindNumber(KeyValue key, string prefix)
+    /// <summary>Returns the number of a version; null for other keys.</summary>
+    public static long? FindNumber(KeyValue key, string prefix)
     {
         var name = key.Key.ToString()[prefix.Length..];
         return name.StartsWith(Versions, StringComparison.Ordinal)

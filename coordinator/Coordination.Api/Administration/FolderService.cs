@@ -1,10 +1,13 @@
 using Coordination.Api.Access;
+using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
+using Coordination.StateMachine.Apply;
+using Coordination.StateMachine.Mvcc.Index;
 using Google.Protobuf;
-using KeyRange = Coordination.Client.KeyRange;
-using KeyValue = Coordination.Protocol.Etcd.KeyValue;
+using Grpc.Core;
 
 namespace Coordination.Api.Administration;
 
@@ -12,16 +15,9 @@ namespace Coordination.Api.Administration;
 /// Lists keys as a tree, whose folders end in slashes. It reads a few keys at a time and continues after the folder that they are in, so
 /// the time depends on the number of entries, and not on the number of keys. Thread-safe.
 /// </summary>
-internal sealed class FolderService(PartitionRouter router)
+internal sealed class FolderService(PartitionRouter router, PartitionMaps maps, RevisionTimes times)
 {
-    private const int LimitDefault = 100;
-    private const int LimitMax = 1000;
-    private const int KeysPerReadMin = 2;
-    private const int KeysPerReadMax = 100;
-    private const byte Separator = (byte)'/';
-
-    /// <summary>In etcd's ranges, this stands for the first key, and for the end of all keys.</summary>
-    private static readonly ByteString Zero = ByteString.CopyFrom(0);
+    private const int RevisionsMax = 1000;
 
     public async ValueTask<ListFolderResponse> ListAsync(ListFolderRequest request, Caller caller)
     {
@@ -30,59 +26,107 @@ internal sealed class FolderService(PartitionRouter router)
             throw RequestField.Refuse("from", "does not begin with prefix");
         }
 
-        var limit = request.Limit > 0 ? Math.Min(request.Limit, LimitMax) : LimitDefault;
-        var response = new ListFolderResponse();
-        var read = new RangeRequest
+        var time = RevisionTimes.Read(request.Time);
+        if (time is not null && request.Revision > 0)
         {
-            Key = OrZero(request.From.IsEmpty ? request.Prefix : request.From),
-            RangeEnd = OrZero(KeyRange.Prefix(request.Prefix.Memory).End.ToByteString()),
-            Limit = KeysPerReadMax / 4,
-            KeysOnly = true,
-            Revision = request.Revision,
-        };
-        while (true)
+            throw RequestField.Refuse("time", "only one of time and revision can be given");
+        }
+
+        var listing = new FolderListing(request);
+        var range = KeyRange.OfPrefix(request.Prefix.Span);
+        if (time is null && request.Revision <= 0)
         {
-            var page = await router.RangeAsync(read, caller).ConfigureAwait(false);
-            var before = response.Entries.Count;
-            foreach (var key in page.Kvs)
+            await ReadAsync(listing, range, 0, caller).ConfigureAwait(false);
+            return listing.Response;
+        }
+
+        CheckRead(caller, range);
+        var map = maps.Current;
+        var owner = map.OwnerOf(request.Prefix.Span).Id;
+        foreach (var (partition, part) in map.Split(range).TakeWhile(_ => !listing.IsFull))
+        {
+            var revision = time is { } past ? times.FindRevision(partition.Id, past) : partition.Id == owner ? request.Revision : null;
+            if (partition.Id == owner)
             {
-                if (response.Entries is [.., { IsFolder: true } folder] && key.Key.Span.StartsWith(folder.Key.Span))
-                {
-                    continue;
-                }
-
-                var entry = Describe(key, request.Prefix.Length);
-                if (response.Entries.Count == limit)
-                {
-                    response.Next = entry.Key;
-                    return response;
-                }
-
-                response.Entries.Add(entry);
+                await ReadAsync(listing, part, revision ?? throw times.Refuse(owner), caller).ConfigureAwait(false);
             }
-
-            if (!page.More)
+            else if (!await TryReadAsync(listing, part, revision, caller).ConfigureAwait(false)
+                && ByteString.CopyFrom(partition.Prefix) is var prefix && !listing.Response.Omitted.Contains(prefix))
             {
-                return response;
+                listing.Response.Omitted.Add(prefix);
             }
+        }
 
-            // Reads of folders with many keys return few of them, and those of single keys many.
-            read.Limit = Math.Clamp((response.Entries.Count - before) * 2, KeysPerReadMin, KeysPerReadMax);
-            read.Key = After(response.Entries[^1]);
+        return listing.Response;
+    }
+
+    public ValueTask<ListPartsResponse> ListPartsAsync(ListPartsRequest request)
+    {
+        var parts = maps.Current.Split(KeyRange.OfPrefix(request.Prefix.Span)).Select(static slice => new KeyPart
+        {
+            PartitionId = slice.Partition.Id,
+            Key = OrZero(slice.Range.Start),
+            RangeEnd = OrZero(slice.Range.End),
+        });
+        return ValueTask.FromResult(new ListPartsResponse { Parts = { parts } });
+    }
+
+    public ValueTask<GetRevisionsResponse> GetRevisionsAsync(GetRevisionsRequest request, Caller caller)
+    {
+        CheckRead(caller, KeyRange.OfKey(request.Key.Span));
+        if (request.Revision.Count > RevisionsMax)
+        {
+            throw RequestField.Refuse("revision", $"is given more than {RevisionsMax} times");
+        }
+
+        var partition = maps.Current.OwnerOf(request.Key.Span).Id;
+        return ValueTask.FromResult(new GetRevisionsResponse
+        {
+            Revision = RevisionTimes.Read(request.Time) is { } time
+                ? times.FindRevision(partition, time) ?? throw times.Refuse(partition)
+                : 0,
+            Times = { request.Revision.Select(revision => times.Describe(request.Key.Span, revision)) },
+        });
+    }
+
+    /// <summary>In etcd's ranges, a zero byte stands for the first key, and for the end of all keys.</summary>
+    private static ByteString OrZero(ReadOnlySpan<byte> key) => ByteString.CopyFrom(key.IsEmpty ? [0] : key);
+
+    private static void CheckRead(Caller caller, KeyRange range)
+    {
+        if (caller.FindReadRefusal(range) is { } refusal)
+        {
+            throw new RpcException(refusal);
         }
     }
 
-    private static ByteString OrZero(ByteString key) => key.IsEmpty ? Zero : key;
-
-    /// <summary>Returns the first key that is not in an entry.</summary>
-    private static ByteString After(FolderEntry entry) =>
-        entry.IsFolder ? KeyRange.Prefix(entry.Key.Memory).End.ToByteString() : ByteString.CopyFrom([.. entry.Key.Span, 0]);
-
-    private static FolderEntry Describe(KeyValue key, int prefixLength)
+    /// <summary>Adds the keys of a range at a revision. Returns false if the revision is unknown or was compacted.</summary>
+    private async Task<bool> TryReadAsync(FolderListing listing, KeyRange range, long? revision, Caller caller)
     {
-        var slash = key.Key.Span[prefixLength..].IndexOf(Separator);
-        return slash < 0
-            ? new FolderEntry { Key = key.Key, ModRevision = key.ModRevision, Lease = key.Lease }
-            : new FolderEntry { Key = ByteString.CopyFrom(key.Key.Span[..(prefixLength + slash + 1)]), IsFolder = true };
+        try
+        {
+            await (revision is { } known ? ReadAsync(listing, range, known, caller) : Task.CompletedTask).ConfigureAwait(false);
+            return revision is not null;
+        }
+        catch (RefusedException refusal) when (refusal.Refusal == Refusals.Of(ApplyError.Compacted))
+        {
+            return false;
+        }
+    }
+
+    private async Task ReadAsync(FolderListing listing, KeyRange range, long revision, Caller caller)
+    {
+        var read = new RangeRequest { RangeEnd = OrZero(range.End), KeysOnly = true, Revision = revision };
+        while (!listing.IsFull && (range.End is null || listing.Next.Span.SequenceCompareTo(range.End) < 0))
+        {
+            read.Key = OrZero(listing.Next.Span.SequenceCompareTo(range.Start) > 0 ? listing.Next.Span : range.Start);
+            read.Limit = listing.KeysPerRead;
+            var page = await router.RangeAsync(read, caller).ConfigureAwait(false);
+            listing.Add(page.Kvs);
+            if (!page.More)
+            {
+                return;
+            }
+        }
     }
 }

@@ -112,7 +112,8 @@ internal sealed class DocumentService(CoordinationClient client)
     /// <summary>Streams the version that an instance has to use, and every later one, until the caller cancels.</summary>
     public Task WatchAsync(GetDocumentRequest request, IServerStreamWriter<DocumentVersion> responses, CancellationToken cancellationToken)
     {
-        var document = DocumentOf(request.Name);
+        var instance = request.InstanceId.Length > 0 ? RequestField.Name(request.InstanceId, "instance_id") : null;
+        var document = DocumentOf(request.Name, instance);
         return RecipeErrors.RunAsync(async () =>
         {
             var labels = request.Labels.ToDictionary();
@@ -187,5 +188,6 @@ internal sealed class DocumentService(CoordinationClient client)
         }
     }
 
-    private ConfigurationDocument DocumentOf(string name) => new(client.Root, NamedConfiguration.Prefix + RequestField.Name(name, "name"));
+    private ConfigurationDocument DocumentOf(string name, string? instance = null) =>
+        new(client.Root, NamedConfiguration.Prefix + RequestField.Name(name, "name")) { InstanceId = instance };
 }

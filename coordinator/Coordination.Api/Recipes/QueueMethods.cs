@@ -8,7 +8,8 @@ using Grpc.AspNetCore.Server.Model;
 namespace Coordination.Api.Recipes;
 
 /// <summary>The Queues service's methods by their names in the protocol, and their routes.</summary>
-internal sealed class QueueMethods(ServicePerUser<QueueService> services, FolderService folders, CallSetup calls) : IServiceMethods
+internal sealed class QueueMethods(ServicePerUser<QueueService> services, FolderService folders, RevisionTimes times, CallSetup calls)
+    : IServiceMethods
 {
     private const string Queue = HttpRoutes.Prefix + "/queues/{name}";
     private const string Claim = Queue + "/claims/{claim_id}";
@@ -41,6 +42,12 @@ internal sealed class QueueMethods(ServicePerUser<QueueService> services, Folder
         methods.Unary(
             "ListQueues", ListQueuesRequest.Parser, ListQueuesResponse.Parser,
             (request, caller) => services.For(caller).ListAsync(request, folders, caller), HttpRoute.Get(HttpRoutes.Prefix + "/queues"));
+        methods.Unary(
+            "ListMessages", ListMessagesRequest.Parser, ListMessagesResponse.Parser,
+            (request, caller) => services.For(caller).ListMessagesAsync(request, times), HttpRoute.Get(Queue + "/messages"));
+        methods.Unary(
+            "RequeueAll", RequeueAllRequest.Parser, RequeueAllResponse.Parser,
+            (request, caller) => services.For(caller).RequeueAllAsync(request), HttpRoute.Post(Queue + "/requeue"));
         methods.Unary(
             "ListDeadLetters", ListDeadLettersRequest.Parser, ListDeadLettersResponse.Parser,
             (request, caller) => services.For(caller).ListDeadLettersAsync(request), HttpRoute.Get(Letters));

@@ -21,6 +21,10 @@ internal sealed class QueueService(CoordinationClient client, EtcdServiceOptions
     /// <summary>What the names of queues have in front of them in the store.</summary>
     public const string Prefix = "queues/";
 
+    private const int ListedDefault = 25;
+    private const int ListedMax = 500;
+    private const int RequeuesMax = 1000;
+
     private static readonly TimeSpan VisibilityDefault = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan VisibilityMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan VisibilityMax = TimeSpan.FromDays(1);
@@ -101,13 +105,13 @@ internal sealed class QueueService(CoordinationClient client, EtcdServiceOptions
         var delay = RequestField.FindTime(request.Delay, "delay", TimeSpan.Zero, DelayMax) ?? TimeSpan.Zero;
         if (delay <= TimeSpan.Zero)
         {
-            await SettleAsync(claim.Release()).ConfigureAwait(false);
+            await SettleAsync(claim.WithError(claim.Release(), request.Reason)).ConfigureAwait(false);
             return new ReleaseResponse();
         }
 
         var (_, body) = await GetAsync(claim).ConfigureAwait(false);
         var due = await RecipeErrors.RunAsync(() => queue.GetDueAsync(delay, CancellationToken.None)).ConfigureAwait(false);
-        await SettleAsync(claim.Delay(due, body)).ConfigureAwait(false);
+        await SettleAsync(claim.WithError(claim.Delay(due, body), request.Reason)).ConfigureAwait(false);
         return new ReleaseResponse();
     }
 
@@ -152,6 +156,23 @@ internal sealed class QueueService(CoordinationClient client, EtcdServiceOptions
             .Where(RequestField.IsName);
         var queues = await Task.WhenAll(names.Select(SummarizeAsync)).ConfigureAwait(false);
         return new ListQueuesResponse { Queues = { queues }, Next = page.Next };
+    }
+
+    public async ValueTask<ListMessagesResponse> ListMessagesAsync(ListMessagesRequest request, RevisionTimes times)
+    {
+        using var queue = QueueOf(request.Name);
+        var limit = Positive(RequestField.Number(request.Limit, "limit", ListedMax)) ?? ListedDefault;
+        var found = await RecipeErrors.RunAsync(() => queue.Browse().ReadAsync(limit, CancellationToken.None)).ConfigureAwait(false);
+        return MessageTranslation.ToMessage(found, times);
+    }
+
+    public async ValueTask<RequeueAllResponse> RequeueAllAsync(RequeueAllRequest request)
+    {
+        using var queue = QueueOf(request.Name);
+        var first = request.From >= 0 ? request.From : throw RequestField.Refuse("from", "is negative");
+        var (count, next) = await RecipeErrors.RunAsync(() => queue.RequeueAllAsync(first, RequeuesMax, CancellationToken.None))
+            .ConfigureAwait(false);
+        return new RequeueAllResponse { Count = count, Next = next };
     }
 
     public async ValueTask<ListDeadLettersResponse> ListDeadLettersAsync(ListDeadLettersRequest request)

@@ -203,6 +203,7 @@ internal static class NodeServices
         AddService<LockService, LockMethods>(services);
         AddService<ElectionService, ElectionMethods>(services);
         AddService<PartitionsService, PartitionsMethods>(services);
+        services.AddSingleton<RevisionTimes>();
         AddService<FolderService, FolderMethods>(services);
         AddService<RegistryService, RegistryMethods>(services);
         AddService<QueueService, QueueMethods>(services);

@@ -22,6 +22,7 @@ public sealed class ConfigurationDocument
     private static readonly IReadOnlyDictionary<string, string> NoLabels = new Dictionary<string, string>();
 
     private readonly CoordinationNamespace _store;
+    private readonly Key _prefix;
     private readonly Key _stateKey;
     private readonly Key _versions;
     private readonly int _historyMax;
@@ -37,12 +38,18 @@ public sealed class ConfigurationDocument
         ArgumentNullException.ThrowIfNull(store);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(historyMax);
         _store = store;
-        var prefix = RecipeName.Prefix(name);
-        _stateKey = prefix.Append("state");
-        _versions = prefix.Append("versions/");
+        _prefix = RecipeName.Prefix(name);
+        _stateKey = _prefix.Append("state");
+        _versions = _prefix.Append("versions/");
         _historyMax = historyMax;
         _logger = store.LoggerFactory.CreateLogger<ConfigurationDocument>();
     }
+
+    /// <summary>
+    /// Gets the id under which <see cref="WatchAsync"/> reports the version that it has returned, for the web console; null for no reports.
+    /// The user needs permission to write the key <c>config-readers/NAME/ID</c>, which exists until the stream ends.
+    /// </summary>
+    public string? InstanceId { get; init; }
 
     /// <summary>Publishes a new version for all instances. Ends a gray release.</summary>
     /// <param name="content">The content.</param>
@@ -163,6 +170,8 @@ public sealed class ConfigurationDocument
     {
         ConfigurationVersion? shown = null;
         KeyValue? state = null;
+        var report = new VersionReport(_store, _prefix, InstanceId ?? string.Empty);
+        await using var reporting = report.ConfigureAwait(false);
 
         // After a loss of data, the same state can name a version with another content.
         async Task<bool> HasShownAsync(CancellationToken token) =>
@@ -191,6 +200,11 @@ public sealed class ConfigurationDocument
             if (version is not null && version != shown)
             {
                 shown = version;
+                if (!string.IsNullOrEmpty(InstanceId))
+                {
+                    report.Set(version.Number);
+                }
+
                 yield return version;
             }
         }

@@ -79,8 +79,8 @@ public sealed class Delivery : IAsyncDisposable
     /// <param name="delay">The delay. It does not depend on the clocks of machines.</param>
     /// <param name="cancellationToken">Cancels the wait; the operation may still take effect.</param>
     /// <exception cref="LockLostException">The message was or will be delivered to another consumer.</exception>
-    public Task ReleaseAsync(TimeSpan delay = default, CancellationToken cancellationToken = default) => SettleAsync(
-        token => delay > TimeSpan.Zero ? DelayAsync(delay, token) : _claim.Release().CommitAsync(token), cancellationToken);
+    public Task ReleaseAsync(TimeSpan delay = default, CancellationToken cancellationToken = default) =>
+        SettleAsync(token => CommitReleaseAsync(delay, null, token), cancellationToken);
 
     /// <summary>Moves the message to the dead letters, because it cannot be processed.</summary>
     /// <param name="cancellationToken">Cancels the wait; the operation may still take effect.</param>
@@ -151,11 +151,11 @@ public sealed class Delivery : IAsyncDisposable
         var delay = _options.GetRedeliveryDelay(Attempt);
         try
         {
-            await ReleaseAsync(delay, CancellationToken.None).ConfigureAwait(false);
+            await SettleAsync(token => CommitReleaseAsync(delay, reason, token), CancellationToken.None).ConfigureAwait(false);
         }
-        catch (CoordinationException) when (delay > TimeSpan.Zero)
+        catch (CoordinationException)
         {
-            // A full store refuses the delayed message, but not the release.
+            // A full store refuses the delayed message and the reason, but not the release.
             delay = TimeSpan.Zero;
             await ReleaseAsync(delay, CancellationToken.None).ConfigureAwait(false);
         }
@@ -163,10 +163,12 @@ public sealed class Delivery : IAsyncDisposable
         QueueLog.Returned(logger, Attempt, Sequence, _claim.Keys.Name, delay.TotalSeconds);
     }
 
-    private async Task<TransactionResult> DelayAsync(TimeSpan delay, CancellationToken cancellationToken)
+    private async Task<TransactionResult> CommitReleaseAsync(TimeSpan delay, string? reason, CancellationToken cancellationToken)
     {
-        var due = await _clock.GetDueAsync(delay, cancellationToken).ConfigureAwait(false);
-        return await _claim.Delay(due, Body).CommitAsync(cancellationToken).ConfigureAwait(false);
+        var returning = delay > TimeSpan.Zero
+            ? _claim.Delay(await _clock.GetDueAsync(delay, cancellationToken).ConfigureAwait(false), Body)
+            : _claim.Release();
+        return await _claim.WithError(returning, reason).CommitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async Task SettleAsync(Func<CancellationToken, Task<TransactionResult>> settle, CancellationToken cancellationToken)

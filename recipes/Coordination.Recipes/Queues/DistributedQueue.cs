@@ -16,6 +16,8 @@ namespace Coordination.Recipes;
 /// </summary>
 public sealed class DistributedQueue : IDisposable
 {
+    private const int RequeuesAtATime = 50;
+
     private readonly CoordinationNamespace _store;
     private readonly QueueLayout _keys;
     private readonly QueueOptions _options;
@@ -210,6 +212,31 @@ public sealed class DistributedQueue : IDisposable
         return found.Results is [GetResult { KeyValue: { } message }, GetResult reason]
             ? ToDeadLetter(sequence, message, reason.KeyValue)
             : null;
+    }
+
+    /// <summary>Returns a reader for the messages. Sends no request.</summary>
+    internal QueueBrowser Browse() => new(_store, _keys, _clock);
+
+    /// <summary>Requeues the dead letters from a number on. Returns how many, and the number to continue with; 0 after the last.</summary>
+    internal async Task<(int Count, long Next)> RequeueAllAsync(long first, int countMax, CancellationToken cancellationToken)
+    {
+        var (seen, count) = (0, 0);
+        var range = KeyRange.Between(_keys.DeadKey(first), _keys.Dead.End);
+        await foreach (var page in _store.KeyValues.GetPagesAsync(range, null, RequeuesAtATime, cancellationToken).ConfigureAwait(false))
+        {
+            DeadLetter[] letters = [.. page.KeyValues.Where(static key => QueueLayout.HasSequence(key.Key))
+                .Select(static key => new DeadLetter(QueueLayout.SequenceOf(key.Key), key.Value))];
+            if (letters is [var next, ..] && seen >= countMax)
+            {
+                return (count, next.Sequence);
+            }
+
+            var requeued = await Task.WhenAll(letters.Select(letter => RequeueAsync(letter, 0, cancellationToken))).ConfigureAwait(false);
+            seen += letters.Length;
+            count += requeued.Count(static isRequeued => isRequeued);
+        }
+
+        return (count, 0);
     }
 
     /// <summary>Older releases leave the reason of a requeued message behind. It is valid if it was written with the letter.</summary>

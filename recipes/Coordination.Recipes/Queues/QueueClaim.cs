@@ -49,6 +49,10 @@ internal sealed record QueueClaim(CoordinationNamespace Store, QueueLayout Keys,
     public Transaction Delay(DateTimeOffset due, Value body) =>
         Remove().Then(Operation.Put(Keys.DelayedKey(due, Priority, Sequence), body));
 
+    /// <summary>Adds the reason for a failed delivery to a transaction that releases or delays the message.</summary>
+    public Transaction WithError(Transaction returning, string? reason) =>
+        string.IsNullOrEmpty(reason) ? returning : returning.Then(Operation.Put(Keys.ErrorKey(Sequence), Shorten(reason)));
+
     /// <summary>Moves the message to the dead letters.</summary>
     /// <param name="body">The content of the message.</param>
     /// <param name="reason">The reason; null if it is unknown.</param>

@@ -11,7 +11,8 @@ namespace Coordination.Recipes;
 /// <c>dead/NUMBER</c>. Priorities are inverted: 255 is written as 000 and comes first.
 /// <para>
 /// Older consumers ignore the other keys: <c>notes/NUMBER/trace</c> (the trace that the message belongs to, <see cref="MessageTraces"/>),
-/// <c>notes/NUMBER/returned</c> (whose version is the number of deliveries that do not count) and <c>reasons/NUMBER</c> (of a dead letter).
+/// <c>notes/NUMBER/returned</c> (whose version is the number of deliveries that do not count), <c>notes/NUMBER/error</c> (of the
+/// last failed delivery) and <c>reasons/NUMBER</c> (of a dead letter).
 /// </para>
 /// </summary>
 internal sealed class QueueLayout(Key name)
@@ -55,6 +56,8 @@ internal sealed class QueueLayout(Key name)
     public Key TraceKey(long sequence) => Numbered("notes/", sequence).Append("/trace");
 
     public Key ReturnedKey(long sequence) => Numbered("notes/", sequence).Append("/returned");
+
+    public Key ErrorKey(long sequence) => Numbered("notes/", sequence).Append("/error");
 
     public KeyRange Notes(long sequence) => KeyRange.Prefix(Numbered("notes/", sequence).Append("/"));
 

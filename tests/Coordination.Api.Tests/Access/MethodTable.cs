@@ -102,6 +102,8 @@ internal static class MethodTable
         Row(Partitions.Descriptor, "DropPartition", new DropPartitionRequest { PartitionId = 1 }, $"DELETE {Partition}"),
         Row(V1.Audit.Descriptor, "ListEntries", new ListEntriesRequest(), "GET /v1/audit"),
         Row(Folders.Descriptor, "ListFolder", new ListFolderRequest { Prefix = Key }, "GET /v1/keys"),
+        Row(Folders.Descriptor, "ListParts", new ListPartsRequest(), MethodNeed.User, "GET /v1/keys/parts"),
+        Row(Folders.Descriptor, "GetRevisions", new GetRevisionsRequest { Key = Key }, "GET /v1/keys/revisions"),
     ];
 
     private static IEnumerable<MethodRow> Recipes() =>
@@ -122,6 +124,8 @@ internal static class MethodTable
         Row(Queues.Descriptor, "GiveUp", new GiveUpRequest { Name = Name, ClaimId = "1-1-1" }, $"POST {Claim}/give-up"),
         Row(Queues.Descriptor, "Count", new CountRequest { Name = Name }, $"GET {Queue}"),
         Row(Queues.Descriptor, "ListQueues", new ListQueuesRequest(), "GET /v1/queues"),
+        Row(Queues.Descriptor, "ListMessages", new ListMessagesRequest { Name = Name }, $"GET {Queue}/messages"),
+        Row(Queues.Descriptor, "RequeueAll", new RequeueAllRequest { Name = Name }, $"POST {Queue}/requeue"),
         Row(Queues.Descriptor, "ListDeadLetters", new ListDeadLettersRequest { Name = Name }, $"GET {Queue}/dead-letters"),
         Row(
             Queues.Descriptor, "Requeue", new RequeueRequest { Name = Name, Sequence = 1 },

@@ -85,6 +85,32 @@ public sealed class ConfigurationRoutesTests
     }
 
     [Fact]
+    public async Task Watch_with_an_id_reports_its_version_until_it_ends()
+    {
+        await using var api = await HttpApi.StartAsync();
+        await api.DoAsync("PUT", "/v1/config/reported", """{"text":"one"}""");
+        using (await api.WatchAsync("/v1/config/reported/watch?instance_id=web-1"))
+        {
+            await WaitForAsync("1");
+            await api.DoAsync("PUT", "/v1/config/reported", """{"text":"two"}""");
+            await WaitForAsync("2");
+        }
+
+        await WaitForAsync(null);
+
+        async Task WaitForAsync(string? version)
+        {
+            const string Report = "config-readers/config/reported/web-1";
+            var cancelled = TestContext.Current.CancellationToken;
+            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+            while ((await api.Client.KeyValues.GetAsync(Report, cancellationToken: cancelled)).KeyValue?.Value.ToString() != version)
+            {
+                await timer.WaitForNextTickAsync(cancelled);
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_gray_release_can_be_cleared()
     {
         await using var api = await HttpApi.StartAsync();

@@ -39,6 +39,67 @@ public sealed class FolderRoutesTests
         Assert.Equal("from: does not begin with prefix", refusal);
     }
 
+    [Fact]
+    public async Task Keys_of_all_levels_are_found_by_a_part_of_their_names()
+    {
+        await using var api = await HttpApi.StartAsync();
+        foreach (var key in (string[])["a/Timeout", "a/b/c/read-timeout-ms", "a/b/other", "b/timeout"])
+        {
+            await api.Client.KeyValues.PutAsync(key, "timeout", cancellationToken: Cancelled);
+        }
+
+        var first = await ListAsync(api, "", "&contains=TIMEOUT&limit=2");
+
+        Assert.Equal(["a/Timeout", "a/b/c/read-timeout-ms"], Describe(first));
+        Assert.Equal(["b/timeout"], Describe(await ListAsync(api, "", $"&contains=timeout&from={Encode(TextOf(first["next"]!))}")));
+        Assert.Equal(["a/b/c/read-timeout-ms"], Describe(await ListAsync(api, "a/b", "&contains=timeout")));
+    }
+
+    [Fact]
+    public async Task State_at_a_revision_leaves_out_other_partitions_and_that_at_a_time_has_them()
+    {
+        await using var api = await HttpApi.StartAsync();
+        await api.Client.KeyValues.PutAsync("a", "1", cancellationToken: Cancelled);
+        await api.DoAsync("POST", "/v1/partitions", $$"""{"prefix":"{{Convert.ToBase64String("m/"u8)}}"}""");
+        var inner = (await api.Client.KeyValues.PutAsync("m/old", "1", cancellationToken: Cancelled)).Revision;
+        var outer = (await api.Client.KeyValues.PutAsync("z", "1", cancellationToken: Cancelled)).Revision;
+        await WaitForSampleAsync(api, "m/", inner);
+        var time = await WaitForSampleAsync(api, "z", outer);
+        await api.Client.KeyValues.DeleteAsync("m/old", cancellationToken: Cancelled);
+        var deleted = (await api.Client.KeyValues.DeleteAsync("z", cancellationToken: Cancelled)).Revision;
+
+        var atRevision = await ListAsync(api, "", $"&revision={outer}");
+
+        Assert.Equal(["a", "z"], Describe(atRevision));
+        Assert.Equal("m/", TextOf(Assert.Single(atRevision["omitted"]!.AsArray())!));
+        Assert.Equal(["a", "m/ *", "z"], Describe(await ListAsync(api, "", $"&time={time:O}")));
+        var parts = (await api.DoAsync("GET", "/v1/keys/parts"))["parts"]!.AsArray();
+        Assert.Equal([0, 1, 0], parts.Select(static part => (int)part!["partition_id"]!));
+        var times = (await api.DoAsync("GET", $"/v1/keys/revisions?key={Encode("z")}&revision={deleted}&revision=999"))["times"]!;
+        Assert.InRange((DateTime)times[0]!, time, DateTime.UtcNow);
+        Assert.Equal("", (string)times[1]!);
+        Assert.StartsWith(
+            "time: this member knows the state since",
+            await api.RefuseAsync(HttpStatusCode.BadRequest, 11, "GET", "/v1/keys?time=2020-01-01T00:00:00Z"), StringComparison.Ordinal);
+        await api.RefuseAsync(HttpStatusCode.BadRequest, 3, "GET", "/v1/keys?time=yesterday");
+    }
+
+    /// <summary>Returns a past time at which the member has seen a revision.</summary>
+    private static async Task<DateTime> WaitForSampleAsync(HttpApi api, string key, long revision)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (true)
+        {
+            var time = DateTime.UtcNow;
+            await timer.WaitForNextTickAsync(Cancelled);
+            var (_, found) = await api.AskAsync("GET", $"/v1/keys/revisions?key={Encode(key)}&time={time.AddMilliseconds(-5):O}");
+            if ((string?)found["revision"] == $"{revision}")
+            {
+                return time.AddMilliseconds(-5);
+            }
+        }
+    }
+
     private static Task<JsonNode> ListAsync(HttpApi api, string prefix, string more = "") =>
         api.DoAsync("GET", $"/v1/keys?prefix={Encode(prefix)}{more}");
 

@@ -49,6 +49,49 @@ public sealed class QueueRoutesTests
     }
 
     [Fact]
+    public async Task Messages_are_listed_with_their_attempts_and_last_errors()
+    {
+        await using var api = await HttpApi.StartAsync();
+        using var queue = new DistributedQueue(api.Client.Root, "queues/mail", new QueueOptions { RedeliveryDelay = TimeSpan.Zero });
+        await queue.EnqueueAsync("delayed", null, Cancelled);
+        await queue.EnqueueAsync(new string('a', 1000), null, Cancelled);
+        await api.DoAsync("POST", ClaimOf(await ClaimAsync(api, "{}")) + "/release", """{"delay":"3600s","reason":"No route."}""");
+        await using var consumer = queue.OpenConsumer();
+        await (await consumer.ReceiveAsync(Cancelled)).DisposeAsync();
+        await using var again = await consumer.ReceiveAsync(Cancelled);
+
+        var listed = await api.DoAsync("GET", Queue + "/messages");
+
+        var (ready, delayed) = (Assert.Single(listed["ready"]!.AsArray())!, Assert.Single(listed["delayed"]!.AsArray())!);
+        Assert.Equal(("2", true, 1000), ((string)ready["attempts"]!, (bool)ready["is_claimed"]!, (int)ready["size"]!));
+        Assert.Equal("The work ended without an acknowledgement.", (string)ready["error"]!);
+        Assert.Equal(256, Convert.FromBase64String((string)ready["start"]!).Length);
+        Assert.InRange((DateTime)ready["delivered"]!, DateTime.UtcNow.AddHours(-1), DateTime.UtcNow);
+        Assert.Equal(("1", "No route."), ((string)delayed["attempts"]!, (string)delayed["error"]!));
+        await again.AcknowledgeAsync(Cancelled);
+        Assert.Null((await api.Client.KeyValues.GetAsync($"queues/mail/notes/{2:d20}/error", cancellationToken: Cancelled)).KeyValue);
+    }
+
+    [Fact]
+    public async Task All_dead_letters_are_requeued_in_parts()
+    {
+        await using var api = await HttpApi.StartAsync();
+        foreach (var numbers in Enumerable.Range(1, 1010).Chunk(101))
+        {
+            await api.Client.KeyValues.When()
+                .Then([.. numbers.Select(static number => Client.Operation.Put($"queues/mail/dead/{number:d20}", "letter"))])
+                .CommitAsync(Cancelled);
+        }
+
+        var first = await api.DoAsync("POST", Queue + "/requeue", "{}");
+        var second = await api.DoAsync("POST", Queue + "/requeue", $$"""{"from":{{first["next"]}}}""");
+
+        Assert.Equal((1000, 10, "0"), ((int)first["count"]!, (int)second["count"]!, (string)second["next"]!));
+        using var queue = new DistributedQueue(api.Client.Root, "queues/mail");
+        Assert.Equal(new QueueCounts(1010, 0, 0, 0), await queue.GetCountsAsync(Cancelled));
+    }
+
+    [Fact]
     public async Task A_message_is_delivered_again_when_the_lease_of_its_claim_has_run_out()
     {
         await using var api = await HttpApi.StartAsync();

@@ -41,6 +41,25 @@ public sealed class VersionedDocumentTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
+    public async Task Instance_with_an_id_reports_the_version_that_it_has_loaded()
+    {
+        var document = new ConfigurationDocument(store.Client.Root, "config/reported");
+        await document.PublishAsync("""{ "title": "old" }""", Token);
+        await using var reports = await store.Client.OpenCacheAsync(KeyRange.Prefix("config-readers/config/reported/web-1"), Token);
+        var source = new CoordinationConfigurationSource { Prefix = "config/reported/", InstanceId = "web-1" };
+        source.Endpoints.Add(store.Endpoint);
+        using (var root = (ConfigurationRoot)new ConfigurationBuilder().Add(source).Build())
+        {
+            await Eventually(() => reports.Current.KeyValues is [var key] && key.Value == "1");
+            await document.PublishAsync("""{ "title": "new" }""", Token);
+            await Eventually(() => reports.Current.KeyValues is [var key] && key.Value == "2");
+            Assert.Equal("new", root["title"]);
+        }
+
+        await Eventually(() => reports.Current.Count == 0);
+    }
+
+    [Fact]
     public async Task Single_keys_with_the_names_of_a_document_stay_settings()
     {
         await store.Client.KeyValues.PutAsync("config/plain/state", "open", cancellationToken: Token);

@@ -1,0 +1,107 @@
+using System.Globalization;
+using Coordination.Partitioning.Maps;
+using Coordination.Replication;
+using Coordination.Replication.Hosting;
+using Grpc.Core;
+
+namespace Coordination.Api.Administration;
+
+/// <summary>
+/// Knows when the replicas of this member had which revision, since the store itself has no times. Owns a timer that takes the samples.
+/// Thread-safe.
+/// </summary>
+internal sealed class RevisionTimes : IAsyncDisposable
+{
+    private const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly PartitionHost _host;
+    private readonly PartitionMaps _maps;
+    private readonly TimeProvider _time;
+    private readonly ITimer _timer;
+    private readonly Dictionary<uint, (PartitionReplica Replica, RevisionTimeline Timeline)> _partitions = [];
+
+    public RevisionTimes(PartitionHost host, PartitionMaps maps, TimeProvider time)
+    {
+        _host = host;
+        _maps = maps;
+        _time = time;
+        Sample();
+        _timer = time.CreateTimer(_ => Sample(), null, Interval, Interval);
+    }
+
+    /// <summary>Gets the time in whole milliseconds, so that the text of a sample's time leads back to that sample.</summary>
+    private DateTime Now => DateTime.UnixEpoch.AddTicks(_time.GetUtcNow().ToUnixTimeMilliseconds() * TimeSpan.TicksPerMillisecond);
+
+    /// <summary>Reads the field <c>time</c> of a request; null if it is empty.</summary>
+    public static DateTime? Read(string time) => time.Length == 0 ? null
+        : DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var read) ? read.UtcDateTime
+        : throw RequestField.Refuse("time", "is not a time such as 2026-01-31T12:00:00Z");
+
+    /// <summary>Returns the revision of a partition at a time; null if it is unknown.</summary>
+    public long? FindRevision(uint partition, DateTime time)
+    {
+        lock (_lock)
+        {
+            return !_partitions.TryGetValue(partition, out var known) ? null
+                : time >= Now ? known.Replica.View.Revision
+                : known.Timeline.FindRevision(time);
+        }
+    }
+
+    /// <summary>Returns the error for a time whose revision is unknown.</summary>
+    public RpcException Refuse(uint partition)
+    {
+        lock (_lock)
+        {
+            return new RpcException(new Status(StatusCode.OutOfRange, _partitions.TryGetValue(partition, out var known)
+                ? $"time: this member knows the state since {Write(known.Timeline.Begin)}; choose a later time, a revision, or a member "
+                    + "that has run longer"
+                : $"time: this member has no replica of partition {partition}; choose a revision, or a member that has one"));
+        }
+    }
+
+    /// <summary>Returns the time of a revision in the partition of a key; empty if it is unknown.</summary>
+    public string Describe(ReadOnlySpan<byte> key, long revision)
+    {
+        var partition = _maps.Current.OwnerOf(key).Id;
+        lock (_lock)
+        {
+            return _partitions.TryGetValue(partition, out var known) && revision <= known.Replica.View.Revision
+                && (known.Timeline.IsAhead(revision) ? Now : known.Timeline.FindTime(revision)) is { } time
+                ? Write(time)
+                : string.Empty;
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _timer.DisposeAsync();
+
+    private static string Write(DateTime time) => time.ToString(TimeFormat, CultureInfo.InvariantCulture);
+
+    private void Sample()
+    {
+        var replicas = _host.Partitions;
+        lock (_lock)
+        {
+            foreach (var gone in _partitions.Keys.Except(replicas.Select(static replica => replica.Partition)).ToList())
+            {
+                _partitions.Remove(gone);
+            }
+
+            // A new replica is empty until it gets its keys, whose revisions are older than it is.
+            foreach (var replica in replicas.Where(static replica => replica.Partition == 0 || replica.View.Revision > 1))
+            {
+                if (!_partitions.TryGetValue(replica.Partition, out var known) || known.Replica != replica)
+                {
+                    _partitions[replica.Partition] = known = (replica, new RevisionTimeline());
+                }
+
+                var revision = replica.View.Revision;
+                known.Timeline.Add(Now, revision);
+            }
+        }
+    }
+}
