@@ -94,12 +94,12 @@ public sealed class AccessTests(ConsoleServer server)
             await using var page = await server.OpenAsync("key?name=authored", node.ClientUrl);
             await SignInAsync(page, "root", "long-secret");
             await page.PressAsync("Show the history");
-            await page.WaitForTextAsync("td", "alice from 127.0.0.1:");
+            await page.WaitForTextAsync("td[data-label=User]", "alice");
 
             // The sign-in above has the same revision as the change of alice, and does not become its author.
             await PutAsync(node, "root:long-secret", "green");
-            await page.WaitForTextAsync("td", "root from 127.0.0.1:");
-            await page.WaitForTextAsync("td", "alice from 127.0.0.1:");
+            await page.WaitForTextAsync("td[data-label=User]", "root");
+            await page.WaitForTextAsync("td[data-label=User]", "alice");
         }
         finally
         {
@@ -117,7 +117,8 @@ public sealed class AccessTests(ConsoleServer server)
             await using var page = await server.OpenAsync("key?name=authored", nodes[0].ClientUrl);
             await PutAsync(nodes[1], null, "blue");
             await page.PressAsync("Show the history");
-            await page.WaitForTextAsync("td", "no user from 127.0.0.1:");
+            await page.WaitForTextAsync("td[data-label=User]", "no user");
+            await page.WaitForTextAsync("td[data-label=Address]", "127.0.0.1:");
 
             await PutAsync(nodes[2], null, "green");
             await page.WaitForTextAsync("Some authors are unknown, because the audit log of n3 could not be read.");

@@ -9,6 +9,9 @@ namespace Coordination.WebConsole.Api;
 /// <summary>Calls of etcd's API, which the coordinator and etcd have in common.</summary>
 internal sealed class EtcdApi(HttpApi http)
 {
+    /// <summary>The name of the user and of the role with all permissions.</summary>
+    public const string Root = "root";
+
     private const int UnknownMethod = 12;
 
     /// <summary>Reads keys of a range in their order.</summary>
@@ -27,11 +30,12 @@ internal sealed class EtcdApi(HttpApi http)
         return PostAsync("kv/range", request, ApiJson.Default.RangeResponse, cancellationToken);
     }
 
-    /// <summary>Reads the keys of a range that were changed last, the newest change first.</summary>
+    /// <summary>Reads the keys of a range that were changed last, without their values, the newest change first.</summary>
     public Task<RangeResponse> RangeNewestAsync(KeyRange range, int limit, CancellationToken cancellationToken)
     {
         var request = Describe(range);
         request["limit"] = limit;
+        request["keys_only"] = true;
         request["sort_target"] = "MOD";
         request["sort_order"] = "DESCEND";
         return PostAsync("kv/range", request, ApiJson.Default.RangeResponse, cancellationToken);
@@ -144,6 +148,15 @@ internal sealed class EtcdApi(HttpApi http)
             // etcd before release 3.5. A tab with a token has signed in.
             return http.Token is not null;
         }
+    }
+
+    /// <summary>Gives the user root a password and all permissions, and then makes the cluster require users.</summary>
+    public async Task TurnUsersOnAsync(string password)
+    {
+        var exists = (await GetUsersAsync(default)).Contains(Root);
+        await ChangeAsync(exists ? "auth/user/changepw" : "auth/user/add", new JsonObject { ["name"] = Root, ["password"] = password });
+        await ChangeAsync("auth/user/grant", new JsonObject { ["user"] = Root, ["role"] = Root });
+        await ChangeAsync("auth/enable", []);
     }
 
     /// <summary>Signs a user in, and returns the token.</summary>

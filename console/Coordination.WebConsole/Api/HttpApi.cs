@@ -24,32 +24,14 @@ internal sealed class HttpApi(HttpClient http)
     public async Task<T> SendAsync<T>(
         HttpMethod method, string path, JsonObject? body, JsonTypeInfo<T> type, CancellationToken cancellationToken = default)
     {
-        var text = await SendAsync(method, path, body, cancellationToken);
-        return JsonSerializer.Deserialize(text, type) ?? throw ApiException.NoResponse("its response is empty");
+        var content = await ReadAsync(method, path, body, cancellationToken);
+        return JsonSerializer.Deserialize(content, type) ?? throw ApiException.NoResponse("its response is empty");
     }
 
     /// <summary>Sends a request, and returns the body of its response.</summary>
     /// <exception cref="ApiException">The server refused the request, or did not respond.</exception>
-    public async Task<string> SendAsync(HttpMethod method, string path, JsonObject? body, CancellationToken cancellationToken = default)
-    {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(Timeout);
-        try
-        {
-            using var request = Create(method, path, body?.ToJsonString());
-            using var response = await http.SendAsync(request, timeout.Token);
-            var text = await response.Content.ReadAsStringAsync(timeout.Token);
-            return response.IsSuccessStatusCode ? text : throw ReadError(text, response.StatusCode);
-        }
-        catch (HttpRequestException)
-        {
-            throw ApiException.NoResponse("no connection");
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw ApiException.NoResponse("timeout");
-        }
-    }
+    public async Task<string> SendAsync(HttpMethod method, string path, JsonObject? body, CancellationToken cancellationToken = default) =>
+        Encoding.UTF8.GetString(await ReadAsync(method, path, body, cancellationToken));
 
     /// <summary>Sends a request, and returns each line of the response as it arrives.</summary>
     /// <exception cref="ApiException">The server refused the request, or the connection ended.</exception>
@@ -78,13 +60,20 @@ internal sealed class HttpApi(HttpClient http)
         }
     }
 
+    private static string Explain(string message) => message switch
+    {
+        "etcdserver: mvcc: required revision has been compacted" => "This state was removed by a compaction. Choose a later one.",
+        "etcdserver: mvcc: required revision is a future revision" => "This revision does not exist yet. Choose an earlier one.",
+        _ => message,
+    };
+
     private static ApiException ReadError(string text, HttpStatusCode status)
     {
         try
         {
             if (JsonSerializer.Deserialize(text, ApiJson.Default.ErrorBody) is { Message.Length: > 0 } error)
             {
-                return new ApiException(error.Message, error.Code);
+                return new ApiException(Explain(error.Message), error.Code);
             }
         }
         catch (JsonException)
@@ -98,6 +87,30 @@ internal sealed class HttpApi(HttpClient http)
         }
 
         return new ApiException($"The server responded with status {(int)status}.", status == HttpStatusCode.Unauthorized ? 16 : 2);
+    }
+
+    private async Task<byte[]> ReadAsync(HttpMethod method, string path, JsonObject? body, CancellationToken cancellationToken)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(Timeout);
+        try
+        {
+            using var request = Create(method, path, body?.ToJsonString());
+
+            // The browser collects the response faster than the program can.
+            request.SetBrowserResponseStreamingEnabled(false);
+            using var response = await http.SendAsync(request, timeout.Token);
+            var content = await response.Content.ReadAsByteArrayAsync(timeout.Token);
+            return response.IsSuccessStatusCode ? content : throw ReadError(Encoding.UTF8.GetString(content), response.StatusCode);
+        }
+        catch (HttpRequestException)
+        {
+            throw ApiException.NoResponse("no connection");
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw ApiException.NoResponse("timeout");
+        }
     }
 
     private async Task<HttpResponseMessage> OpenAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using Coordination.WebConsole.Keys;
 
 namespace Coordination.WebConsole.Api;
 
@@ -33,13 +34,25 @@ internal sealed class RecipeApi(HttpApi http)
     /// <param name="limit">The maximum number of queues.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     public Task<QueueList> ListQueuesAsync(byte[] from, int limit, CancellationToken cancellationToken) =>
-        GetAsync($"queues?from={Escape(Convert.ToBase64String(from))}&limit={limit}", ApiJson.Default.QueueList, cancellationToken);
+        GetAsync($"queues?from={Escape(from)}&limit={limit}", ApiJson.Default.QueueList, cancellationToken);
 
     public Task<QueueCount> CountAsync(string queue, CancellationToken cancellationToken) =>
         GetAsync($"queues/{Escape(queue)}", ApiJson.Default.QueueCount, cancellationToken);
 
-    public async Task<DeadLetter[]> GetDeadLettersAsync(string queue, CancellationToken cancellationToken) =>
-        (await GetAsync($"queues/{Escape(queue)}/dead-letters", ApiJson.Default.DeadLetterList, cancellationToken)).Letters;
+    public Task<MessageLists> ListMessagesAsync(string queue, int limit, CancellationToken cancellationToken) =>
+        GetAsync($"queues/{Escape(queue)}/messages?limit={limit}", ApiJson.Default.MessageLists, cancellationToken);
+
+    /// <summary>Requeues each dead letter once.</summary>
+    public async Task RequeueAllAsync(string queue)
+    {
+        var next = 0L;
+        do
+        {
+            var request = new JsonObject { ["from"] = next };
+            next = (await http.SendAsync(HttpMethod.Post, $"v1/queues/{Escape(queue)}/requeue", request, ApiJson.Default.Requeued)).Next;
+        }
+        while (next > 0);
+    }
 
     public Task RequeueAsync(string queue, long sequence) =>
         SendAsync(HttpMethod.Post, $"queues/{Escape(queue)}/dead-letters/{sequence}/requeue");
@@ -85,16 +98,30 @@ internal sealed class RecipeApi(HttpApi http)
         new JsonObject { ["member_id"] = member.ToString(System.Globalization.CultureInfo.InvariantCulture) });
 
     /// <summary>Lists the next entries of a folder of keys.</summary>
-    /// <param name="prefix">The prefix of the entries.</param>
+    /// <param name="query">The keys to list.</param>
     /// <param name="from">Where to begin; empty for the first entry.</param>
     /// <param name="limit">The maximum number of entries; 0 for the server's default.</param>
-    /// <param name="revision">The revision of the state; 0 for the newest.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    public Task<FolderPage> ListFolderAsync(byte[] prefix, byte[] from, int limit, long revision, CancellationToken cancellationToken) =>
-        GetAsync(
-            $"keys?prefix={Escape(Convert.ToBase64String(prefix))}&from={Escape(Convert.ToBase64String(from))}&limit={limit}"
-                + $"&revision={revision}",
-            ApiJson.Default.FolderPage, cancellationToken);
+    public Task<FolderPage> ListFolderAsync(KeyQuery query, byte[] from, int limit, CancellationToken cancellationToken) => GetAsync(
+        $"keys?prefix={Escape(query.Prefix)}&from={Escape(from)}&limit={limit}{query.At.Query}"
+            + (query.IsSearch ? $"&contains={Escape(query.Contains)}" : null),
+        ApiJson.Default.FolderPage, cancellationToken);
+
+    /// <summary>Divides the keys with a prefix by their partitions.</summary>
+    public async Task<KeyPart[]> GetPartsAsync(byte[] prefix, CancellationToken cancellationToken) =>
+        (await GetAsync($"keys/parts?prefix={Escape(prefix)}", ApiJson.Default.KeyParts, cancellationToken)).Parts;
+
+    /// <summary>Returns the revision of a state in the partition of a key; 0 for the newest.</summary>
+    public async Task<long> GetRevisionAsync(byte[] key, Moment at, CancellationToken cancellationToken) => at.Time is null
+        ? at.Revision ?? 0
+        : (await GetAsync($"keys/revisions?key={Escape(key)}{at.Query}", ApiJson.Default.Revisions, cancellationToken)).Revision;
+
+    /// <summary>Returns the time of each revision in the partition of a key; empty texts for unknown ones.</summary>
+    public async Task<string[]> GetTimesAsync(byte[] key, IEnumerable<long> revisions, CancellationToken cancellationToken)
+    {
+        var query = string.Concat(revisions.Select(static revision => $"&revision={revision}"));
+        return (await GetAsync($"keys/revisions?key={Escape(key)}{query}", ApiJson.Default.Revisions, cancellationToken)).Times;
+    }
 
     /// <summary>
     /// Returns the entries in the audit logs of all members for some revisions; null if the server has no log or the user may not read it.
@@ -113,6 +140,8 @@ internal sealed class RecipeApi(HttpApi http)
     }
 
     private static string Escape(string name) => Uri.EscapeDataString(name);
+
+    private static string Escape(byte[] key) => Escape(Convert.ToBase64String(key));
 
     private Task<T> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
         http.SendAsync(HttpMethod.Get, $"v1/{path}", null, type, cancellationToken);

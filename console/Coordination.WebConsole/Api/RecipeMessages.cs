@@ -83,20 +83,45 @@ internal sealed class QueueCount
     public long Dead { get; set; }
 }
 
-internal sealed class DeadLetterList
+internal sealed class MessageLists
 {
-    public DeadLetter[] Letters { get; set; } = [];
+    public QueuedMessage[] Ready { get; set; } = [];
+
+    public QueuedMessage[] Delayed { get; set; } = [];
+
+    public QueuedMessage[] Dead { get; set; } = [];
 }
 
-internal sealed class DeadLetter
+internal sealed class QueuedMessage
 {
     public long Sequence { get; set; }
 
-    public string? Text { get; set; }
+    public string Key { get; set; } = string.Empty;
 
-    public byte[]? Body { get; set; }
+    /// <summary>Gets or sets the first bytes of the content.</summary>
+    public byte[] Start { get; set; } = [];
 
-    public string? Reason { get; set; }
+    public int Size { get; set; }
+
+    public int Priority { get; set; }
+
+    public bool IsClaimed { get; set; }
+
+    public long Attempts { get; set; }
+
+    public string Error { get; set; } = string.Empty;
+
+    public string Since { get; set; } = string.Empty;
+
+    public string Delivered { get; set; } = string.Empty;
+
+    /// <summary>Gets or sets the remaining delay, such as <c>1.5s</c>; null unless the message is delayed.</summary>
+    public string? Delay { get; set; }
+}
+
+internal sealed class Requeued
+{
+    public long Next { get; set; }
 }
 
 internal sealed class ConfigHistory
@@ -169,6 +194,9 @@ internal sealed class FolderPage
 {
     public FolderEntry[] Entries { get; set; } = [];
 
+    /// <summary>Gets or sets the prefixes of partitions whose earlier state is unknown.</summary>
+    public byte[][] Omitted { get; set; } = [];
+
     /// <summary>Gets or sets where the next entry begins; empty after the last.</summary>
     public byte[] Next { get; set; } = [];
 }
@@ -183,6 +211,28 @@ internal sealed class FolderEntry
     public long ModRevision { get; set; }
 
     public long Lease { get; set; }
+}
+
+internal sealed class KeyParts
+{
+    public KeyPart[] Parts { get; set; } = [];
+}
+
+/// <summary>A range of keys in one partition.</summary>
+internal sealed class KeyPart
+{
+    public int PartitionId { get; set; }
+
+    public byte[] Key { get; set; } = [];
+
+    public byte[] RangeEnd { get; set; } = [];
+}
+
+internal sealed class Revisions
+{
+    public long Revision { get; set; }
+
+    public string[] Times { get; set; } = [];
 }
 
 internal sealed class AuditEntries

@@ -26,6 +26,10 @@ public abstract class LivePage : ComponentBase, IDisposable
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan CollectionInterval = TimeSpan.FromSeconds(20);
+
+    private static long _collected = Stopwatch.GetTimestamp();
+
     private CancellationTokenSource? _running;
     private bool _isLeft;
 
@@ -58,8 +62,10 @@ public abstract class LivePage : ComponentBase, IDisposable
     /// </summary>
     private protected virtual IReadOnlyList<KeyRange> Watched => [];
 
-    /// <summary>Gets the interval of a page while it watches no keys.</summary>
+    /// <summary>Gets the interval of a page while it watches no keys, also because other windows have the connections.</summary>
     protected virtual TimeSpan Interval => TimeSpan.FromSeconds(3);
+
+    private bool IsWatching => Visibility.MayWatch && Watched.Count > 0;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -83,17 +89,12 @@ public abstract class LivePage : ComponentBase, IDisposable
     {
         if (_running is null)
         {
-            Restart();
+            RunIfVisible();
         }
     }
 
     /// <summary>Loads the data of the page.</summary>
     protected abstract Task LoadAsync(CancellationToken cancellationToken);
-
-    /// <summary>Receives each response of the watch, before the data are loaded again.</summary>
-    private protected virtual void OnChanged(WatchResponse response)
-    {
-    }
 
     /// <summary>Loads the data now.</summary>
     protected void Restart()
@@ -160,8 +161,13 @@ public abstract class LivePage : ComponentBase, IDisposable
         {
             try
             {
-                await (Watched.Count > 0 ? FollowAsync(Watched, ended) : RepeatAsync(ended));
+                await (IsWatching ? FollowAsync(Watched, ended) : RepeatAsync(ended));
                 continue;
+            }
+            catch (ApiException) when (ended.IsCancellationRequested)
+            {
+                // The request can be from before a sign-in.
+                return;
             }
             catch (ApiException failure) when (failure.NeedsSignIn)
             {
@@ -185,7 +191,7 @@ public abstract class LivePage : ComponentBase, IDisposable
     private async Task RepeatAsync(CancellationToken ended)
     {
         await LoadAndShowAsync(ended);
-        while (Watched.Count == 0)
+        while (!IsWatching)
         {
             await Task.Delay(Interval, ended);
             await LoadAndShowAsync(ended);
@@ -234,7 +240,6 @@ public abstract class LivePage : ComponentBase, IDisposable
                     throw ApiException.WatchEnded(response.CancelReason);
                 }
 
-                OnChanged(response);
                 created += response.Created ? 1 : 0;
                 if (created == ranges.Count)
                 {
@@ -263,5 +268,12 @@ public abstract class LivePage : ComponentBase, IDisposable
         Problem = null;
         IsLoaded = true;
         StateHasChanged();
+
+        // The runtime lets garbage grow for minutes, and WebAssembly never returns memory to the browser.
+        if (Stopwatch.GetElapsedTime(_collected) > CollectionInterval)
+        {
+            _collected = Stopwatch.GetTimestamp();
+            GC.Collect();
+        }
     }
 }

@@ -11,6 +11,7 @@ internal sealed class KeyFolders(EtcdApi etcd, RecipeApi recipes)
 {
     private const int KeysPerRequestMin = 2;
     private const int KeysPerRequestMax = 100;
+    private const int KeysPerSearch = 1000;
     private const byte Separator = (byte)'/';
 
     private bool _isEtcd;
@@ -19,30 +20,37 @@ internal sealed class KeyFolders(EtcdApi etcd, RecipeApi recipes)
     public async Task<(IReadOnlyList<KeyEntry> Entries, byte[]? Next)> ReadAsync(
         byte[] prefix, int length, long revision, CancellationToken cancellationToken)
     {
+        var found = await ReadAsync(new KeyQuery(prefix, "", new Moment(revision > 0 ? revision : null, null)), length, cancellationToken);
+        return (found.Entries, found.Next);
+    }
+
+    /// <summary>Reads the first entries of a list.</summary>
+    public async Task<KeyListing> ReadAsync(KeyQuery query, int length, CancellationToken cancellationToken)
+    {
         try
         {
-            if (!_isEtcd)
+            if (!_isEtcd || query.At.Time is not null)
             {
-                return await ReadFolderAsync(prefix, length, revision, cancellationToken);
+                return await ReadFolderAsync(query, length, cancellationToken);
             }
         }
-        catch (ApiException unknown) when (unknown.IsUnknownMethod)
+        catch (ApiException unknown) when (unknown.IsUnknownMethod && query.At.Time is null)
         {
             _isEtcd = true;
         }
 
         List<KeyEntry> entries = [];
-        await foreach (var entry in ListAsync(prefix, revision, cancellationToken))
+        await foreach (var entry in ListAsync(query, cancellationToken))
         {
             if (entries.Count == length)
             {
-                return (entries, entry.Path);
+                return new KeyListing(entries, entry.Path, []);
             }
 
             entries.Add(entry);
         }
 
-        return (entries, null);
+        return new KeyListing(entries, null, []);
     }
 
     /// <summary>
@@ -72,15 +80,16 @@ internal sealed class KeyFolders(EtcdApi etcd, RecipeApi recipes)
         return ranges;
     }
 
-    private async Task<(IReadOnlyList<KeyEntry> Entries, byte[]? Next)> ReadFolderAsync(
-        byte[] prefix, int length, long revision, CancellationToken cancellationToken)
+    private async Task<KeyListing> ReadFolderAsync(KeyQuery query, int length, CancellationToken cancellationToken)
     {
-        var folderLength = Array.LastIndexOf(prefix, Separator) + 1;
+        var folderLength = Array.LastIndexOf(query.Prefix, Separator) + 1;
+        List<string> omitted = [];
         List<KeyEntry> entries = [];
         byte[] next = [];
         do
         {
-            var page = await recipes.ListFolderAsync(prefix, next, length - entries.Count, revision, cancellationToken);
+            var page = await recipes.ListFolderAsync(query, next, length - entries.Count, cancellationToken);
+            omitted.AddRange(page.Omitted.Select(KeyText.Write));
             entries.AddRange(page.Entries.Select(entry => new KeyEntry(
                 entry.Key, KeyText.Write(entry.Key[folderLength..]),
                 entry.IsFolder ? null : new KeyValue { Key = entry.Key, ModRevision = entry.ModRevision, Lease = entry.Lease },
@@ -89,13 +98,13 @@ internal sealed class KeyFolders(EtcdApi etcd, RecipeApi recipes)
         }
         while (next.Length > 0 && entries.Count < length);
 
-        return (entries, next.Length > 0 ? next : null);
+        return new KeyListing(entries, next.Length > 0 ? next : null, [.. omitted.Distinct()]);
     }
 
     /// <summary>Lists the entries whose keys begin with a prefix, in their order.</summary>
-    private async IAsyncEnumerable<KeyEntry> ListAsync(
-        byte[] prefix, long revision, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<KeyEntry> ListAsync(KeyQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        var prefix = query.Prefix;
         var range = KeyRange.Prefix(prefix);
         var folderLength = Array.LastIndexOf(prefix, Separator) + 1;
         var next = range.Start;
@@ -103,7 +112,7 @@ internal sealed class KeyFolders(EtcdApi etcd, RecipeApi recipes)
         var hasMore = true;
         while (hasMore)
         {
-            var page = await etcd.RangeAsync(range with { Start = next }, limit, true, revision, cancellationToken);
+            var page = await etcd.RangeAsync(range with { Start = next }, limit, true, query.At.Revision ?? 0, cancellationToken);
             byte[]? open = null;
             var found = 0;
             foreach (var key in page.Kvs)
@@ -113,16 +122,19 @@ internal sealed class KeyFolders(EtcdApi etcd, RecipeApi recipes)
                     continue;
                 }
 
-                var slash = Array.IndexOf(key.Key, Separator, Math.Max(folderLength, prefix.Length));
+                var slash = query.IsSearch ? -1 : Array.IndexOf(key.Key, Separator, Math.Max(folderLength, prefix.Length));
                 open = slash < 0 ? null : key.Key[..(slash + 1)];
                 next = open is null ? KeyRange.Next(key.Key) : KeyRange.After(open);
                 var path = open ?? key.Key;
                 found++;
-                yield return new KeyEntry(path, KeyText.Write(path[folderLength..]), open is null ? key : null, next);
+                if (!query.IsSearch || KeyText.Write(path).Contains(query.Contains, StringComparison.OrdinalIgnoreCase))
+                {
+                    yield return new KeyEntry(path, KeyText.Write(path[folderLength..]), open is null ? key : null, next);
+                }
             }
 
             // Requests for folders with many keys return few of them, and those for single keys many.
-            limit = Math.Clamp(found * 2, KeysPerRequestMin, KeysPerRequestMax);
+            limit = query.IsSearch ? KeysPerSearch : Math.Clamp(found * 2, KeysPerRequestMin, KeysPerRequestMax);
             hasMore = page.More;
         }
     }

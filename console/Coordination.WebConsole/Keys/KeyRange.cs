@@ -42,6 +42,26 @@ internal sealed record KeyRange(byte[] Start, byte[] End)
         ? Start.AsSpan().SequenceEqual(key)
         : Start.AsSpan().SequenceCompareTo(key) <= 0 && (End is [0] || key.AsSpan().SequenceCompareTo(End) < 0);
 
+    /// <summary>Returns the parts of this range that are outside of another. Both have several keys, and the other has an end.</summary>
+    public IEnumerable<KeyRange> Without(KeyRange other)
+    {
+        if (!Contains(other.Start) && !other.Contains(Start))
+        {
+            yield return this;
+            yield break;
+        }
+
+        if (!other.Contains(Start))
+        {
+            yield return this with { End = other.Start };
+        }
+
+        if (Contains(other.End))
+        {
+            yield return this with { Start = other.End };
+        }
+    }
+
     /// <inheritdoc/>
     public bool Equals(KeyRange? other) => other is not null
         && Start.AsSpan().SequenceEqual(other.Start) && End.AsSpan().SequenceEqual(other.End) && HasDeletionsOnly == other.HasDeletionsOnly;

@@ -14,7 +14,11 @@ internal static class KeyText
         try
         {
             var text = Strict.GetString(bytes);
-            return text.Any(static letter => char.IsControl(letter) && letter is not ('\n' or '\r' or '\t')) ? null : text;
+
+            // These are the control characters without tab, line feed and carriage return. A loop would take seconds for large values.
+            var letters = text.AsSpan();
+            return letters.ContainsAnyInRange('\x00', '\x08') || letters.ContainsAnyInRange('\x0b', '\x0c')
+                || letters.ContainsAnyInRange('\x0e', '\x1f') || letters.ContainsAnyInRange('\x7f', '\x9f') ? null : text;
         }
         catch (DecoderFallbackException)
         {

@@ -6,8 +6,35 @@ internal static class LineDifference
     /// <summary>The number of pairs of lines up to which the shortest difference is searched.</summary>
     private const int PairsMax = 1_000_000;
 
+    /// <summary>The number of equal lines that are shown before and after a difference.</summary>
+    private const int Context = 5;
+
+    /// <summary>Returns the lines that differ with those around them. Further equal lines are replaced by their number.</summary>
+    public static IEnumerable<(LineChange Change, string Line)> Summarize(string before, string after)
+    {
+        var lines = Find(before, after);
+        for (var start = 0; start < lines.Count;)
+        {
+            var end = start + 1;
+            while (end < lines.Count && lines[start].Change == LineChange.None && lines[end].Change == LineChange.None)
+            {
+                end++;
+            }
+
+            var hidden = end - start - (2 * Context);
+            for (var index = start; index < end; index++)
+            {
+                var isHidden = hidden > 1 && index == start + Context;
+                yield return isHidden ? (LineChange.None, $"… {hidden} equal lines") : lines[index];
+                index += isHidden ? hidden - 1 : 0;
+            }
+
+            start = end;
+        }
+    }
+
     /// <summary>Returns the lines of both texts in order, with those that were removed and added.</summary>
-    public static IReadOnlyList<(LineChange Change, string Line)> Find(string before, string after)
+    private static List<(LineChange Change, string Line)> Find(string before, string after)
     {
         var old = before.Split('\n');
         var current = after.Split('\n');

@@ -8,6 +8,9 @@ namespace Coordination.WebConsole.Keys;
 /// <summary>Writes values in the forms that the console shows.</summary>
 internal static class ValueText
 {
+    /// <summary>The size above which it takes long to format and show a value.</summary>
+    public const int LargeBytes = 64 * 1024;
+
     private const int BytesPerLine = 16;
 
     /// <summary>The size from which only the beginning of a value is shown in hexadecimal digits.</summary>
@@ -41,7 +44,12 @@ internal static class ValueText
     }
 
     /// <summary>Returns the text for comparisons: JSON, text, or hexadecimal digits.</summary>
-    public static string Write(byte[] value) => FindJson(value) ?? KeyText.FindText(value) ?? WriteHex(value);
+    public static string Write(byte[] value) =>
+        (value.Length <= LargeBytes ? FindJson(value) : null) ?? KeyText.FindText(value) ?? WriteHex(value);
+
+    /// <summary>Returns the beginning of a longer value as text, or null if it is none. Its last character can be incomplete.</summary>
+    public static string? FindStart(byte[] start) => Enumerable.Range(0, Math.Min(4, start.Length))
+        .Select(cut => KeyText.FindText(start[..^cut])).FirstOrDefault(static text => text is not null);
 
     /// <summary>Returns 16 bytes a line, with their offset and their printable characters.</summary>
     public static string WriteHex(byte[] value)

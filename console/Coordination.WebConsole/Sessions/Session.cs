@@ -12,7 +12,6 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
 {
     private const string TokenItem = "coordination-token";
     private const string UserItem = "coordination-user";
-    private const string RootRole = "root";
 
     private List<Permission> _permissions = [];
     private bool _isUnlimited = true;
@@ -33,6 +32,18 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
 
     /// <summary>Gets a value that indicates whether the user may administer the cluster.</summary>
     public bool IsRoot => _isUnlimited;
+
+    /// <summary>Gets the prefixes and then the single keys that the user may read; none if the user may read all keys.</summary>
+    public IReadOnlyList<(string Name, bool IsPrefix)> Readable => CanRead(KeyRange.Prefix(string.Empty)) ? [] :
+    [
+        .. _permissions.Where(static permission => permission.Kind != "WRITE"
+                && (permission.RangeEnd.Length == 0 || permission.RangeEnd.AsSpan().SequenceEqual(KeyRange.After(permission.Key))))
+            .Select(static permission => (Name: KeyText.Write(permission.Key), IsPrefix: permission.RangeEnd.Length > 0))
+            .Distinct().OrderBy(static place => !place.IsPrefix).ThenBy(static place => place.Name, StringComparer.Ordinal),
+    ];
+
+    /// <summary>Gets the prefix at which lists of keys begin.</summary>
+    public string FirstPrefix => Readable is [{ IsPrefix: true } first, ..] ? first.Name : string.Empty;
 
     /// <summary>Finds out whether the cluster has users, and continues the session of the tab.</summary>
     public async Task StartAsync()
@@ -114,7 +125,7 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
         }
 
         var roles = await etcd.GetRolesOfAsync(user, default);
-        _isUnlimited = roles.Contains(RootRole);
+        _isUnlimited = roles.Contains(EtcdApi.Root);
         _permissions = [];
         foreach (var role in _isUnlimited ? [] : roles)
         {

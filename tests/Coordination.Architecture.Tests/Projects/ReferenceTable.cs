@@ -85,7 +85,7 @@ internal static class ReferenceTable
             ["BCrypt.Net-Next", "Microsoft.IdentityModel.JsonWebTokens", .. Grpc]),
 
         // The web console runs in browsers and knows nothing but the public HTTP API. The other project serves its files.
-        ["Coordination.WebConsole"] = new("console", [], ["Microsoft.AspNetCore.Components.WebAssembly", "MudBlazor"]),
+        ["Coordination.WebConsole"] = new("console", [], ["Microsoft.AspNetCore.Components.WebAssembly", "MudBlazor", "YamlDotNet"]),
         ["Coordination.WebConsole.Hosting"] = new("console", ["Coordination.WebConsole"], []),
 
         // The program: settings, ports, start and stop, logs, metrics.
