@@ -64,7 +64,7 @@ start_pod() {
     install -d -o "$user" "volume-$1" tls
     kubectl get secret "$(jq -r '.spec.volumes[] | select(.secret).secret.secretName' pod.json)" -o json |
         jq -r '.data | to_entries[] | "\(.key) \(.value)"' | while read -r file text; do base64 -d <<< "$text" > "tls/$file"; done
-    mapfile -t variables < <(variables_of pod.json | sed "s|=/tls/|=$work/tls/|; s|=/home/app/|=$work/volume-$1/|")
+    mapfile -t variables < <(variables_of pod.json | sed "s|=/tls/|=$work/tls/|; s|=/data/|=$work/volume-$1/|")
     ip netns exec "machine-$(($1 + 1))" setpriv --reuid="$user" --regid="$user" --clear-groups \
         env -i HOME="$work/volume-$1" "${variables[@]}" bin/coordinator &>> "member-$1.log" &
     members[$1]=$!

@@ -57,7 +57,7 @@ spec:
             - { name: ETCD_LISTEN_CLIENT_URLS, value: "https://0.0.0.0:2379" }
             - { name: ETCD_LISTEN_PEER_URLS, value: "https://0.0.0.0:2380" }
             - { name: ETCD_LISTEN_METRICS_URLS, value: "http://0.0.0.0:2381" }
-            - { name: ETCD_DATA_DIR, value: /home/app/data }
+            - { name: ETCD_DATA_DIR, value: /data/member }
             - { name: ETCD_CERT_FILE, value: /tls/tls.crt }
             - { name: ETCD_KEY_FILE, value: /tls/tls.key }
             - { name: ETCD_TRUSTED_CA_FILE, value: /tls/ca.crt }
@@ -96,7 +96,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           volumeMounts:
-            - { name: data, mountPath: /home/app }
+            - { name: data, mountPath: /data }
             - { name: tls, mountPath: /tls, readOnly: true }
       volumes:
         # The keys are those that cert-manager writes. Members load renewed files without a restart.
