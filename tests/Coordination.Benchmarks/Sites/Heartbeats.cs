@@ -1,3 +1,4 @@
+using Coordination.Benchmarks.Load.Measuring;
 using Coordination.Protocol.Etcd;
 using Grpc.Core;
 
@@ -30,7 +31,7 @@ internal sealed class Heartbeats(Site site, int leases, int connections, TimeSpa
     private async Task SendAsync(IClientStreamWriter<LeaseKeepAliveRequest> stream, int first)
     {
         var interval = period * connections / leases;
-        await Task.Delay(interval * first / connections, site.Ending);
+        await Interval.PassAsync(interval * first / connections, site.Ending);
         using var timer = new PeriodicTimer(interval);
         for (var next = first; await timer.WaitForNextTickAsync(site.Ending); next = (next + connections) % leases)
         {
