@@ -15,8 +15,10 @@ internal sealed class PartitionsService(
 {
     public async ValueTask<ListPartitionsResponse> ListPartitionsAsync(ListPartitionsRequest request)
     {
-        var response = new ListPartitionsResponse();
-        response.Partitions.AddRange(await Task.WhenAll(maps.Current.All.Select(pictures.DescribeAsync)).ConfigureAwait(false));
+        var all = maps.Current.All.ToList();
+        var response = new ListPartitionsResponse { Count = (uint)all.Count };
+        var listed = request.Limit == 0 ? all : all.Take((int)Math.Min(request.Limit, all.Count));
+        response.Partitions.AddRange(await Task.WhenAll(listed.Select(pictures.DescribeAsync)).ConfigureAwait(false));
         return response;
     }
 

@@ -87,6 +87,7 @@ internal sealed partial class CallBoundary(
         {
             binding.Counters.OnHandled(code);
             var took = time.GetTimestamp() - began;
+            binding.Counters.AddTime(took);
             if (took > _slow || binding.Counters.IsTimed)
             {
                 OnTook(binding, time.GetElapsedTime(0, took), isSlow: took > _slow, code);

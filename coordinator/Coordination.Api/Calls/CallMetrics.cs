@@ -57,6 +57,13 @@ internal sealed class CallMetrics
     public long Succeeded(string service, string name) =>
         _methods.Where(method => method.Service == service && method.Method == name).Sum(method => method.Handled(StatusCode.OK));
 
+    /// <summary>Returns the number of ended calls of some methods, and the sum of their <see cref="MethodCounters.Time"/>.</summary>
+    public (long Calls, long Time) Ended(string service, IReadOnlyList<string> names)
+    {
+        var methods = _methods.Where(method => method.Service == service && names.Contains(method.Method)).ToList();
+        return (methods.Sum(static method => Codes.Sum(method.Handled)), methods.Sum(static method => method.Time));
+    }
+
     private IEnumerable<Measurement<long>> Observe(Func<MethodCounters, long> count) =>
         _methods.Select(method => new Measurement<long>(count(method), method.Tags));
 

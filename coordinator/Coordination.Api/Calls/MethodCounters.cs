@@ -18,6 +18,7 @@ internal sealed class MethodCounters(string service, string method, MethodType t
     private long _sent;
     private long _receivedBytes;
     private long _sentBytes;
+    private long _time;
 
     public string Service => service;
 
@@ -46,6 +47,9 @@ internal sealed class MethodCounters(string service, string method, MethodType t
     /// <summary>Gets the size of all sent messages.</summary>
     public long SentBytes => Volatile.Read(ref _sentBytes);
 
+    /// <summary>Gets the duration of all unary calls that have ended, in the unit of the clock's timestamps.</summary>
+    public long Time => Volatile.Read(ref _time);
+
     /// <summary>Gets the labels of the method's metrics.</summary>
     public KeyValuePair<string, object?>[] Tags => field ??=
         [new("grpc_type", Type), new("grpc_service", service), new("grpc_method", method)];
@@ -64,6 +68,8 @@ internal sealed class MethodCounters(string service, string method, MethodType t
     public void OnReceivedBytes(long bytes) => Interlocked.Add(ref _receivedBytes, bytes);
 
     public void OnSentBytes(long bytes) => Interlocked.Add(ref _sentBytes, bytes);
+
+    public void AddTime(long time) => Interlocked.Add(ref _time, time);
 
     public void OnTook(TimeSpan duration) => times?.Record(duration.TotalSeconds, Tags);
 

@@ -155,7 +155,7 @@ internal sealed class QueueService(CoordinationClient client, EtcdServiceOptions
             .Select(static entry => entry.Key.ToStringUtf8()[Prefix.Length..^1])
             .Where(RequestField.IsName);
         var queues = await Task.WhenAll(names.Select(SummarizeAsync)).ConfigureAwait(false);
-        return new ListQueuesResponse { Queues = { queues }, Next = page.Next };
+        return new ListQueuesResponse { Queues = { queues.Where(queue => !request.Dead || queue.Dead > 0) }, Next = page.Next };
     }
 
     public async ValueTask<ListMessagesResponse> ListMessagesAsync(ListMessagesRequest request, RevisionTimes times)

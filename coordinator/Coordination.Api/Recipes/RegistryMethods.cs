@@ -25,6 +25,9 @@ internal sealed class RegistryMethods(ServicePerUser<RegistryService> services, 
             "Drain", DrainRequest.Parser, DrainResponse.Parser,
             (request, caller) => services.For(caller).DrainAsync(request), HttpRoute.Post(One + "/drain"));
         methods.Unary(
+            "UpdateInstance", UpdateInstanceRequest.Parser, UpdateInstanceResponse.Parser,
+            (request, caller) => services.For(caller).UpdateAsync(request), HttpRoute.Post(One + "/update"));
+        methods.Unary(
             "Deregister", DeregisterRequest.Parser, DeregisterResponse.Parser,
             (request, caller) => services.For(caller).DeregisterAsync(request), HttpRoute.Delete(One));
         methods.Unary(

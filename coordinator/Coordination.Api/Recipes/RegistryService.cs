@@ -98,6 +98,24 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
         return new DrainResponse { Instance = InstanceTranslation.ToMessage(drained) };
     }
 
+    public async ValueTask<UpdateInstanceResponse> UpdateAsync(UpdateInstanceRequest request)
+    {
+        var (name, id) = Check(request.Name, request.Id);
+        if (!request.HasWeight && !request.HasDraining)
+        {
+            throw RequestField.Refuse("weight", "is missing; send weight, draining or both");
+        }
+
+        int? weight = request.HasWeight ? RequestField.Number(request.Weight, "weight", int.MaxValue) : null;
+        var changed = await RecipeErrors.RunAsync(() => _registry.UpdateAsync(name, id, instance => instance with
+        {
+            Weight = weight ?? instance.Weight,
+            IsDraining = request.HasDraining ? request.Draining : instance.IsDraining,
+        })).ConfigureAwait(false);
+        changed = changed ?? throw await ExplainAsync(name, id).ConfigureAwait(false);
+        return new UpdateInstanceResponse { Instance = InstanceTranslation.ToMessage(changed) };
+    }
+
     public async ValueTask<DeregisterResponse> DeregisterAsync(DeregisterRequest request)
     {
         var (name, id) = Check(request.Name, request.Id);
@@ -119,22 +137,25 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
         var filter = InstanceTranslation.ReadFilter(request);
         var (instances, unreadable) = await RecipeErrors.RunAsync(() => _registry.ReadAllAsync(name, CancellationToken.None))
             .ConfigureAwait(false);
-        var matching = instances.FindAll(filter.Matches);
+        var matching = instances.FindAll(instance => filter.Matches(instance) && InstanceListing.Contains(instance, request.Search));
+        matching = request.ProblemsFirst ? InstanceListing.SortProblemsFirst(matching, request.First) : matching;
+        unreadable = [.. unreadable.Where(instance => InstanceListing.Contains(instance.Id, request.Search))];
         var offset = (int)Math.Min(request.Offset, matching.Count);
         var length = request.Limit == 0 ? matching.Count - offset : (int)Math.Min(request.Limit, matching.Count - offset);
         return new QueryResponse
         {
             Instances = { matching.GetRange(offset, length).Select(InstanceTranslation.ToMessage) },
             Count = (uint)matching.Count,
+            Unhealthy = (uint)matching.Count(static instance => !InstanceFilter.Usable.Matches(instance)),
             Unreadable = { filter.IncludesUnreadable ? unreadable.Select(InstanceTranslation.ToMessage) : [] },
         };
     }
 
     public async ValueTask<ListNamesResponse> ListNamesAsync(ListNamesRequest request)
     {
-        if (request.Health)
+        if (request.Health || request.Unavailable || request.Search.Length > 0)
         {
-            return await RecipeErrors.RunAsync(CountByHealthAsync).ConfigureAwait(false);
+            return await RecipeErrors.RunAsync(() => CountByHealthAsync(request)).ConfigureAwait(false);
         }
 
         var found = await RecipeErrors.RunAsync(() => _registry.GetServicesAsync()).ConfigureAwait(false);
@@ -151,6 +172,11 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
         if (request.Limit > 0 || request.Offset > 0)
         {
             throw RequestField.Refuse(request.Limit > 0 ? "limit" : "offset", "does not go with a watch");
+        }
+
+        if (request.Search.Length > 0 || request.ProblemsFirst)
+        {
+            throw RequestField.Refuse(request.ProblemsFirst ? "problems_first" : "search", "does not go with a watch");
         }
 
         var filter = InstanceTranslation.ReadFilter(request);
@@ -171,25 +197,25 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
         });
     }
 
-    private async Task<ListNamesResponse> CountByHealthAsync()
+    private async Task<ListNamesResponse> CountByHealthAsync(ListNamesRequest request)
     {
         var (instances, unreadable) = await _registry.ReadAllAsync(null, CancellationToken.None).ConfigureAwait(false);
-        var services = instances.Select(static instance => (instance.Service, IsUsable: InstanceFilter.Usable.Matches(instance)))
-            .Concat(unreadable.Select(static instance => (instance.Service, IsUsable: false)))
-            .GroupBy(static instance => instance.Service, static instance => instance.IsUsable, StringComparer.Ordinal)
-            .OrderBy(static service => service.Key, StringComparer.Ordinal);
-        return new ListNamesResponse
-        {
-            Services =
+        var search = request.Search;
+        var services = instances
+            .Select(one => (one.Service, IsUsable: InstanceFilter.Usable.Matches(one), IsFound: InstanceListing.Contains(one, search)))
+            .Concat(unreadable.Select(one => (one.Service, IsUsable: false, IsFound: InstanceListing.Contains(one.Id, search))))
+            .GroupBy(static instance => instance.Service, StringComparer.Ordinal)
+            .OrderBy(static service => service.Key, StringComparer.Ordinal)
+            .Select(service => new ServiceName
             {
-                services.Select(static service => new ServiceName
-                {
-                    Name = service.Key,
-                    Instances = (uint)service.Count(),
-                    Unhealthy = (uint)service.Count(static isUsable => !isUsable),
-                }),
-            },
-        };
+                Name = service.Key,
+                Instances = (uint)service.Count(),
+                Unhealthy = (uint)service.Count(static instance => !instance.IsUsable),
+                Found = search.Length == 0 ? 0 : (uint)service.Count(static instance => instance.IsFound),
+            })
+            .Where(service => service.Found > 0 || InstanceListing.Contains(service.Name, search))
+            .Where(service => !request.Unavailable || service.Unhealthy == service.Instances);
+        return new ListNamesResponse { Services = { services } };
     }
 
     private static (string Name, string Id) Check(string name, string id) =>

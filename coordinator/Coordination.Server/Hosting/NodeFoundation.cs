@@ -37,6 +37,9 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
 
     public ILoggerFactory Loggers => _member.Loggers;
 
+    /// <summary>Gets the files of this node's certificates, and when they expire.</summary>
+    public IEnumerable<(string File, DateTimeOffset Until)> CertificateExpiries => _member.Tls.Expiries;
+
     /// <summary>Gets the outputs of the audit log; null if it is disabled.</summary>
     public AuditOutput? Audit => _member.Logging.Audit;
 

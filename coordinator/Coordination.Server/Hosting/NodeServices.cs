@@ -56,7 +56,7 @@ internal static class NodeServices
         AddAccessControl(services);
         AddCalls(services);
         AddApi(services);
-        AddHttp(services);
+        AddHttp(services, foundation);
         AddOptional(services, options, foundation);
     }
 
@@ -214,13 +214,21 @@ internal static class NodeServices
         services.AddSingleton<IServiceMethodProvider<ApiService>, ApiMethods>();
     }
 
-    private static void AddHttp(IServiceCollection services)
+    private static void AddHttp(IServiceCollection services, NodeFoundation foundation)
     {
         services.AddRouting();
         services.AddSingleton<BrowserAccess>();
         services.AddSingleton<HealthMetrics>();
         services.AddSingleton<NodeHealth>();
         services.AddSingleton<HealthEndpoint>();
+        services.AddSingleton(provider =>
+        {
+            var calls = provider.GetRequiredService<CallMetrics>();
+            return new NodeHistory(() => NodeTotals.Read(foundation.Store, calls), provider.GetRequiredService<TimeProvider>());
+        });
+        services.AddSingleton(provider => new HistoryEndpoint(
+            provider.GetRequiredService<NodeHistory>(), foundation.Store, foundation.Replicas.Network,
+            () => foundation.CertificateExpiries));
     }
 
     /// <summary>Adds what only some nodes have.</summary>

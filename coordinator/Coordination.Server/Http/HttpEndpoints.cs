@@ -25,6 +25,7 @@ internal static class HttpEndpoints
         endpoints.Map(DebugVariables.Path, context => DebugVariables.AnswerAsync(context, replica));
         var exporter = services.GetRequiredService<PrometheusExporter>();
         endpoints.MapGet("/metrics", context => AnswerMetricsAsync(context, exporter));
+        endpoints.MapGet(HistoryEndpoint.Path, services.GetRequiredService<HistoryEndpoint>().AnswerAsync);
     }
 
     /// <summary>Answers <c>/version</c>.</summary>

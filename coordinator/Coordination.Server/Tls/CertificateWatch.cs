@@ -38,6 +38,10 @@ internal sealed partial class CertificateWatch : IAsyncDisposable
     /// <summary>Gets the time between two warnings about certificates that expire.</summary>
     public static TimeSpan WarningInterval { get; } = TimeSpan.FromDays(1);
 
+    /// <summary>Gets the files of this node's certificates, and when they expire.</summary>
+    public IEnumerable<(string File, DateTimeOffset Until)> Expiries =>
+        Own(_ports).Select(static own => (own.File, new DateTimeOffset(own.Certificate.NotAfter).ToUniversalTime()));
+
     /// <summary>Starts to watch.</summary>
     /// <param name="ports">The files of all ports.</param>
     /// <param name="meter">Gets the metric of the certificates' expiry.</param>

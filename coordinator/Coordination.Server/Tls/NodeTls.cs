@@ -29,6 +29,9 @@ internal sealed class NodeTls : IAsyncDisposable
     /// <summary>Gets the TLS of connections to other members; null if no member has a URL that needs it.</summary>
     public OutgoingTls? Outgoing { get; }
 
+    /// <inheritdoc cref="CertificateWatch.Expiries"/>
+    public IEnumerable<(string File, DateTimeOffset Until)> Expiries => _watch.Expiries;
+
     /// <summary>Reads all files.</summary>
     /// <param name="options">The configuration of the node.</param>
     /// <param name="dataDirectory">The data directory, for certificates that the node generates.</param>

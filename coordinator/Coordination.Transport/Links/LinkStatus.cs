@@ -12,6 +12,9 @@ public sealed record LinkStatus
     /// <summary>Gets the time of the connection; null without a connection.</summary>
     public required DateTimeOffset? ConnectedSince { get; init; }
 
+    /// <summary>Gets the time since the connection broke or the first attempt failed; null while there is a connection.</summary>
+    public TimeSpan? DownTime { get; init; }
+
     /// <summary>Gets the reason for the last failed or broken connection; null if there was none.</summary>
     public required string? LastError { get; init; }
 

@@ -105,6 +105,7 @@ internal sealed class PeerLink : IAsyncDisposable
             Peer = Peer,
             Urls = Urls,
             ConnectedSince = state.ConnectedSince,
+            DownTime = state.FailedAt is { } failed ? _time.GetElapsedTime(failed) : null,
             LastError = state.LastError,
             MessagesSent = Counters.MessagesSent,
             BytesSent = Counters.BytesSent,
@@ -201,7 +202,7 @@ internal sealed class PeerLink : IAsyncDisposable
 
         _sender.ReportUnconfirmed(_losses);
         var reason = PeerFailure.Describe(failure);
-        _state = new LinkState(null, reason);
+        _state = new LinkState(null, reason, _state.FailedAt ?? _time.GetTimestamp());
         _outage.OnFailed(url, reason);
         if (Handshake.IsRemoval(failure))
         {
@@ -225,5 +226,5 @@ internal sealed class PeerLink : IAsyncDisposable
     }
 
     /// <summary>The state of the connection.</summary>
-    private sealed record LinkState(DateTimeOffset? ConnectedSince, string? LastError);
+    private sealed record LinkState(DateTimeOffset? ConnectedSince, string? LastError, long? FailedAt = null);
 }

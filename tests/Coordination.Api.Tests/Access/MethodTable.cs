@@ -111,6 +111,9 @@ internal static class MethodTable
         Row(Services.Descriptor, "Register", new RegisterRequest { Name = Name, Id = "1", Address = "a", Port = 1 }, $"PUT {Instance}"),
         Row(Services.Descriptor, "Heartbeat", new HeartbeatRequest { Name = Name, Id = "1" }, $"POST {Instance}/heartbeat"),
         Row(Services.Descriptor, "Drain", new DrainRequest { Name = Name, Id = "1" }, $"POST {Instance}/drain"),
+        Row(
+            Services.Descriptor, "UpdateInstance", new UpdateInstanceRequest { Name = Name, Id = "1", Weight = 1 },
+            $"POST {Instance}/update"),
         Row(Services.Descriptor, "Deregister", new DeregisterRequest { Name = Name, Id = "1" }, $"DELETE {Instance}"),
         Row(Services.Descriptor, "GetInstance", new GetInstanceRequest { Name = Name, Id = "1" }, $"GET {Instance}"),
         Row(Services.Descriptor, "Query", new QueryRequest { Name = Name }, "GET /v1/services/{name}"),

@@ -11,6 +11,30 @@ public sealed class ServiceRoutesTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task Instances_are_updated_searched_and_sorted_for_people()
+    {
+        await using var api = await HttpApi.StartAsync();
+        foreach (var key in new[] { "orders/a", "orders/w10", "orders/w2", "orders/x", "mail/m" })
+        {
+            await api.Client.KeyValues.PutAsync($"services/{key}", """{"address":"10.0.0.1","port":80}""", cancellationToken: Cancelled);
+        }
+
+        async Task<string> ListAsync(string path, string list, string field) =>
+            string.Join(' ', (await api.DoAsync("GET", path))[list]!.AsArray().Select(entry => (string)entry![field]!));
+
+        await api.DoAsync("POST", "/v1/services/mail/instances/m/drain");
+        await api.DoAsync("POST", Instance + "/update", """{"draining":true}""");
+        var changed = (await api.DoAsync("POST", Instance + "/update", """{"weight":0}"""))["instance"]!;
+
+        Assert.Equal((0, true), ((int)changed["weight"]!, (bool)changed["draining"]!));
+        Assert.Equal("x a w2 w10", await ListAsync("/v1/services/orders?all=true&problems_first=true&first=x", "instances", "id"));
+        Assert.Equal("w10", await ListAsync("/v1/services/orders?search=W1", "instances", "id"));
+        Assert.Equal("orders", await ListAsync("/v1/services?search=w1", "services", "name"));
+        Assert.Equal("mail orders", await ListAsync("/v1/services?search=0.1:8", "services", "name"));
+        Assert.Equal("mail", await ListAsync("/v1/services?unavailable=true", "services", "name"));
+    }
+
+    [Fact]
     public async Task A_query_returns_a_part_of_the_instances_and_their_number()
     {
         await using var api = await HttpApi.StartAsync();

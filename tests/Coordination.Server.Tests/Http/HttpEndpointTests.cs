@@ -32,6 +32,16 @@ public sealed class HttpEndpointTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_history_has_current_figures_and_refuses_a_wrong_length()
+    {
+        using var history = JsonDocument.Parse((await GetAsync("/metrics/history?last=0")).Item2);
+
+        Assert.Equal(0, history.RootElement.GetProperty("samples").GetArrayLength());
+        Assert.True(history.RootElement.GetProperty("memory_bytes").GetInt64() > 0);
+        Assert.Equal(HttpStatusCode.BadRequest, (await GetAsync("/metrics/history?last=-1")).Status);
+    }
+
+    [Fact]
     public async Task Checks_are_listed_when_asked_for()
     {
         Assert.Equal(
