@@ -48,7 +48,12 @@ internal sealed record AdminService(string Name, ServicePolicy Policy, IReadOnly
 /// <param name="Zone">Its zone.</param>
 /// <param name="Version">Its version.</param>
 internal sealed record AdminInstance(
-    string Id, string? Address, bool IsUsed, IReadOnlyList<string> Reasons, int Requests, int Weight, string? Zone, string? Version);
+    string Id, string? Address, bool IsUsed, IReadOnlyList<string> Reasons, int Requests, int Weight, string? Zone, string? Version)
+{
+    /// <summary>Gets the share of the split that it belongs to; null for none.</summary>
+    [JsonIgnore]
+    public SplitShare? Share { get; init; }
+}
 
 /// <summary>The JSON format of the report.</summary>
 [JsonSourceGenerationOptions(

@@ -56,14 +56,15 @@ internal sealed class AdminView(
     {
         var destinations = state.TryGetCluster(cluster.ClusterId, out var known) ? known.DestinationsState : null;
         var removed = plan.Snapshot.RemovedServices.GetValueOrDefault(cluster.ClusterId);
+        var rotation = new Rotation(ClusterPolicy.Of(cluster).Split ?? [], destinations?.AvailableDestinations ?? []);
         return new AdminService(
             cluster.ClusterId,
             ClusterPolicy.Of(cluster),
-            [.. instances.Select(instance => Describe(instance, removed, cluster, destinations)), .. unreadable]);
+            [.. instances.Select(instance => Describe(instance, removed, cluster, destinations, rotation)), .. unreadable]);
     }
 
     private AdminInstance Describe(
-        ServiceInstance instance, RemovedService? removed, ClusterConfig cluster, ClusterDestinationsState? destinations)
+        ServiceInstance instance, RemovedService? removed, ClusterConfig cluster, ClusterDestinationsState? destinations, Rotation rotation)
     {
         var destination = destinations?.AllDestinations.FirstOrDefault(candidate => candidate.DestinationId == instance.Id);
         var address = InstanceAddress.Find(instance, out var error);
@@ -73,13 +74,21 @@ internal sealed class AdminView(
             reasons.Add(error);
         }
 
+        if (destination is not null && rotation.FindReason(destination) is { } unused)
+        {
+            reasons.Add(unused);
+        }
+
         // YARP does not have the instance yet, but will have it in a moment.
         var isUsed = destination is null
             ? cluster.Destinations!.ContainsKey(instance.Id) && !instance.IsDraining
-            : DrainingReserve.Preferred(destinations!.AvailableDestinations).Contains(destination) && !faults.IsBroken(destination);
+            : rotation.Contains(destination) && !faults.IsBroken(destination);
         return new AdminInstance(
             instance.Id, address, isUsed, reasons, destination?.ConcurrentRequestCount ?? 0, instance.Weight, instance.Zone,
-            instance.Version);
+            instance.Version)
+        {
+            Share = destination is null ? null : rotation.FindShare(destination),
+        };
     }
 
     private static IEnumerable<string> FindReasons(ServiceInstance instance, RemovedService? removed)

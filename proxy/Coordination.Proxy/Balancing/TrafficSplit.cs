@@ -28,6 +28,14 @@ internal sealed class TrafficSplit(Random random)
         return next(context);
     }
 
+    /// <summary>Returns the destinations of each share that gets requests; if none does, those that get them instead.</summary>
+    public static IEnumerable<IReadOnlyList<DestinationState>> GroupsOf(
+        IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available)
+    {
+        var groups = Groups.Of(shares, available);
+        return groups.Members.Count > 0 ? groups.Members.Select(static member => member.Destinations) : [groups.Others];
+    }
+
     /// <summary>Returns the destinations of a random share.</summary>
     public IReadOnlyList<DestinationState> Choose(IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available) =>
         Choose(shares, available, random.NextDouble());

@@ -12,6 +12,12 @@ internal sealed record ServedRegistry(string Name, CoordinationNamespace Root, s
     /// <summary>Gets the key prefix of the proxies' states.</summary>
     public string StatusPrefix => $"{Prefix.TrimEnd('/')}-proxies/";
 
+    /// <summary>Gets the prefix of the short forms of the proxies' states.</summary>
+    public string SummaryPrefix => $"{Prefix.TrimEnd('/')}-proxies-summary/";
+
+    /// <summary>Gets the key that exists while a console shows the short forms.</summary>
+    public string SummaryViewedKey => $"{Prefix.TrimEnd('/')}-proxies-summary-viewed";
+
     /// <summary>Gets the key that exists while a program wants the proxies' states.</summary>
     public string ViewedKey => $"{Prefix.TrimEnd('/')}-proxies-viewed";
 

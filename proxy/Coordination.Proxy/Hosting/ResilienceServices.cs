@@ -21,6 +21,7 @@ internal static class ResilienceServices
         services.AddHostedService<ReportFollower>();
         services.AddHostedService<HealthReporter>();
         services.AddSingleton<RequestWindow>();
+        services.AddSingleton<RequestHistory>();
         services.AddSingleton<StatusWriter>();
         services.AddHostedService<StatusPublisher>();
         services.AddSingleton<IClusterChangeListener, MovedInstances>();

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Coordination.Proxy;
 
 /// <summary>Counts requests and writes the access log. Any thread.</summary>
-internal sealed partial class RequestObserver(ProxyMetrics metrics, RequestWindow requests, ILoggerFactory loggers)
+internal sealed partial class RequestObserver(ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ILoggerFactory loggers)
 {
     /// <summary>The category of the access log.</summary>
     public const string AccessLog = "Coordination.Proxy.AccessLog";
@@ -28,7 +28,8 @@ internal sealed partial class RequestObserver(ProxyMetrics metrics, RequestWindo
         {
             var elapsed = Stopwatch.GetElapsedTime(begin);
             metrics.OnEnded(service, context.Response.StatusCode, elapsed);
-            requests.Count(service, context.Response.StatusCode, elapsed);
+            requests.Count(service, proxied.ProxiedDestination?.DestinationId, context.Response.StatusCode, elapsed);
+            history.Count(context.Response.StatusCode);
             ProxyTraces.Describe(context, proxied);
             if (_log.IsEnabled(LogLevel.Information))
             {

@@ -18,6 +18,10 @@ internal sealed record Refusal(string Subject, string Source, string Reason)
     [JsonIgnore]
     public bool IsLogged { get; init; }
 
+    /// <summary>Gets the service that gets no requests by the rejected route; null if it is unknown, or if no route was rejected.</summary>
+    [JsonIgnore]
+    public string? Service { get; init; }
+
     public override string ToString() => $"{Subject} ({Source}): {Reason}";
 
     /// <summary>Limits the length, because names and values in the store can be very long.</summary>

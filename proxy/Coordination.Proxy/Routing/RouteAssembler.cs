@@ -37,7 +37,7 @@ internal sealed class RouteAssembler
             {
                 if (!route.IsRemoved)
                 {
-                    refusals.Add(new Refusal($"route {route.Name}", route.Source, obstacle));
+                    refusals.Add(new Refusal($"route {route.Name}", route.Source, obstacle) { Service = route.Service });
                 }
 
                 continue;

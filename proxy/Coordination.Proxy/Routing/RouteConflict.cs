@@ -45,7 +45,10 @@ internal static class RouteConflict
         return new Refusal(
             hidden.Count == 1 ? $"route {first.Name}" : $"routes {Join(hidden.Select(route => route.Route.Name).ToList())}",
             hidden.Count == 1 ? first.Source : "their declarations",
-            $"the route '{winner.Name}' takes {requests} for the service '{winner.Service}', {cause}");
+            $"the route '{winner.Name}' takes {requests} for the service '{winner.Service}', {cause}")
+        {
+            Service = first.Service,
+        };
     }
 
     private static string RequestsOf(RouteDeclaration route, IReadOnlyList<string> hosts) => hosts.Count == 0

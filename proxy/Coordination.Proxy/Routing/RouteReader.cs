@@ -19,7 +19,7 @@ internal static class RouteReader
         ];
         if (errors.Length > 0)
         {
-            refusals.Add(new Refusal($"route {name}", source, string.Join(' ', errors)));
+            refusals.Add(new Refusal($"route {name}", source, string.Join(' ', errors)) { Service = service });
             return [];
         }
 

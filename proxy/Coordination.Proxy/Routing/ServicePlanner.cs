@@ -56,7 +56,7 @@ internal static class ServicePlanner
         var entry = MetadataReader.ReadRoute(metadata, out var errors);
         if (errors.Count > 0)
         {
-            refusals.Add(new Refusal($"route {service}", source, string.Join(' ', errors)));
+            refusals.Add(new Refusal($"route {service}", source, string.Join(' ', errors)) { Service = service });
             return [];
         }
 
@@ -83,7 +83,8 @@ internal static class ServicePlanner
 
         if (!DeclarationCheck.IsSegment(origin.Service))
         {
-            refusals.Add(new Refusal($"route {service}", source, "the name of the service cannot be in a path: declare a route."));
+            const string Reason = "the name of the service cannot be in a path: declare a route.";
+            refusals.Add(new Refusal($"route {service}", source, Reason) { Service = service });
             return [];
         }
 

@@ -1,6 +1,6 @@
 namespace Coordination.Proxy;
 
-/// <summary>Counts the completed requests of one service by their duration. Any thread.</summary>
+/// <summary>Counts the completed requests of one instance by their duration. Any thread.</summary>
 internal sealed class RequestCounts
 {
     /// <summary>The upper limits of the durations in milliseconds. The last one also has all longer requests.</summary>

@@ -5,7 +5,8 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// Publishes the state of the proxy in the first registry while the key <see cref="ServedRegistry.ViewedKey"/> exists. The web console
-/// writes that key while it shows the state. One loop.
+/// writes that key while it shows the state. The short form has its own key, so that the console's first page does not make the store
+/// grow. One loop for each form.
 /// </summary>
 internal sealed partial class StatusPublisher(
     RegistrySet registries, RegistryView view, ProxyIdentity self, StatusWriter writer, RequestWindow requests,
@@ -20,17 +21,24 @@ internal sealed partial class StatusPublisher(
     private static readonly TimeSpan RefusedPause = TimeSpan.FromMinutes(5);
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var registry = registries.All[0];
+        return Task.WhenAll(
+            RunAsync(registry, new Form(registry.ViewedKey, registry.StatusPrefix, writer.Write, requests), stoppingToken),
+            RunAsync(registry, new Form(registry.SummaryViewedKey, registry.SummaryPrefix, writer.Summarize, null), stoppingToken));
+    }
+
+    private async Task RunAsync(ServedRegistry registry, Form form, CancellationToken stoppingToken)
+    {
         while (options.Value.PublishesStatus)
         {
             var pause = RetryPause;
             using var either = CancellationTokenSource.CreateLinkedTokenSource(view.DataLossToken(registry.Name), stoppingToken);
             try
             {
-                await KeyWait.UntilAsync(registry.Root, registry.ViewedKey, static key => key is not null, either.Token);
-                await PublishAsync(registry, either.Token);
+                await KeyWait.UntilAsync(registry.Root, form.ViewedKey, static key => key is not null, either.Token);
+                await PublishAsync(registry, form, either.Token);
                 continue;
             }
             catch (CoordinationException failure)
@@ -48,11 +56,11 @@ internal sealed partial class StatusPublisher(
     }
 
     /// <summary>Publishes the state until the console no longer shows it, or the lease is lost.</summary>
-    private async Task PublishAsync(ServedRegistry registry, CancellationToken cancellationToken)
+    private async Task PublishAsync(ServedRegistry registry, Form form, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var unviewed = KeyWait.UntilAsync(registry.Root, registry.ViewedKey, static key => key is null, end.Token);
-        requests.Start();
+        var unviewed = KeyWait.UntilAsync(registry.Root, form.ViewedKey, static key => key is null, end.Token);
+        form.Window?.Start();
         try
         {
             await using var session = await registry.Root.Leases.OpenSessionAsync(TimeToLive, cancellationToken);
@@ -60,10 +68,10 @@ internal sealed partial class StatusPublisher(
             byte[] written = [];
             while (!unviewed.IsCompleted && !session.IsLost)
             {
-                var status = writer.Write();
+                var status = form.Write();
                 if (!status.AsSpan().SequenceEqual(written))
                 {
-                    await registry.Root.KeyValues.PutAsync($"{registry.StatusPrefix}{self.Id}", status, options, cancellationToken);
+                    await registry.Root.KeyValues.PutAsync($"{form.Prefix}{self.Id}", status, options, cancellationToken);
                     written = status;
                 }
 
@@ -73,11 +81,18 @@ internal sealed partial class StatusPublisher(
         }
         finally
         {
-            requests.Stop();
+            form.Window?.Stop();
             await end.CancelAsync();
             await ((Task)unviewed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    /// <summary>The state or its short form.</summary>
+    /// <param name="ViewedKey">The key that requests it.</param>
+    /// <param name="Prefix">The prefix of its key.</param>
+    /// <param name="Write">Returns its value.</param>
+    /// <param name="Window">Measures the requests for it; null if it needs none.</param>
+    private sealed record Form(string ViewedKey, string Prefix, Func<byte[]> Write, RequestWindow? Window);
 
     private static partial class Log
     {

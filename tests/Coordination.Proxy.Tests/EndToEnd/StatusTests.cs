@@ -18,6 +18,15 @@ public sealed class StatusTests(TestStore store) : IClassFixture<TestStore>
             KeyRange.Prefix("services-proxies/"), new WatchOptions { StartRevision = 1 }, Token);
         await using var events = states.SelectMany(batch => batch.Events.ToAsyncEnumerable()).GetAsyncEnumerator(Token);
 
+        // The short form does not start the state.
+        await store.Client.KeyValues.PutAsync("services-proxies-summary-viewed", string.Empty, cancellationToken: Token);
+        var summary = await store.Client.Root.Watches
+            .WatchRangeAsync(KeyRange.Prefix("services-proxies-summary/"), new WatchOptions { StartRevision = 1 }, Token)
+            .SelectMany(batch => batch.Events.ToAsyncEnumerable()).FirstAsync(Token);
+        Assert.Equal(0, JsonSerializer.Deserialize(summary.KeyValue.Value.Bytes.Span, StatusJson.Default.StatusSummary)!.Refused);
+        var early = await store.Client.KeyValues.GetRangeAsync(KeyRange.Prefix("services-proxies/"), cancellationToken: Token);
+        Assert.Empty(early.KeyValues);
+
         await store.Client.KeyValues.PutAsync(Viewed, string.Empty, cancellationToken: Token);
         Assert.True(await events.MoveNextAsync());
         var published = events.Current.KeyValue;

@@ -5,7 +5,7 @@ namespace Coordination.Proxy.Tests.StatusReports;
 public sealed class StatusWriterTests
 {
     private static readonly string[] LongReason = [new('x', 1_000)];
-    private static readonly IReadOnlyDictionary<string, RequestFigures> NoFigures = new Dictionary<string, RequestFigures>();
+    private static readonly Dictionary<RequestReceiver, RequestFigures> NoFigures = [];
 
     [Fact]
     public void A_small_state_is_complete_and_begins_with_unused_instances()
@@ -26,6 +26,22 @@ public sealed class StatusWriterTests
         Assert.False(status.Complete);
         Assert.InRange(status.Services.Count, 10, 999);
         Assert.Equal("2", status.Services[0].Instances[0].Id);
+    }
+
+    [Fact]
+    public void Services_without_a_route_have_the_reason()
+    {
+        var report = Report(services: 4, instances: 1);
+        var status = Write(report with
+        {
+            Services = [.. report.Services.Take(3), report.Services[3] with { Policy = new ServicePolicy { Expose = false } }],
+            Refusals = [new Refusal("route other", "the document", "it is wrong.") { Service = "service-0" }],
+            Connections = new AdminConnections([new AdminPort(":5432", "service-1", 0)], [], []),
+        });
+
+        Assert.Equal(
+            ["Its route was rejected: it is wrong.", null, "It has no route.", "It has no route, because its setting 'expose' is false."],
+            status.Services.Select(service => service.Unrouted));
     }
 
     private static StatusDocument Write(AdminReport report)
