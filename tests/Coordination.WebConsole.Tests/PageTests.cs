@@ -13,7 +13,8 @@ public sealed class PageTests(ConsoleServer server)
     /// <summary>The pages, each with a text that it shows when its data are there, and the page before it does not.</summary>
     private static readonly (string Path, string Text)[] Pages =
     [
-        ("", "Writes per second"), ("services", "orders"), ("services/orders", "10.0.0.7"), ("proxy", "its health check fails"),
+        ("", "Writes per second"), ("services", "orders"), ("services/orders", "10.0.0.7"), ("proxy", "its health check returns 503"),
+        ("map", "Wider lines"),
         ("locks", "waits, number 1"),
         ("elections", "leads"), ("queues", "mail"), ("queues/mail", "broken address"),
         ("jobs", "No space left"), ("config", "web"), ("config/web", "in force"),

@@ -17,6 +17,8 @@ internal sealed class ProxiedShop : IAsyncDisposable
     private readonly List<WebApplication> _programs = [];
     private readonly CancellationTokenSource _stop = new();
     private Task _traffic = Task.CompletedTask;
+    private volatile bool _isCanaryUp;
+    private int _canaryRequests;
 
     /// <summary>Gets the configuration document of the proxy.</summary>
     public ConfigurationDocument Document { get; private set; } = null!;
@@ -35,14 +37,11 @@ internal sealed class ProxiedShop : IAsyncDisposable
                 "split": [ { "version": "1", "weight": 90 }, { "version": "2", "weight": 10 } ] } } }
             """,
             Cancelled);
-        foreach ((var id, var version, var status) in new[]
-        {
-            ("shop-1", "1", StatusCodes.Status200OK), (FailingId, "2", StatusCodes.Status503ServiceUnavailable),
-        })
+        foreach ((var id, var version) in new[] { ("shop-1", "1"), (FailingId, "2") })
         {
             var instance = await shop.RunAsync(static _ => { }, application => application.Run(context =>
             {
-                context.Response.StatusCode = status;
+                context.Response.StatusCode = version == "1" ? StatusCodes.Status200OK : shop.RespondAsCanary(context.Request);
                 return Task.CompletedTask;
             }));
             var registration = $$"""{"address":"127.0.0.1","port":{{new Uri(instance.Urls.Single()).Port}},"version":"{{version}}"}""";
@@ -55,6 +54,9 @@ internal sealed class ProxiedShop : IAsyncDisposable
         shop._traffic = SendAsync(new Uri($"{proxy.Urls.Single()}/shop"), shop._stop.Token);
         return shop;
     }
+
+    /// <summary>Makes the canary pass its health checks. It then fails every other request.</summary>
+    public void StartCanary() => _isCanaryUp = true;
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -71,12 +73,17 @@ internal sealed class ProxiedShop : IAsyncDisposable
     private static async Task SendAsync(Uri address, CancellationToken stop)
     {
         using var http = new HttpClient();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         while (await timer.WaitForNextTickAsync(stop))
         {
             using var response = await http.GetAsync(address, stop);
         }
     }
+
+    private int RespondAsCanary(HttpRequest request) =>
+        !_isCanaryUp ? StatusCodes.Status503ServiceUnavailable
+        : request.Path == "/health" || Interlocked.Increment(ref _canaryRequests) % 2 == 0 ? StatusCodes.Status200OK
+        : StatusCodes.Status500InternalServerError;
 
     private async Task<WebApplication> RunAsync(Action<IServiceCollection> add, Action<WebApplication> map)
     {

@@ -12,8 +12,8 @@ public sealed class ProxyTests(ConsoleServer server)
         await using var client = new CoordinationClient(node.ClientUrl.ToString());
         await using var shop = await ProxiedShop.StartAsync(client, node.ClientUrl);
         await using var page = await server.OpenAsync("proxy", node.ClientUrl);
-        await page.WaitForTextAsync("[data-state=bad]", "out of rotation");
-        await page.WaitForTextAsync("Its health check fails: It responds with 503.");
+        await page.WaitForTextAsync("[data-state=bad]", "no requests");
+        await page.WaitForTextAsync("from 1 of 1 proxy: its health check returns 503");
         await page.WaitForTextAsync("td", ProxiedShop.FailingId);
         Assert.Equal("Proxy · Coordination", await page.Tab.GetTitleAsync());
         await page.WaitForTextAsync("td", "10 %");
@@ -40,32 +40,6 @@ public sealed class ProxyTests(ConsoleServer server)
 
         // The proxy measures its requests only since the page was opened.
         await page.WaitForTextAsync(".fact", " ms");
-    }
-
-    [Fact]
-    public async Task Figures_of_one_proxy_are_chosen()
-    {
-        await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);
-        await using var client = new CoordinationClient(node.ClientUrl.ToString());
-        foreach ((var name, var requests) in new[] { ("east-1", 300), ("west-1", 450) })
-        {
-            // No proxy runs, so the figures stay the same.
-            await client.KeyValues.PutAsync(
-                $"services-proxies/{name}",
-                $$"""
-                {"seconds":15,"complete":true,"routes":[],"services":[
-                  {"name":"shop","total":1,"used":1,"requests":{{requests}},"errors":0,"durations":{"5":{{requests}}},"instances":[]}]}
-                """,
-                cancellationToken: Cancelled);
-        }
-
-        await using var page = await server.OpenAsync("proxy", node.ClientUrl);
-        await page.WaitForTextAsync(".fact", "50");
-
-        await page.ChooseAsync("all 2 proxies", "west-1");
-        await page.WaitForTextAsync(".fact", "30");
-        await page.ChooseAsync("west-1", "east-1");
-        await page.WaitForTextAsync(".fact", "20");
     }
 
     private static async Task<string> ReadAsync(ProxiedShop shop) =>

@@ -13,6 +13,7 @@ namespace Coordination.WebConsole.Api;
 [JsonSerializable(typeof(DeleteRangeResponse))]
 [JsonSerializable(typeof(WatchLine))]
 [JsonSerializable(typeof(StatusResponse))]
+[JsonSerializable(typeof(NodeFigures))]
 [JsonSerializable(typeof(MemberListResponse))]
 [JsonSerializable(typeof(AlarmResponse))]
 [JsonSerializable(typeof(LeaseListResponse))]

@@ -7,11 +7,32 @@ namespace Coordination.WebConsole.Api;
 /// <summary>Calls that only the coordinator has, below <c>/v1</c>.</summary>
 internal sealed class RecipeApi(HttpApi http)
 {
-    public async Task<ServiceName[]> GetServicesAsync(CancellationToken cancellationToken) =>
-        (await GetAsync("services?health=true", ApiJson.Default.ServiceList, cancellationToken)).Services;
+    /// <summary>Lists the services with a text in their name, or in the id or address of an instance.</summary>
+    public async Task<ServiceName[]> GetServicesAsync(string search, CancellationToken cancellationToken) =>
+        (await GetAsync($"services?health=true{Search(search)}", ApiJson.Default.ServiceList, cancellationToken)).Services;
 
-    public Task<InstanceList> GetInstancesAsync(string service, int offset, int limit, CancellationToken cancellationToken) =>
-        GetAsync($"services/{Escape(service)}?all=true&offset={offset}&limit={limit}", ApiJson.Default.InstanceList, cancellationToken);
+    /// <summary>Lists some instances of a service. Those with problems come first, including those of <paramref name="first"/>.</summary>
+    public async Task<InstanceList> GetInstancesAsync(
+        string service, string search, IEnumerable<string> first, int offset, int limit, CancellationToken cancellationToken)
+    {
+        var path = $"services/{Escape(service)}?all=true&offset={offset}&limit={limit}{Search(search)}";
+        try
+        {
+            var order = $"&problems_first=true{string.Concat(first.Select(static id => $"&first={Escape(id)}"))}";
+            return await GetAsync(path + order, ApiJson.Default.InstanceList, cancellationToken);
+        }
+        catch (ApiException unknown) when (unknown.Message.StartsWith("problems_first", StringComparison.Ordinal))
+        {
+            // An earlier release, which coordctl ui can show.
+            var found = await GetAsync(path, ApiJson.Default.InstanceList, cancellationToken);
+            found.Unhealthy = found.Instances.Count(static instance => instance.Draining || instance.Status == "critical");
+            return found;
+        }
+    }
+
+    /// <summary>Changes the weight of an instance, or whether it is draining.</summary>
+    public Task UpdateAsync(string service, string id, JsonObject change) =>
+        SendAsync(HttpMethod.Post, $"services/{Escape(service)}/instances/{Escape(id)}/update", change);
 
     public Task DrainAsync(string service, string id) =>
         SendAsync(HttpMethod.Post, $"services/{Escape(service)}/instances/{Escape(id)}/drain");
@@ -138,6 +159,8 @@ internal sealed class RecipeApi(HttpApi http)
             return null;
         }
     }
+
+    private static string Search(string text) => text.Length == 0 ? string.Empty : $"&search={Escape(text)}";
 
     private static string Escape(string name) => Uri.EscapeDataString(name);
 

@@ -13,6 +13,9 @@ internal sealed class ServiceName
     public long Instances { get; set; }
 
     public long Unhealthy { get; set; }
+
+    /// <summary>Gets or sets the number of instances that match a search.</summary>
+    public long Found { get; set; }
 }
 
 internal sealed class InstanceList
@@ -23,6 +26,9 @@ internal sealed class InstanceList
 
     /// <summary>Gets or sets the number of instances on all pages.</summary>
     public int Count { get; set; }
+
+    /// <summary>Gets or sets the number of those that accept no work.</summary>
+    public int Unhealthy { get; set; }
 }
 
 internal sealed class Instance
@@ -157,6 +163,9 @@ internal sealed class ConfigVersion
 internal sealed class PartitionList
 {
     public Partition[] Partitions { get; set; } = [];
+
+    /// <summary>Gets or sets the number of partitions, including those after a limit.</summary>
+    public int Count { get; set; }
 }
 
 internal sealed class Partition

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coordination.WebConsole.Api;
+using Coordination.WebConsole.Proxies;
 
 namespace Coordination.WebConsole.Components;
 
@@ -11,18 +12,17 @@ namespace Coordination.WebConsole.Components;
 /// <param name="IsRegistered">Whether the instance is registered now.</param>
 internal sealed record InstanceRow(Instance Instance, string State, string Kind, string Reason, bool IsRegistered)
 {
-    public static InstanceRow Present(Instance instance, string findings)
+    /// <summary>Returns the row of a registered instance.</summary>
+    /// <param name="instance">The instance.</param>
+    /// <param name="leftOut">The kind and the reason if proxies send it no requests; otherwise null.</param>
+    public static InstanceRow Present(Instance instance, (string Kind, string Reason)? leftOut) => instance switch
     {
-        var reason = string.Join("; ", new[] { instance.Note, findings.Length > 0 ? $"out for proxies ({findings})" : string.Empty }
-            .Where(static part => part.Length > 0));
-        return instance switch
-        {
-            { Status: "critical" } => new InstanceRow(instance, "critical", "bad", reason, true),
-            { Draining: true } => new InstanceRow(instance, "draining", "warning", reason, true),
-            { Status: "warning" } => new InstanceRow(instance, "warning", "warning", reason, true),
-            _ => new InstanceRow(instance, instance.Status, findings.Length > 0 ? "warning" : "good", reason, true),
-        };
-    }
+        { Status: "critical" } => new InstanceRow(instance, "critical", "bad", instance.Note, true),
+        { Draining: true } => new InstanceRow(instance, "draining", "warning", instance.Note, true),
+        _ when leftOut is var (kind, reason) => new InstanceRow(
+            instance, ProxiedInstance.NoRequests, kind, $"No requests {reason}. {instance.Note}".TrimEnd(), true),
+        _ => new InstanceRow(instance, instance.Status, instance.Status == "warning" ? "warning" : "good", instance.Note, true),
+    };
 
     public static InstanceRow Gone(Instance instance, DateTimeOffset time) => new(
         instance, "gone", "bad",

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Coordination.WebConsole.Api;
+using Coordination.WebConsole.Components;
 
 namespace Coordination.WebConsole.Proxies;
 
@@ -21,19 +22,25 @@ public sealed class ProxyStatus
 
     public ProxyService[] Services { get; set; } = [];
 
+    public ProxyRefusal[] Refusals { get; set; } = [];
+
+    /// <summary>Gets or sets the revision of its key.</summary>
+    [JsonIgnore]
+    public long Revision { get; set; }
+
     /// <summary>Reads the value of a key, or returns null if a proxy did not write it.</summary>
     internal static ProxyStatus? Find(KeyValue key, string name)
     {
         try
         {
             var status = JsonSerializer.Deserialize(key.Value, ProxyJson.Default.ProxyStatus);
-            if (status is null || status.Routes.Contains(null!)
-                || status.Services.Any(static service => service?.Instances.Contains(null!) != false))
+            if (status is null || status.Routes.Contains(null!) || status.Refusals.Contains(null!)
+                || !status.Services.All(IsValid))
             {
                 return null;
             }
 
-            status.Name = name;
+            (status.Name, status.Revision) = (name, key.ModRevision);
             return status;
         }
         catch (JsonException)
@@ -41,6 +48,47 @@ public sealed class ProxyStatus
             return null;
         }
     }
+
+    private static bool IsValid(ProxyService? service) => service is not null
+        && service.Instances.All(static instance => instance?.Reasons.Contains(null!) == false)
+        && !service.Versions.Contains(null!) && !service.Shares.Contains(null!);
+}
+
+/// <summary>A declaration that a proxy rejected.</summary>
+public sealed record ProxyRefusal
+{
+    public string Subject { get; set; } = string.Empty;
+
+    /// <summary>Gets or sets where it was declared.</summary>
+    public string Source { get; set; } = string.Empty;
+
+    public string Reason { get; set; } = string.Empty;
+
+    /// <summary>Gets or sets the service of a rejected route.</summary>
+    public string? Service { get; set; }
+
+    public Concern ToConcern() => Service is null
+        ? new Concern("warning", $"Proxies found an error in {Subject} ({Source}): {Reason}", "proxy")
+        : new Concern("bad", $"Proxies rejected {Subject}: {Reason}", Concern.PageOf(Service));
+}
+
+/// <summary>The requests of a service or a part of it, in the time that the proxy measured.</summary>
+public record ProxyFigures
+{
+    public long Requests { get; set; }
+
+    public long Errors { get; set; }
+
+    /// <summary>Gets or sets the number of requests by the upper limit of their duration in milliseconds.</summary>
+    public Dictionary<int, long> Durations { get; set; } = [];
+}
+
+/// <summary>The instances with a version, or those in a share.</summary>
+public sealed record ProxyGroup : ProxyFigures
+{
+    public string? Version { get; set; }
+
+    public string? Tag { get; set; }
 }
 
 public sealed record ProxyRoute
@@ -56,7 +104,7 @@ public sealed record ProxyRoute
     public Dictionary<string, string> Headers { get; set; } = [];
 }
 
-public sealed record ProxyService
+public sealed record ProxyService : ProxyFigures
 {
     public string Name { get; set; } = string.Empty;
 
@@ -64,17 +112,17 @@ public sealed record ProxyService
 
     public int Used { get; set; }
 
-    public long Requests { get; set; }
+    /// <summary>Gets or sets why no route leads to the service; null if one does.</summary>
+    public string? Unrouted { get; set; }
 
-    public long Errors { get; set; }
+    public ProxyGroup[] Versions { get; set; } = [];
 
-    /// <summary>Gets or sets the number of requests by the upper limit of their duration in milliseconds.</summary>
-    public Dictionary<int, long> Durations { get; set; } = [];
+    public ProxyGroup[] Shares { get; set; } = [];
 
     public ProxyInstance[] Instances { get; set; } = [];
 }
 
-public sealed record ProxyInstance
+public sealed record ProxyInstance : ProxyFigures
 {
     public string Id { get; set; } = string.Empty;
 
@@ -90,4 +138,5 @@ public sealed record ProxyInstance
 /// <summary>Reads the states. Everyone who may write the keys can write something else, so nulls are errors.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectNullableAnnotations = true)]
 [JsonSerializable(typeof(ProxyStatus))]
+[JsonSerializable(typeof(ProxySummary))]
 internal sealed partial class ProxyJson : JsonSerializerContext;

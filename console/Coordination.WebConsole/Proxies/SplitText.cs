@@ -102,7 +102,8 @@ internal static class SplitText
 
     private static bool IsNamed(string? name, string expected) => string.Equals(name, expected, StringComparison.OrdinalIgnoreCase);
 
-    private static string Name(string? version, string? tag) => (version, tag) switch
+    /// <summary>Returns the instances of a share in words.</summary>
+    public static string Name(string? version, string? tag) => (version, tag) switch
     {
         (null, null) => "all others",
         (null, _) => $"tag {tag}",

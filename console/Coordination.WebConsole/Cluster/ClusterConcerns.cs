@@ -1,0 +1,108 @@
+using System.Globalization;
+using Coordination.WebConsole.Api;
+using Coordination.WebConsole.Components;
+
+namespace Coordination.WebConsole.Cluster;
+
+/// <summary>Says in sentences what needs attention in a cluster.</summary>
+internal static class ClusterConcerns
+{
+    /// <summary>The share of the quota from which it needs attention.</summary>
+    public const double QuotaShare = 0.8;
+
+    private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(30);
+
+    public static IReadOnlyList<Concern> Of(ClusterState state, DateTimeOffset now) =>
+    [
+        .. OfMembers(state).Concat(OfStore(state)).Concat(OfServices(state)).Concat(OfProxies(state)).Concat(OfQueues(state))
+            .Concat(OfCertificates(state, now)).OrderBy(static concern => concern.Kind != "bad"),
+        .. state.Missing.Count == 0 ? [] : new[]
+        {
+            new Concern("warning", $"Not checked, because the server did not return them: {string.Join(", ", state.Missing.Order())}."),
+        },
+    ];
+
+    private static IEnumerable<Concern> OfMembers(ClusterState state)
+    {
+        if (state.Status.Leader == 0)
+        {
+            yield return new Concern("bad", "The cluster has no leader, so it accepts no writes. It needs a majority.", "#members");
+        }
+
+        if (state.ReachableCount < state.Members.Length)
+        {
+            var outages = state.Members.Where(member => state.FindOutage(member) is not null)
+                .Select(member => $"{state.NameOf(member.Id)} is {state.FindOutage(member)}");
+            yield return new Concern(
+                "bad", $"{state.ReachableCount} of {state.Members.Length} members reachable: {string.Join("; ", outages)}.", "#members");
+        }
+    }
+
+    private static IEnumerable<Concern> OfStore(ClusterState state)
+    {
+        foreach (var alarm in state.Alarms)
+        {
+            var name = state.NameOf(alarm.MemberId);
+            yield return new Concern("bad", alarm.Alarm == "NOSPACE"
+                ? $"The store of {name} is full: writes are refused. Compact and defragment it, then disarm the alarm."
+                : $"{name} has the alarm {alarm.Alarm}.", "partitions");
+        }
+
+        if (state.Status is { Quota: > 0 } status && status.Size > status.Quota * QuotaShare)
+        {
+            var used = $"{status.Size * 100 / status.Quota} % of its quota of {Format.Size(status.Quota)}";
+            yield return new Concern("warning", $"The store uses {used}. Compact and defragment it, or raise the quota.", "partitions");
+        }
+    }
+
+    private static IEnumerable<Concern> OfServices(ClusterState state) => Concern.Limit(
+        state.Unavailable.Where(static service => service.Unhealthy == service.Instances).Select(static service => new Concern(
+            "bad", $"Service {service.Name}: 0 of {service.Instances} accept work.", Concern.PageOf(service.Name))),
+        "services without an instance that accepts work", "services");
+
+    private static IEnumerable<Concern> OfQueues(ClusterState state) => Concern.Limit(
+        state.Queues.Where(static queue => queue.Dead > 0).OrderByDescending(static queue => queue.Dead).Select(static queue => new Concern(
+            "warning", $"Queue {queue.Name} has {Format.Number(queue.Dead)} dead {(queue.Dead == 1 ? "letter" : "letters")}.",
+            $"queues/{Uri.EscapeDataString(queue.Name)}")),
+        "queues with dead letters", "queues");
+
+    /// <summary>All proxies read the same declarations, so the one with the most refusals stands for all.</summary>
+    private static IEnumerable<Concern> OfProxies(ClusterState state)
+    {
+        if (state.Proxies.MaxBy(static proxy => proxy.Refused) is not { } proxy)
+        {
+            yield break;
+        }
+
+        foreach (var refusal in proxy.Refusals)
+        {
+            yield return refusal.ToConcern();
+        }
+
+        if (proxy.Refused > proxy.Refusals.Length)
+        {
+            yield return new Concern("warning", $"Proxies rejected {proxy.Refused - proxy.Refusals.Length} more.", "proxy");
+        }
+    }
+
+    private static IEnumerable<Concern> OfCertificates(ClusterState state, DateTimeOffset now)
+    {
+        Concern? Find(CertificateExpiry? certificate, string owner, string page)
+        {
+            if (certificate is null || certificate.Until - now > ExpiryWarning)
+            {
+                return null;
+            }
+
+            var day = certificate.Until.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+            var when = certificate.Until > now ? $"expires in {Format.Duration(certificate.Until - now)}, on {day}" : $"expired on {day}";
+            return new Concern(
+                certificate.Until > now ? "warning" : "bad", $"The certificate {certificate.File} of {owner} {when}. Replace it.", page);
+        }
+
+        return Concern.Limit(
+            state.Figures.Certificates.Select(certificate => Find(certificate, state.NameOf(state.Status.Header.MemberId), "#members"))
+                .Concat(state.Proxies.Select(proxy => Find(proxy.Certificate, $"proxy {proxy.Name}", "proxy"))).OfType<Concern>(),
+            "certificates that expire", "proxy");
+    }
+}
