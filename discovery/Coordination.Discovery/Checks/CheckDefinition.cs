@@ -6,23 +6,31 @@ namespace Coordination.Discovery;
 internal sealed record CheckDefinition
 {
     public const string Key = "check";
+    public const string AddressKey = "check.address";
+    public const string PortKey = "check.port";
+    public const string IntervalKey = "check.interval";
+    public const string TimeoutKey = "check.timeout";
+    public const string FailuresKey = "check.failures";
+    public const string SuccessesKey = "check.successes";
+    public const int ThresholdMax = 100;
 
-    private const string IntervalKey = "check.interval";
-    private const string TimeoutKey = "check.timeout";
-    private const string FailuresKey = "check.failures";
-    private const string SuccessesKey = "check.successes";
     private const int PathMax = 1_000;
-    private const int ThresholdMax = 100;
 
-    private static readonly TimeSpan IntervalMin = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan IntervalMax = TimeSpan.FromDays(1);
-    private static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan IntervalMin = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan IntervalMax = TimeSpan.FromDays(1);
+    public static readonly TimeSpan TimeoutMin = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(1);
 
     public CheckKind Kind { get; init; }
 
     /// <summary>Gets the path of an HTTP request, or the name of a gRPC service.</summary>
     public string Argument { get; init; } = string.Empty;
+
+    /// <summary>Gets the host to connect to; null for that of the instance.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>Gets the port to connect to; null for that of the instance.</summary>
+    public int? Port { get; init; }
 
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -54,7 +62,8 @@ internal sealed record CheckDefinition
             "grpc" when IsPlain(argument) => new() { Kind = CheckKind.Grpc, Argument = argument },
             _ => null,
         };
-        return check?.WithTimes(metadata) ?? new CheckDefinition { Problem = $"{Key} must be tcp, http:/PATH or grpc:SERVICE" };
+        return check?.WithTimes(metadata).WithTarget(metadata)
+            ?? new CheckDefinition { Problem = $"{Key} must be tcp, http:/PATH or grpc:SERVICE" };
     }
 
     private CheckDefinition WithTimes(IReadOnlyDictionary<string, string> metadata)
@@ -80,6 +89,14 @@ internal sealed record CheckDefinition
                 _ => null,
             },
         };
+    }
+
+    private CheckDefinition WithTarget(IReadOnlyDictionary<string, string> metadata)
+    {
+        var check = this with { Address = metadata.GetValueOrDefault(AddressKey) };
+        return !metadata.TryGetValue(PortKey, out var text) ? check
+            : ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0 ? check with { Port = port }
+            : check with { Problem = $"{PortKey} must be from 1 to {ushort.MaxValue}" };
     }
 
     /// <summary>Other characters could add headers or another request.</summary>

@@ -124,7 +124,7 @@ internal sealed partial class HealthChecker(
     }
 
     private static CheckTarget? FindTarget(ServiceInstance instance) => CheckDefinition.Find(instance.Metadata) is { } definition
-        ? new CheckTarget(instance.Address, instance.Port, definition)
+        ? new CheckTarget(definition.Address ?? instance.Address, definition.Port ?? instance.Port, definition)
         : null;
 
     /// <summary>Writes new results to the registry, or reports them to the confirming members.</summary>

@@ -5,7 +5,7 @@ using System.Net.Sockets;
 namespace Coordination.Discovery;
 
 /// <summary>
-/// Connects to instances. Only the address and port of the instance are used: names are resolved first, and of the addresses that were
+/// Connects to instances. Only the address and port of the target are used: names are resolved first, and of the addresses that were
 /// found, only those in the allowed networks are connected. Redirects are not followed. Thread-safe.
 /// </summary>
 internal sealed class NetworkProbe(CheckNetworks networks) : ICheckProbe

@@ -3,6 +3,15 @@ namespace Coordination.Discovery.Tests.Checks;
 /// <summary>How the metadata of an instance is read as a check.</summary>
 public sealed class CheckDefinitionTests
 {
+    [Theory, InlineData("8008", 8008), InlineData("0", null), InlineData("65536", null), InlineData("http", null)]
+    public void A_check_can_have_its_own_address_and_port(string text, int? port)
+    {
+        var check = CheckDefinition.Find(
+            new Dictionary<string, string> { ["check"] = "tcp", ["check.address"] = "db", ["check.port"] = text })!;
+
+        Assert.Equal(("db", port, port is null), (check.Address, check.Port, check.Problem is not null));
+    }
+
     [Fact]
     public void An_instance_without_the_key_has_no_check() =>
         Assert.Null(CheckDefinition.Find(new Dictionary<string, string> { ["check.interval"] = "5s" }));
