@@ -1,18 +1,10 @@
 using System.Net;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Coordination.Discovery;
 
-/// <summary>
-/// Offers the registry as lists over HTTP, from the start until it is disposed. It has its own web server: the ports of the programs that
-/// host it have users, TLS and other routes.
-/// </summary>
+/// <summary>Offers the registry as lists over HTTP, from the start until it is disposed.</summary>
 internal sealed partial class ListServer : IAsyncDisposable
 {
     /// <summary>The port of addresses that are given without one.</summary>
@@ -20,15 +12,12 @@ internal sealed partial class ListServer : IAsyncDisposable
 
     private const int ConnectionsMax = 512;
 
-    private static readonly TimeSpan RequestHeadersTimeout = TimeSpan.FromSeconds(10);
+    private readonly PlainHttpServer _server;
 
-    private readonly KestrelServer _server;
-    private readonly List<ListenOptions> _ports;
-
-    private ListServer(KestrelServer server, List<ListenOptions> ports) => (_server, _ports) = (server, ports);
+    private ListServer(PlainHttpServer server) => _server = server;
 
     /// <summary>Gets the addresses with the actual ports.</summary>
-    public IReadOnlyList<IPEndPoint> EndPoints => [.. _ports.Select(static port => port.IPEndPoint).OfType<IPEndPoint>()];
+    public IReadOnlyList<IPEndPoint> EndPoints => _server.EndPoints;
 
     /// <summary>Starts a server.</summary>
     /// <param name="endPoints">The addresses to listen on.</param>
@@ -39,75 +28,25 @@ internal sealed partial class ListServer : IAsyncDisposable
     public static async Task<ListServer> StartAsync(
         IReadOnlyList<IPEndPoint> endPoints, RegistrySource source, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
-        var (options, ports) = Configure(endPoints);
-        var transport = new SocketTransportFactory(Options.Create(new SocketTransportOptions()), loggers);
-        var server = new KestrelServer(Options.Create(options), transport, loggers);
-        try
-        {
-            await server.StartAsync(new Application(new ListResponder(source)), cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is IOException or System.Net.Sockets.SocketException)
-        {
-            server.Dispose();
-            throw new IOException($"lists over HTTP cannot use {string.Join(", ", endPoints)}: {failure.Message}", failure);
-        }
-
-        var started = new ListServer(server, ports);
+        var server = await PlainHttpServer.StartAsync(
+            "lists over HTTP", endPoints, new ListResponder(source).RespondAsync, SetLimits, loggers, cancellationToken)
+            .ConfigureAwait(false);
         var logger = loggers.CreateLogger<ListServer>();
-        foreach (var endPoint in started.EndPoints)
+        foreach (var endPoint in server.EndPoints)
         {
             Log.Ready(logger, endPoint);
         }
 
-        return started;
+        return new ListServer(server);
     }
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    private static void SetLimits(KestrelServerLimits limits)
     {
-        // Does not wait for clients: their requests take no time, and can be repeated.
-        await _server.StopAsync(new CancellationToken(canceled: true)).ConfigureAwait(false);
-        _server.Dispose();
-    }
-
-    private static (KestrelServerOptions Options, List<ListenOptions> Ports) Configure(IReadOnlyList<IPEndPoint> endPoints)
-    {
-        var options = new KestrelServerOptions { AddServerHeader = false };
-        options.Limits.MaxConcurrentConnections = ConnectionsMax;
-        options.Limits.MaxRequestBodySize = 0;
-        options.Limits.RequestHeadersTimeout = RequestHeadersTimeout;
-        List<ListenOptions> ports = [];
-        foreach (var endPoint in endPoints)
-        {
-            if (endPoint.Address.Equals(IPAddress.IPv6Any))
-            {
-                // Also works on machines without IPv6.
-                options.ListenAnyIP(endPoint.Port, Add);
-            }
-            else
-            {
-                options.Listen(endPoint, Add);
-            }
-        }
-
-        return (options, ports);
-
-        void Add(ListenOptions port)
-        {
-            port.Protocols = HttpProtocols.Http1;
-            ports.Add(port);
-        }
-    }
-
-    private sealed class Application(ListResponder responder) : IHttpApplication<HttpContext>
-    {
-        public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
-
-        public Task ProcessRequestAsync(HttpContext context) => responder.RespondAsync(context);
-
-        public void DisposeContext(HttpContext context, Exception? exception)
-        {
-        }
+        limits.MaxConcurrentConnections = ConnectionsMax;
+        limits.MaxRequestBodySize = 0;
     }
 
     private static partial class Log
