@@ -48,8 +48,8 @@ is_foreign() { [ "$(tools_of "$1")" != "$(uname -m)-linux-gnu" ]; }
 
 make_packages() {
     local projects
-    projects=$(grep -lE '<(IsPackable>true|ToolPackageId>)|PublicAPI.Shipped' {coordinator,discovery,integrations,programs}/*/*.csproj \
-        {proxy,recipes,sdk}/*/*.csproj | sed 's/.*/"&"/' | paste -sd , -)
+    projects=$(grep -lE '<(IsPackable>true|ToolPackageId>)|PublicAPI.Shipped' {consul,coordinator,discovery,integrations}/*/*.csproj \
+        {programs,proxy,recipes,sdk}/*/*.csproj | sed 's/.*/"&"/' | paste -sd , -)
     echo "{\"solution\":{\"path\":\"$PWD/Coordination.sln\",\"projects\":[$projects]}}" > "$work/packages.slnf"
     dotnet pack "$work/packages.slnf" "${build[@]}" --property:PackageOutputPath="$output/packages"
 }

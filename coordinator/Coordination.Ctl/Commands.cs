@@ -41,6 +41,7 @@ internal static class Commands
             GetCommand.Command,
             HelpCommand.Command,
             HistoryCommand.Command,
+            ImportCommands.Command,
             JobsCommand.Command,
             LeaseCommands.Command,
             LockCommand.Command,

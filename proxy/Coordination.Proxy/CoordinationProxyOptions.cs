@@ -127,6 +127,14 @@ public sealed class CoordinationProxyOptions
     /// <value>The default is none.</value>
     public IReadOnlyList<IPEndPoint> ListsListen { get; set; } = [];
 
+    /// <summary>Gets or sets the addresses that offer Consul's HTTP API for the first registry, without TLS.</summary>
+    /// <value>The default is none.</value>
+    public IReadOnlyList<IPEndPoint> ConsulListen { get; set; } = [];
+
+    /// <summary>Gets or sets the name of the datacenter in Consul's API.</summary>
+    /// <value>The default is <c>dc1</c>.</value>
+    public string ConsulDatacenter { get; set; } = Consul.ConsulOptions.DatacenterDefault;
+
     /// <summary>
     /// Gets or sets how long an instance may take to accept a connection, including the TLS handshake. Then the request is sent to another
     /// instance.

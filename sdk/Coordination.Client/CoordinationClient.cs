@@ -105,6 +105,15 @@ public sealed class CoordinationClient : IAsyncDisposable
     /// <summary>Ends all watches and sessions and closes the connections.</summary>
     public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
+    /// <summary>Returns the id of the member that leads, as one member knows it; 0 if there is none.</summary>
+    internal async Task<ulong> GetLeaderIdAsync(CancellationToken cancellationToken)
+    {
+        var response = await _connections.UnaryCaller.CallAsync(
+            Rpc.Status, static (endpoint, call) => endpoint.Maintenance.StatusAsync(new Etcd.StatusRequest(), call), cancellationToken,
+            requireLeader: false).ConfigureAwait(false);
+        return response.Leader;
+    }
+
     private static CoordinationClientOptions ToOptions(IEnumerable<string> endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);

@@ -126,6 +126,9 @@ public sealed class CoordinationClientOptions
     /// <value>The default is null: connections.</value>
     internal Func<Uri, CallInvoker>? CallInvokers { get; set; }
 
+    /// <summary>Gets or sets a token that another program has got, for calls without a signed-in user. It is never renewed.</summary>
+    internal string? Token { get; set; }
+
     /// <summary>Gets or sets a function that updates <see cref="Tls"/> before a connection is secured.</summary>
     internal Action? ReloadTls { get; set; }
 

@@ -13,8 +13,8 @@ public sealed class PackageContentTests(Release release)
 
     private static readonly string[] PartsOfServers =
     [
-        "Coordination.Discovery", "Coordination.Metrics", "Coordination.Orleans.Embedded", "Coordination.Programs", "Coordination.Proxy",
-        "Coordination.Server", "Coordination.Testing",
+        "Coordination.Consul", "Coordination.Discovery", "Coordination.Metrics", "Coordination.Orleans.Embedded", "Coordination.Programs",
+        "Coordination.Proxy", "Coordination.Server", "Coordination.Testing",
     ];
 
     private string[] Packages => Directory.GetFiles(release.PackageFolder, "*.nupkg");

@@ -68,6 +68,12 @@ public sealed record NodeOptions
     /// </summary>
     public IReadOnlyList<IPEndPoint> ListsListen { get; init; } = [];
 
+    /// <summary>Gets the addresses that offer Consul's HTTP API, without TLS. Default none.</summary>
+    public IReadOnlyList<IPEndPoint> ConsulListen { get; init; } = [];
+
+    /// <summary>Gets the name of the datacenter in Consul's API. Default <c>dc1</c>.</summary>
+    public string ConsulDatacenter { get; init; } = Consul.ConsulOptions.DatacenterDefault;
+
     /// <summary>
     /// Gets the networks in which this member checks the health of instances that declare a check. Default none: the member connects to
     /// addresses that clients write.

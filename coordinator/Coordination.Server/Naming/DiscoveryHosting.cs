@@ -8,12 +8,16 @@ internal static class DiscoveryHosting
     /// <summary>Adds the services. A witness has none, because it has no data.</summary>
     public static void AddDiscovery(this IServiceCollection services, NodeOptions options)
     {
-        if (options.IsWitness || !GetUsedSettings(options).Any())
+        if (options.IsWitness)
         {
             return;
         }
 
-        AddHosted<RegistryHost>(services);
+        if (options.Dns.Listen.Count + options.ListsListen.Count + options.CheckNetworks.Count > 0)
+        {
+            AddHosted<RegistryHost>(services);
+        }
+
         if (options.Dns.Listen.Count > 0)
         {
             AddHosted<DnsHost>(services);
@@ -27,6 +31,12 @@ internal static class DiscoveryHosting
         if (options.CheckNetworks.Count > 0)
         {
             AddHosted<CheckHost>(services);
+        }
+
+        if (options.ConsulListen.Count > 0)
+        {
+            services.AddSingleton<ConsulHost>();
+            services.AddHostedService(static provider => provider.GetRequiredService<ConsulHost>().CreateServer());
         }
     }
 
@@ -46,6 +56,11 @@ internal static class DiscoveryHosting
         if (options.CheckNetworks.Count > 0)
         {
             yield return "--check-networks";
+        }
+
+        if (options.ConsulListen.Count > 0)
+        {
+            yield return "--consul-listen";
         }
     }
 

@@ -92,6 +92,15 @@ internal static class GeneralSettings
                 + "read the registry.",
             ListenEndPoints.Problem, text => ListenEndPoints.Find(text, ListServer.PortDefault),
             (settings, endPoints) => settings.Proxy.ListsListen = endPoints),
+        ProxySetting.List(
+            "consul-listen", "HOST[:PORT]",
+            "Addresses that offer Consul's HTTP API without TLS, such as 127.0.0.1; port 8500 by default. Without authentication, everyone "
+                + "who can reach them can change the registry and the keys below consul/.",
+            ListenEndPoints.Problem, text => ListenEndPoints.Find(text, Consul.ConsulOptions.PortDefault),
+            (settings, endPoints) => settings.Proxy.ConsulListen = endPoints),
+        ProxySetting.Text(
+            "consul-datacenter", "NAME", "The name of the datacenter in Consul's API; dc1 by default.",
+            (settings, name) => settings.Proxy.ConsulDatacenter = name),
     ];
 
     /// <summary>A list of URLs to listen on. <c>*</c> means all addresses; <see cref="Uri"/> only accepts <c>[::]</c> for that.</summary>

@@ -11,12 +11,12 @@ internal sealed class ProxySettingsValidator : IValidateOptions<ProxySettings>
         // Missing coordinators were reported already.
         List<string> errors = options.Proxy.Coordinators.Count > 0 ? [.. options.Proxy.FindErrors().Select(FlagNames.Translate)] : [];
         var others = options.Proxy.TcpRoutes.Count + options.Proxy.StoreListen.Count + options.Proxy.Dns.Listen.Count
-            + options.Proxy.ListsListen.Count;
+            + options.Proxy.ListsListen.Count + options.Proxy.ConsulListen.Count;
         if (options.Listen.Count + options.ListenHttp2.Count + others == 0)
         {
             errors.Add(
-                "--listen, --listen-http2, --tcp, --store-listen, --dns-listen and --lists-listen are all empty: the proxy needs at "
-                    + "least one port.");
+                "--listen, --listen-http2, --tcp, --store-listen, --dns-listen, --lists-listen and --consul-listen are all empty: the "
+                    + "proxy needs at least one port.");
         }
 
         errors.AddRange(ServerTlsRules.FindErrors(options));

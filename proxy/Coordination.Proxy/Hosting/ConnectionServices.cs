@@ -31,5 +31,6 @@ internal static class ConnectionServices
         services.AddHostedService(provider => provider.GetRequiredService<DnsHost>());
         services.AddSingleton<ListHost>();
         services.AddHostedService(provider => provider.GetRequiredService<ListHost>());
+        services.AddHostedService<ConsulHost>();
     }
 }

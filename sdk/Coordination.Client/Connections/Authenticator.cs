@@ -16,6 +16,7 @@ internal sealed class Authenticator
     private readonly TimeSpan _answerMax;
     private readonly TimeProvider _time;
     private readonly Telemetry _telemetry;
+    private readonly CallHeaders _withoutUser;
     private CallHeaders? _headers;
     private Task<CallHeaders>? _requesting;
 
@@ -24,13 +25,14 @@ internal sealed class Authenticator
         _telemetry = telemetry;
         _answerMax = options.AttemptTimeout;
         _time = options.TimeProvider;
+        _withoutUser = options.Token is { } token ? CallHeaders.Of(token) : CallHeaders.Anonymous;
         if (options.UserName is { } user)
         {
             _request = new Etcd.AuthenticateRequest { Name = user, Password = options.Password ?? "" };
         }
         else
         {
-            _headers = CallHeaders.Anonymous;
+            _headers = _withoutUser;
         }
     }
 
@@ -90,7 +92,7 @@ internal sealed class Authenticator
         }
         catch (RpcException error) when (error.Status.Detail == NotEnabled)
         {
-            return headers = CallHeaders.Anonymous;
+            return headers = _withoutUser;
         }
         finally
         {

@@ -41,6 +41,8 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
 
     public static Rpc ListMembers { get; } = new(Cluster, "MemberList", OperationClass.Repeatable);
 
+    public static Rpc Status { get; } = new("etcdserverpb.Maintenance", "Status", OperationClass.Repeatable);
+
     /// <summary>Gets the service and method.</summary>
     public string Name { get; } = $"{Service}/{Method}";
 

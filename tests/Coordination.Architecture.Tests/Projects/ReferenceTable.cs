@@ -95,7 +95,7 @@ internal static class ReferenceTable
                 "Coordination.Api", "Coordination.Partitioning", "Coordination.Storage", "Coordination.StateMachine",
                 "Coordination.Transport", "Coordination.Replication", "Coordination.Silo", "Coordination.Protocol", "Coordination.Client",
                 "Coordination.Recipes", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Snapshots",
-                "Coordination.WebConsole.Hosting", "Coordination.Discovery", "Coordination.Programs",
+                "Coordination.WebConsole.Hosting", "Coordination.Discovery", "Coordination.Programs", "Coordination.Consul",
             ],
 
             // The project references Microsoft.CodeAnalysis only to exclude it from published output. Its package contains the projects
@@ -111,7 +111,7 @@ internal static class ReferenceTable
             [
                 "Coordination.Snapshots", "Coordination.Replication", "Coordination.Transport", "Coordination.Protocol",
                 "Coordination.Client", "Coordination.Recipes", "Coordination.Certificates", "Coordination.WebConsole.Hosting",
-                "Coordination.Primitives", "Coordination.Programs", "Coordination.Storage",
+                "Coordination.Primitives", "Coordination.Programs", "Coordination.Consul", "Coordination.Storage",
             ],
             ["AWSSDK.S3"]),
 
@@ -138,6 +138,10 @@ internal static class ReferenceTable
         // Offers the registry in other programs' protocols, in the server and in the proxy.
         ["Coordination.Discovery"] = new(
             "discovery", ["Coordination.Client", "Coordination.Recipes"], ["Microsoft.CodeAnalysis.PublicApiAnalyzers"]),
+
+        // Consul's HTTP API, in the server and in the proxy, and its import for coordctl.
+        ["Coordination.Consul"] = new(
+            "consul", ["Coordination.Client", "Coordination.Recipes", "Coordination.Discovery", "Coordination.Programs"], []),
 
         // Runs in the compiler of applications.
         ["Coordination.Recipes.Generators"] = new("recipes", [], ["Microsoft.CodeAnalysis.CSharp"]),
@@ -172,7 +176,7 @@ internal static class ReferenceTable
             "proxy",
             [
                 .. ForApplications, "Coordination.Protocol", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Discovery",
-                "Coordination.Programs",
+                "Coordination.Programs", "Coordination.Consul",
             ],
             ["Yarp.", "Polly.", "YamlDotNet", "Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Hosting]),
     };
@@ -227,6 +231,11 @@ internal static class ReferenceTable
                 "Coordination.Processes",
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc]),
+
+        // Calls Consul's API of real servers, also with Consul's clients.
+        ["Coordination.Consul.Tests"] = new(
+            "tests", ["Coordination.Consul", "Coordination.Client", "Coordination.Recipes", "Coordination.Processes"],
+            ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Consul", "Steeltoe.Discovery.Consul"]),
 
         // Tests the proxy between backends and a coordinator, either in the test process or as separate programs.
         ["Coordination.Proxy.Tests"] = new(

@@ -1,0 +1,96 @@
+using System.Text.Json;
+using Coordination.Discovery;
+
+namespace Coordination.Consul;
+
+/// <summary>
+/// An instance of the registry as Consul's clients see it. Immutable.
+/// <para>
+/// The instance has no lease, because an expired TTL must not delete it. Instead, each TTL check that is not critical has a timer: a key
+/// below that of the instance, with a lease that heartbeats renew. A check without its timer has expired.
+/// </para>
+/// </summary>
+internal sealed class Registration
+{
+    private Registration(KeyValue stored, ServiceInstance instance, IReadOnlyList<KeyValue> timers)
+    {
+        (Stored, Instance, Timers) = (stored, instance, timers);
+        var section = ConsulSection.Find(stored.Value);
+        HasExpiredCheck = section?.Checks.Any(IsExpired) ?? false;
+        Section = section is null ? null : section with { Checks = [.. section.Checks.Select(Update)] };
+        Checks = [.. ListChecks()];
+    }
+
+    public KeyValue Stored { get; }
+
+    public ServiceInstance Instance { get; }
+
+    public IReadOnlyList<KeyValue> Timers { get; }
+
+    /// <summary>Gets what was registered through this API, with the current status of each check; null for other instances.</summary>
+    public ConsulSection? Section { get; }
+
+    /// <summary>Gets the checks that clients see.</summary>
+    public IReadOnlyList<Check> Checks { get; }
+
+    /// <summary>Gets a value that indicates whether a check has expired, and the value of the instance does not say so yet.</summary>
+    public bool HasExpiredCheck { get; }
+
+    public string Id => Section?.Id ?? Instance.Id;
+
+    /// <summary>Gets the name of the node. It is the address by default, because some clients connect to it.</summary>
+    public string Node => Section?.Node?.Name ?? Instance.Address;
+
+    public InstanceHealth Status => Checks.Select(static check => check.Status).DefaultIfEmpty(InstanceHealth.Passing).Max();
+
+    /// <summary>Reads an instance; null if the key is none, or its value cannot be read.</summary>
+    public static Registration? Find(Key prefix, KeyValue? stored, IEnumerable<KeyValue> timers)
+    {
+        try
+        {
+            return stored is not null && InstanceDocument.FindName(prefix, stored.Key) is var (service, id)
+                ? new Registration(stored, InstanceDocument.Read(service, id, stored), [.. timers])
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public static KeyRange TimersOf(Key instance) => KeyRange.Prefix(instance.Append("/ttl/"));
+
+    public static Key TimerOf(Key instance, string check) => instance.Append($"/ttl/{check}");
+
+    public KeyValue? FindTimer(Check check)
+    {
+        var key = TimerOf(Stored.Key, check.Id);
+        return Timers.FirstOrDefault(timer => timer.Key == key);
+    }
+
+    private bool IsExpired(Check check) => check is { TtlSeconds: > 0, Status: < InstanceHealth.Critical } && FindTimer(check) is null;
+
+    private Check Update(Check check) =>
+        IsExpired(check) ? check with { Status = InstanceHealth.Critical, Output = "TTL expired" }
+        : check.Probe is not null && Instance.Metadata.ContainsKey(CheckDefinition.Key)
+            ? check with { Status = Instance.Health, Output = Instance.Note }
+        : check;
+
+    private IEnumerable<Check> ListChecks()
+    {
+        foreach (var check in Section?.Checks ?? [])
+        {
+            yield return check;
+        }
+
+        if (Section is null || (Section is { Checks: [], Maintenance: null } && Instance.Health != InstanceHealth.Passing))
+        {
+            yield return new Check($"service:{Id}", $"Service '{Instance.Service}' check", Instance.Health, Instance.Note);
+        }
+
+        if ((Section?.Maintenance ?? (Instance.IsDraining ? "The instance is draining." : null)) is { } reason)
+        {
+            yield return new Check(Check.MaintenancePrefix + Id, "Service Maintenance Mode", InstanceHealth.Critical, Notes: reason);
+        }
+    }
+}

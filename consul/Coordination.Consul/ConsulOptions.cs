@@ -1,0 +1,32 @@
+using System.Net;
+
+namespace Coordination.Consul;
+
+/// <summary>What a program gives to the API that it hosts.</summary>
+internal sealed record ConsulOptions
+{
+    public const ushort PortDefault = 8500;
+    public const string DatacenterDefault = "dc1";
+
+    public required IReadOnlyList<IPEndPoint> Listen { get; init; }
+
+    /// <summary>Gets the client that follows the store, and that writes the results of expired checks and sessions.</summary>
+    public required CoordinationClient Client { get; init; }
+
+    /// <summary>Gets the function that returns the client for the user of a request. All requests are made with that client.</summary>
+    public required Func<HttpContext, Credentials, ValueTask<CoordinationClient>> SignIn { get; init; }
+
+    /// <summary>Gets the function that returns the address of this machine, for local services that register without one.</summary>
+    public required Func<CancellationToken, Task<string>> GetAddress { get; init; }
+
+    public Func<bool> HasLeader { get; init; } = static () => true;
+
+    public string NodeName { get; init; } = Environment.MachineName;
+
+    public string Datacenter { get; init; } = DatacenterDefault;
+
+    public string RegistryPrefix { get; init; } = ServiceRegistry.PrefixDefault;
+
+    /// <summary>Gets the clock for the time that an instance is critical.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+}

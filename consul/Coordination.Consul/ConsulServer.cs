@@ -1,0 +1,82 @@
+using System.Net;
+using Coordination.Discovery;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Coordination.Consul;
+
+/// <summary>Offers Consul's HTTP API while its host runs.</summary>
+internal sealed partial class ConsulServer(ConsulOptions options, ILoggerFactory loggers) : BackgroundService
+{
+    /// <summary>Each blocking query has a connection.</summary>
+    private const int ConnectionsMax = 20_000;
+
+    private const int RequestLineBytesMax = 32 * 1024;
+
+    private readonly ILogger _logger = loggers.CreateLogger<ConsulServer>();
+    private readonly CatalogCopy _catalog = new(options.Client, options.RegistryPrefix);
+    private readonly SessionStore _sessions = new(options.Client);
+    private readonly KvChanges _keys = new(options.Client);
+    private PlainHttpServer? _server;
+
+    /// <summary>Gets the addresses with the actual ports.</summary>
+    public IReadOnlyList<IPEndPoint> EndPoints => _server?.EndPoints ?? [];
+
+    /// <inheritdoc/>
+    /// <exception cref="IOException">An address cannot be used.</exception>
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        var json = new CatalogJson(options.Datacenter);
+        Route[] routes =
+        [
+            .. new ClusterRoutes(options).All, .. new CatalogRoutes(_catalog, json).All, .. new AgentRoutes(_catalog, json).All,
+            .. new RegisterRoutes(_catalog, options).All, .. new ExternalRoutes(_catalog).All, .. new KvRoutes(_keys.Changes).All,
+            .. new SessionRoutes(_sessions, options.NodeName).All,
+        ];
+        _server = await PlainHttpServer.StartAsync(
+            "Consul's API", options.Listen, new Router(routes, options, _logger).RespondAsync, SetLimits, loggers, cancellationToken);
+        foreach (var endPoint in EndPoints)
+        {
+            Log.Ready(_logger, endPoint);
+        }
+
+        await base.StartAsync(cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _server, null) is { } server)
+        {
+            await server.DisposeAsync();
+        }
+
+        await base.StopAsync(cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        var loop = new RetryLoop(_logger, stoppingToken);
+        return Task.WhenAll(
+            loop.RunAsync("follow the registry", _catalog.Copy.FollowAsync),
+            loop.RunAsync("follow the sessions", _sessions.Copy.FollowAsync),
+            loop.RunAsync("follow the keys", _keys.FollowAsync),
+            loop.RunAsync("update expired checks", new CheckExpiry(_catalog, options.Client, options.Time).RunAsync),
+            loop.RunAsync("release the keys of expired sessions", _sessions.EndExpiredAsync));
+    }
+
+    private static void SetLimits(KestrelServerLimits limits)
+    {
+        limits.MaxConcurrentConnections = ConnectionsMax;
+        limits.MaxRequestLineSize = RequestLineBytesMax;
+        limits.MaxRequestBodySize = ConsulRequest.JsonBytesMax;
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(EventId = 7240, Level = LogLevel.Information, Message = "offering Consul's API on http://{EndPoint}")]
+        public static partial void Ready(ILogger logger, IPEndPoint endPoint);
+    }
+}

@@ -1,0 +1,54 @@
+using Coordination.Programs;
+
+namespace Coordination.Consul;
+
+/// <summary>Runs a read with the parameters <c>index</c> and <c>wait</c>. A waiting query has no thread, and makes no calls.</summary>
+internal static class BlockingQuery
+{
+    private static readonly TimeSpan WaitDefault = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(10);
+
+    /// <summary>A longer wait is a mistake, and is refused instead of shortened.</summary>
+    private static readonly TimeSpan WaitValidMax = TimeSpan.FromDays(1);
+
+    /// <summary>Returns the reply as soon as its index is greater than that of the request, or when the wait ends.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="changes">The source of changes.</param>
+    /// <param name="range">The keys that the reply depends on.</param>
+    /// <param name="read">Returns the current index, and a function that creates the reply for it.</param>
+    public static async Task<Reply> RunAsync(
+        ConsulRequest request, ChangeTracker changes, KeyRange range, Func<Task<(long Index, Func<Reply> Create)>> read)
+    {
+        var known = request.FindNumber("index") ?? 0;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted);
+        limit.CancelAfter(ReadWait(request));
+        long? first = null;
+        while (true)
+        {
+            // Subscribes before the read, so that no change is between the two.
+            using var subscription = changes.Subscribe(range);
+            var (index, create) = await read();
+            first ??= index;
+
+            // The index of a client can be from Consul, or from before a restore. Then it is too high, and any change ends the wait.
+            if (known == 0 || (ulong)index > known || index != first || limit.IsCancellationRequested)
+            {
+                return create() with { Index = Math.Max(index, 1) };
+            }
+
+            await subscription.Changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            request.Aborted.ThrowIfCancellationRequested();
+        }
+    }
+
+    private static TimeSpan ReadWait(ConsulRequest request)
+    {
+        var wait = TimeSpan.Zero;
+        if (request.Find("wait") is { Length: > 0 } text && (!GoDuration.TryParse(text, out wait) || wait > WaitValidMax))
+        {
+            throw ConsulException.BadRequest("Invalid wait time: use a duration of at most 10m, such as 30s");
+        }
+
+        return wait <= TimeSpan.Zero ? WaitDefault : wait < WaitMax ? wait : WaitMax;
+    }
+}

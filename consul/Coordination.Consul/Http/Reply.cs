@@ -1,0 +1,34 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+
+namespace Coordination.Consul;
+
+/// <summary>The response to a request.</summary>
+internal sealed record Reply(ReadOnlyMemory<byte> Body, string? ContentType, int Status = StatusCodes.Status200OK)
+{
+    public static readonly Reply Empty = new(default, null);
+
+    /// <summary>Gets the index for the next blocking query; null if the route has none.</summary>
+    public long? Index { get; init; }
+
+    public static Reply Of(JsonNode? json)
+    {
+        var body = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(body))
+        {
+            if (json is null)
+            {
+                writer.WriteNullValue();
+            }
+            else
+            {
+                json.WriteTo(writer);
+            }
+        }
+
+        return new Reply(body.WrittenMemory, "application/json");
+    }
+
+    public static Reply Text(int status, string text) => new(Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8", status);
+}

@@ -1,0 +1,139 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+
+namespace Coordination.Consul;
+
+/// <summary>
+/// Finds the route and the user of a request, and writes the response. Failures become Consul's status codes with plain text. Thread-safe.
+/// </summary>
+internal sealed partial class Router(Route[] routes, ConsulOptions options, ILogger logger)
+{
+    private const string Root = "/v1/";
+
+    /// <summary>The longest path first, since <c>agent/service/</c> is also the beginning of other routes.</summary>
+    private readonly Route[][] _paths =
+    [
+        .. routes.GroupBy(static route => route.Path).OrderByDescending(static path => path.Key.Length)
+            .Select(static path => path.ToArray()),
+    ];
+
+    public async Task RespondAsync(HttpContext http)
+    {
+        Reply reply;
+        try
+        {
+            reply = await HandleAsync(http);
+        }
+        catch (Exception failure)
+        {
+            // Each request gets a response that says what happened, unless its client has left.
+            if (http.RequestAborted.IsCancellationRequested)
+            {
+                return;
+            }
+
+            var refusal = Translate(failure);
+            reply = Reply.Text(refusal.Status, refusal.Message);
+        }
+
+        await WriteAsync(http.Response, reply);
+    }
+
+    private async Task<Reply> HandleAsync(HttpContext http)
+    {
+        // The path of the request object has lost "%2F", "." and "..", which keys and ids can have.
+        var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        var full = target.StartsWith('/') ? Uri.UnescapeDataString(target.Split('?', 2)[0]) : http.Request.Path.Value ?? string.Empty;
+        var path = full.StartsWith(Root, StringComparison.Ordinal) ? full[Root.Length..] : string.Empty;
+        var methods = Array.Find(_paths, methods => methods[0].Matches(path)) ?? throw LeftOutRoutes.Refuse(path);
+        if (Array.Find(methods, route => route.Method == http.Request.Method) is not { } found)
+        {
+            http.Response.Headers.Allow = string.Join(',', methods.Select(static route => route.Method));
+            return Reply.Text(StatusCodes.Status405MethodNotAllowed, $"method {http.Request.Method} not allowed");
+        }
+
+        var request = new ConsulRequest(http, path[found.Path.Length..], await options.SignIn(http, Credentials.Read(http.Request)));
+        CheckParameters(request);
+        return await found.Handle(request);
+    }
+
+    private void CheckParameters(ConsulRequest request)
+    {
+        if (request.Find("dc") is { Length: > 0 } datacenter && !datacenter.Equals(options.Datacenter, StringComparison.OrdinalIgnoreCase))
+        {
+            throw ConsulException.Failed($"No path to datacenter: this is {options.Datacenter}. --consul-datacenter sets the name.");
+        }
+
+        if (request.Find("ns") is not (null or "" or "default") || request.Find("partition") is not (null or "" or "default"))
+        {
+            throw ConsulException.BadRequest("Invalid query parameter: the only namespace and the only partition are \"default\"");
+        }
+
+        if (request.Find("peer") is { Length: > 0 })
+        {
+            throw LeftOutRoutes.Refuse("peering");
+        }
+
+        if (request.IsStale && request.Has("consistent"))
+        {
+            throw ConsulException.BadRequest("Cannot specify ?stale with ?consistent, conflicting semantics.");
+        }
+    }
+
+    private ConsulException Translate(Exception failure)
+    {
+        switch (failure)
+        {
+            case ConsulException refusal:
+                return refusal;
+            case BadHttpRequestException bad:
+                return new ConsulException(bad.StatusCode, bad.Message);
+            case CoordinationException { Error: CoordinationError.Unauthenticated }:
+                return ConsulException.Denied($"send the token of a user, or NAME:PASSWORD as the token. {failure.Message}");
+            case CoordinationException { Error: CoordinationError.PermissionDenied }:
+                return ConsulException.Denied(failure.Message);
+            case CoordinationException when failure.Message.StartsWith("coordination: the limit", StringComparison.Ordinal):
+                return new ConsulException(StatusCodes.Status429TooManyRequests, failure.Message);
+            case CoordinationException when failure.Message.Contains("too many operations", StringComparison.Ordinal):
+                return ConsulException.TooLarge("Transaction needs too many operations in the store. Split it, or raise --max-txn-ops.");
+            case CoordinationException when failure.Message.Contains("too large", StringComparison.Ordinal):
+                return ConsulException.TooLarge(failure.Message);
+            case UnavailableException:
+                return ConsulException.Failed($"No cluster leader. {failure.Message}");
+            case CoordinationException:
+                return ConsulException.Failed(failure.Message);
+            default:
+                Log.Failed(logger, failure);
+                return ConsulException.Failed("The request failed unexpectedly. The log of the server has the reason.");
+        }
+    }
+
+    private async Task WriteAsync(HttpResponse response, Reply reply)
+    {
+        response.StatusCode = reply.Status;
+        response.ContentType = reply.ContentType;
+        response.ContentLength = reply.Body.Length;
+        var headers = response.Headers;
+        headers["X-Consul-KnownLeader"] = options.HasLeader() ? "true" : "false";
+        headers["X-Consul-LastContact"] = "0";
+        if (reply.Index is { } index)
+        {
+            headers["X-Consul-Index"] = index.ToString(CultureInfo.InvariantCulture);
+        }
+
+        if (!reply.Body.IsEmpty)
+        {
+            // Browsers must not take a stored value for a page.
+            headers.XContentTypeOptions = "nosniff";
+            headers.ContentSecurityPolicy = "sandbox";
+            await response.Body.WriteAsync(reply.Body);
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(EventId = 7241, Level = LogLevel.Error, Message = "a request to Consul's API failed unexpectedly")]
+        public static partial void Failed(ILogger logger, Exception failure);
+    }
+}

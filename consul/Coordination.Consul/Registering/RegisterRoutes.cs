@@ -1,0 +1,154 @@
+using System.Net;
+
+namespace Coordination.Consul;
+
+/// <summary>
+/// The routes with which services register at an agent, and report their health. The state is in the store, so each call can go to
+/// another agent. Thread-safe.
+/// </summary>
+internal sealed class RegisterRoutes(CatalogCopy catalog, ConsulOptions options)
+{
+    private const string ReasonDefault = "Maintenance mode is enabled for this service, but no reason was provided.";
+
+    public Route[] All =>
+    [
+        Route.Put("agent/service/register", RegisterAsync), Route.Put("agent/service/deregister/", DeregisterAsync),
+        Route.Put("agent/service/maintenance/", SetMaintenanceAsync), Route.Put("agent/check/register", RegisterCheckAsync),
+        Route.Put("agent/check/deregister/", DeregisterCheckAsync), Route.Put("agent/check/update/", UpdateAsync),
+        Route.Put("agent/check/pass/", request => ReportAsync(request, InstanceHealth.Passing, request.Find("note"))),
+        Route.Put("agent/check/warn/", request => ReportAsync(request, InstanceHealth.Warning, request.Find("note"))),
+        Route.Put("agent/check/fail/", request => ReportAsync(request, InstanceHealth.Critical, request.Find("note"))),
+    ];
+
+    private async Task<Reply> RegisterAsync(ConsulRequest request)
+    {
+        var body = await request.ReadFieldsAsync();
+        var draft = RegistrationReader.Read(body, "Name", body.FindText("Address") ?? await GetAddressAsync(request));
+        var (id, name, given) = (draft.Section.Id, $"Service '{draft.Instance.Service}' check", CheckReader.List(body));
+        Check[] checks =
+            [.. given.Select((check, i) => CheckReader.Read(check, given.Length == 1 ? $"service:{id}" : $"service:{id}:{i + 1}", name))];
+        var replacesChecks = request.FindSwitch("replace-existing-checks") ?? false;
+        var key = catalog.Registrar.KeyOf(draft.Instance);
+        var other = catalog.Copy.Current?.FindService(id);
+        var revision = await catalog.Registrar.ChangeAsync(
+            request.Client, key,
+            current =>
+            {
+                var before = current?.Section ?? new ConsulSection(id, []);
+                var kept = replacesChecks || before.ImportedFrom is not null ? [] : before.Checks;
+                var section = draft.Section with { Checks = kept, Maintenance = before.Maintenance };
+                return Add(draft with { Section = section }, before, checks);
+            },
+            request.Aborted);
+        if (other is { Section: not null } && other.Stored.Key != key)
+        {
+            // The id had another name before.
+            revision = Math.Max(revision, await Registrar.DeleteAsync(request.Client, other, onlyIfUnchanged: false, request.Aborted));
+        }
+
+        return await catalog.ConfirmAsync(request, revision);
+    }
+
+    /// <summary>Adds checks, which keep an earlier status. A new probe replaces the old one.</summary>
+    private static RegistrationDraft Add(RegistrationDraft draft, ConsulSection before, Check[] checks)
+    {
+        var hasProbe = checks.Any(static check => check.Probe is not null);
+        return draft.WithChecks(draft.Section.Checks.Where(old => !hasProbe || old.Probe is null)).WithChanged(
+        [
+            .. checks.Select(check => before.Checks.FirstOrDefault(old => old.Id == check.Id) is { } old
+                ? check with { Status = old.Status, Output = old.Output }
+                : check),
+        ]);
+    }
+
+    /// <summary>Returns the address of the machine that a request comes from.</summary>
+    private async Task<string> GetAddressAsync(ConsulRequest request) =>
+        request.Http.Connection.RemoteIpAddress is { } remote && (remote.IsIPv4MappedToIPv6 ? remote.MapToIPv4() : remote) is var address
+        && !IPAddress.IsLoopback(address)
+            ? address.ToString()
+            : await options.GetAddress(request.Aborted);
+
+    private async Task<Reply> DeregisterAsync(ConsulRequest request)
+    {
+        var known = await catalog.GetServiceAsync(request, request.RequireName("service ID"));
+        var revision = await Registrar.DeleteAsync(request.Client, known, onlyIfUnchanged: false, request.Aborted);
+        return revision > 0 ? await catalog.ConfirmAsync(request, revision) : throw CatalogCopy.UnknownService(request.Name);
+    }
+
+    private async Task<Reply> SetMaintenanceAsync(ConsulRequest request)
+    {
+        var isEnabled = request.FindSwitch("enable") ?? throw ConsulException.BadRequest("Missing value for enable");
+        var known = await catalog.GetServiceAsync(request, request.RequireName("service ID"));
+        if (known.Section is null)
+        {
+            // The program of the instance owns its status.
+            var changed = await new ServiceRegistry(request.Client.Root, options.RegistryPrefix).UpdateAsync(
+                known.Instance.Service, known.Instance.Id, instance => instance with { IsDraining = isEnabled }, request.Aborted);
+            return await catalog.ConfirmAsync(request, changed?.Revision ?? throw CatalogCopy.UnknownService(request.Name));
+        }
+
+        var reason = !isEnabled ? null : request.Find("reason") is { Length: > 0 } text ? CheckReader.Shorten(text) : ReasonDefault;
+        return await ChangeAsync(request, known, draft => new RegistrationDraft(
+            draft.Instance with { IsDraining = isEnabled && draft.Instance.IsDraining }, draft.Section with { Maintenance = reason }));
+    }
+
+    private async Task<Reply> RegisterCheckAsync(ConsulRequest request)
+    {
+        var body = await request.ReadFieldsAsync();
+        var name = body.FindText("Name") ?? throw ConsulException.BadRequest("Missing check name");
+        var check = CheckReader.Read(body, body.FindText("ID") ?? name, name);
+        var service = body.FindText("ServiceID")
+            ?? throw ConsulException.LeftOut("Checks of nodes are not supported. Give the ServiceID of the service that it concerns.");
+        var known = await catalog.GetServiceAsync(request, service);
+        return known.Section is null
+            ? throw CheckReader.Invalid("the service was not registered through Consul's API, and reports its health itself")
+            : await ChangeAsync(request, known, draft => Add(draft, draft.Section, [check]));
+    }
+
+    private async Task<Reply> DeregisterCheckAsync(ConsulRequest request) => await ChangeAsync(
+        request, await catalog.GetByCheckAsync(request, request.RequireName("check ID")), draft => draft.Without(request.Name));
+
+    private async Task<Reply> UpdateAsync(ConsulRequest request)
+    {
+        var body = await request.ReadFieldsAsync();
+        return await ReportAsync(request, Check.ParseStatus(body.Text("Status")), body.FindText("Output"));
+    }
+
+    /// <summary>Handles a heartbeat. With the same status as before, it only renews a lease, and its output is not stored.</summary>
+    private async Task<Reply> ReportAsync(ConsulRequest request, InstanceHealth status, string? output)
+    {
+        var id = request.RequireName("check ID");
+        var known = await catalog.GetByCheckAsync(request, id);
+        var same = known.Checks.FirstOrDefault(check => check.Id == id && check.Status == status);
+        if (same is not null && known.FindTimer(same) is { } timer)
+        {
+            try
+            {
+                await request.Client.Leases.RenewAsync(timer.Lease, request.Aborted);
+                return Reply.Empty;
+            }
+            catch (LeaseNotFoundException)
+            {
+                // The check has expired or changed a moment ago.
+            }
+        }
+
+        var revision = await catalog.Registrar.ChangeAsync(request.Client, known.Stored.Key, SetStatus, request.Aborted);
+        return await catalog.ConfirmAsync(request, revision);
+
+        RegistrationDraft? SetStatus(Registration? current)
+        {
+            var check = current?.Section?.Checks.FirstOrDefault(check => check.Id == id && check.TtlSeconds > 0)
+                ?? throw CatalogCopy.UnknownCheck(id);
+            var staysCritical = status == InstanceHealth.Critical && check is { Status: InstanceHealth.Critical, Output: not null };
+            return staysCritical
+                ? null
+                : RegistrationDraft.Find(current)?.WithChanged(check with { Status = status, Output = CheckReader.Shorten(output ?? "") });
+        }
+    }
+
+    private async Task<Reply> ChangeAsync(ConsulRequest request, Registration known, Func<RegistrationDraft, RegistrationDraft> change) =>
+        await catalog.ConfirmAsync(request, await catalog.Registrar.ChangeAsync(
+            request.Client, known.Stored.Key,
+            current => change(RegistrationDraft.Find(current) ?? throw CatalogCopy.UnknownService(known.Id)), request.Aborted));
+}

@@ -1,0 +1,58 @@
+using System.Text.Json;
+
+namespace Coordination.Consul;
+
+/// <summary>A registration that is about to be written.</summary>
+internal sealed record RegistrationDraft(ServiceInstance Instance, ConsulSection Section)
+{
+    /// <summary>Gets the ids of the TTL checks whose time begins again.</summary>
+    public IReadOnlyList<string> Restarted { get; init; } = [];
+
+    /// <summary>Returns a draft with the current state; null if the instance was not registered through this API.</summary>
+    public static RegistrationDraft? Find(Registration? current) => current?.Section is { } section ? new(current.Instance, section) : null;
+
+    public RegistrationDraft WithChecks(IEnumerable<Check> checks) => this with { Section = Section with { Checks = [.. checks] } };
+
+    /// <summary>Adds checks, and replaces those with the same ids.</summary>
+    public RegistrationDraft WithChanged(params Check[] checks)
+    {
+        var all = checks.UnionBy(Section.Checks, static check => check.Id).OrderBy(static check => check.Id, StringComparer.Ordinal);
+        return WithChecks(all) with { Restarted = [.. checks.Select(static check => check.Id)] };
+    }
+
+    public RegistrationDraft Without(string check) => WithChecks(Section.Checks.Where(other => other.Id != check));
+
+    /// <summary>Returns the draft for a node of the catalogue. Several nodes can have a service with the same id.</summary>
+    public RegistrationDraft OnNode(ConsulSection.GivenNode node) =>
+        new(Instance with { Id = $"{Instance.Id}@{RegistrationReader.Escape(node.Name)}" }, Section with { Node = node });
+
+    /// <summary>
+    /// Returns the value in the registry, whose status DNS, proxies and other clients follow. The members overwrite that status with the
+    /// result of a probe. Therefore, the probe is left out while maintenance or another check makes the instance critical.
+    /// </summary>
+    /// <exception cref="ConsulException">There are too many checks.</exception>
+    public Value ToValue()
+    {
+        if (!ConsulSection.CanHave(Section.Checks))
+        {
+            throw CheckReader.Invalid(
+                $"a service can have {ConsulSection.ChecksMax} checks, and only one of them can be an HTTP, TCP or gRPC check");
+        }
+
+        var worst = Section.Maintenance is { } reason
+            ? new Check("", "", InstanceHealth.Critical, $"maintenance: {reason}")
+            : Section.Checks.Where(static check => check.Probe is null).MaxBy(static check => check.Status);
+        var deciding = worst?.Status == InstanceHealth.Critical
+            ? worst
+            : Section.Checks.FirstOrDefault(static check => check.Probe is not null) ?? worst;
+        var instance = Instance with
+        {
+            Health = deciding?.Status ?? InstanceHealth.Passing,
+            Note = deciding?.Output,
+            Metadata = Instance.Metadata.Where(static pair => !ProbeReader.IsProbeKey(pair.Key)).Concat(deciding?.Probe ?? [])
+                .ToDictionary(),
+        };
+        return InstanceDocument.Write(
+            instance, JsonSerializer.SerializeToUtf8Bytes(new ConsulSection.Holder(Section), ConsulJson.Default.Holder));
+    }
+}

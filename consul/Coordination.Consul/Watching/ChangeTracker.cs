@@ -1,0 +1,153 @@
+namespace Coordination.Consul;
+
+/// <summary>
+/// Wakes the subscribers of changed keys, and remembers deletions, because the index of a range must also grow when a key disappears. One
+/// loop reports the changes, and any thread can read and subscribe.
+/// </summary>
+internal sealed class ChangeTracker
+{
+    /// <summary>Beyond this number, all deletions are forgotten, and the indexes of all ranges grow once.</summary>
+    private const int DeletionsMax = 10_000;
+
+    private static readonly TimeSpan LagMax = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<Subscription> _subscriptions = [];
+    private readonly SortedSet<Key> _deleted = [];
+    private readonly Dictionary<Key, long> _deletions = [];
+
+    /// <summary>Any key can have been deleted up to this revision.</summary>
+    private long _floor;
+
+    /// <summary>The revision of the last change; 0 while the store is not followed.</summary>
+    private long _revision;
+
+    public static ConsulException NotFollowing() => ConsulException.Failed(
+        "No cluster leader, or this agent may not follow the store. Retry; the log of the agent has the reason.");
+
+    /// <summary>Starts again without a history, and wakes all subscribers.</summary>
+    /// <param name="revision">The revision from which on all changes are reported; 0 if none will be.</param>
+    public void Reset(long revision)
+    {
+        lock (_lock)
+        {
+            ForgetLocked(revision);
+            _revision = revision;
+            foreach (var subscription in _subscriptions)
+            {
+                subscription.Wake();
+            }
+        }
+    }
+
+    public void AddDeletions(IEnumerable<Key> keys, long revision)
+    {
+        lock (_lock)
+        {
+            foreach (var key in keys)
+            {
+                _deleted.Add(key);
+                _deletions[key] = revision;
+                if (_deletions.Count > DeletionsMax)
+                {
+                    ForgetLocked(revision);
+                    return;
+                }
+            }
+        }
+    }
+
+    /// <summary>Wakes the subscribers of keys. Their deletions must have been added before.</summary>
+    public void Publish(IReadOnlyList<Key> keys, long revision)
+    {
+        lock (_lock)
+        {
+            _revision = revision;
+            foreach (var subscription in _subscriptions)
+            {
+                for (var i = 0; i < keys.Count && !subscription.Changed.IsCompleted; i++)
+                {
+                    if (subscription.Range.Contains(keys[i]))
+                    {
+                        subscription.Wake();
+                    }
+                }
+            }
+        }
+    }
+
+    /// <summary>Returns a revision after which no key of a range is known to have been deleted.</summary>
+    public long GetLastDeletion(KeyRange range)
+    {
+        lock (_lock)
+        {
+            return _deleted.Count == 0 || _deleted.Max < range.Start
+                ? _floor
+                : _deleted.GetViewBetween(range.Start, _deleted.Max).TakeWhile(range.Contains).Select(key => _deletions[key])
+                    .Append(_floor).Max();
+        }
+    }
+
+    public Subscription Subscribe(KeyRange range)
+    {
+        var subscription = new Subscription(this, range);
+        lock (_lock)
+        {
+            _subscriptions.Add(subscription);
+        }
+
+        return subscription;
+    }
+
+    /// <summary>Waits some seconds at most until the changes up to a revision were reported. Returns whether they were.</summary>
+    public async Task<bool> TryReachAsync(long revision, CancellationToken cancellationToken)
+    {
+        if (Volatile.Read(ref _revision) >= revision)
+        {
+            return true;
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(LagMax);
+        while (!limit.IsCancellationRequested)
+        {
+            using var subscription = Subscribe(KeyRange.All);
+            if (Volatile.Read(ref _revision) >= revision)
+            {
+                return true;
+            }
+
+            await subscription.Changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return false;
+    }
+
+    private void ForgetLocked(long revision)
+    {
+        _deleted.Clear();
+        _deletions.Clear();
+        _floor = revision;
+    }
+
+    /// <summary>Waits for the first change of a range.</summary>
+    internal sealed class Subscription(ChangeTracker tracker, KeyRange range) : IDisposable
+    {
+        private readonly TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public KeyRange Range => range;
+
+        public Task Changed => _changed.Task;
+
+        public void Wake() => _changed.TrySetResult();
+
+        /// <inheritdoc/>
+        public void Dispose()
+        {
+            lock (tracker._lock)
+            {
+                tracker._subscriptions.Remove(this);
+            }
+        }
+    }
+}

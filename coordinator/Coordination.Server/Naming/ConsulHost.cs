@@ -1,0 +1,49 @@
+using Coordination.Api.Access;
+using Coordination.Api.Calls;
+using Coordination.Api.Local;
+using Coordination.Client;
+using Coordination.Consul;
+using Grpc.Core;
+
+namespace Coordination.Server.Naming;
+
+/// <summary>Connects Consul's API to the store and the users of this member.</summary>
+internal sealed class ConsulHost(
+    NodeOptions options, LocalClients clients, BasicSignIn signIn, CallerIdentification callers, UserLimits limits, LeaderMonitor leaders,
+    ILoggerFactory loggers)
+{
+    public ConsulServer CreateServer() => new(
+        new ConsulOptions
+        {
+            Listen = options.ConsulListen,
+            Datacenter = options.ConsulDatacenter,
+            NodeName = options.Name,
+            Client = options.RegistryUser is { Length: > 0 } user ? clients.Get(user) : clients.Anonymous,
+            SignIn = SignInAsync,
+            HasLeader = () => leaders.HasLeader,
+            GetAddress = _ => Task.FromResult(
+                options.AdvertiseClientUrls.FirstOrDefault(static url => url.Port >= 0)?.IdnHost ?? Environment.MachineName),
+        },
+        loggers);
+
+    /// <summary>Finds the user in the same way as for the member's own HTTP API.</summary>
+    private async ValueTask<CoordinationClient> SignInAsync(HttpContext http, Credentials credentials)
+    {
+        http.Request.Headers.Authorization = credentials.Authorization;
+        try
+        {
+            await signIn.AcceptAsync(http);
+            var caller = await callers.IdentifyAsync(http.Features);
+            if (limits.IsOn)
+            {
+                limits.Admit(caller, null);
+            }
+
+            return caller.Identify() is { User: var user } ? clients.Get(user) : clients.Anonymous;
+        }
+        catch (RpcException refusal)
+        {
+            throw CallFailure.Refusal(refusal.Status, refusal);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+namespace Coordination.Consul.Tests.Clients;
+
+/// <summary>Runs the scripts in this folder. Only Debian's own Python finds Debian's packages.</summary>
+internal static class Scripts
+{
+    private const string Python = "/usr/bin/python3";
+
+    private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Clients");
+
+    public static async Task RunPythonAsync(Agent agent, string step)
+    {
+        await RequirePythonClientAsync();
+        await RunAsync(Python, "session.py", $"{agent.Port}", step);
+    }
+
+    public static async Task RunPatroniAsync(Agent agent)
+    {
+        await RequirePatroniAsync();
+        await RunAsync(Python, "patroni_store.py", $"{agent.Port}");
+    }
+
+    public static async Task RunNodeAsync(Agent agent, string step)
+    {
+        var node = await DebianPackage.Require("nodejs", command: "node", Cancelled);
+
+        // npm writes this file last.
+        if (!File.Exists(Path.Combine(Folder, "node_modules", ".package-lock.json")))
+        {
+            var npm = await DebianPackage.Require("npm", command: "npm", Cancelled);
+            await ProgramRun.Expect(npm, ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], Patience, Cancelled, Folder);
+        }
+
+        await RunAsync(node, "session.js", $"{agent.Port}", step);
+    }
+
+    /// <summary>Returns the path of Patroni, which can use Consul.</summary>
+    public static async Task<string> RequirePatroniAsync()
+    {
+        await RequirePythonClientAsync();
+        return await DebianPackage.Require("patroni", command: "patroni", Cancelled);
+    }
+
+    private static Task RequirePythonClientAsync() => DebianPackage.Require("python3-consul2", () => HasModuleAsync("consul"), Cancelled);
+
+    private static async Task<bool> HasModuleAsync(string module) =>
+        File.Exists(Python) && (await ProgramRun.Of(Python, ["-c", $"import {module}"], Patience, Cancelled)).ExitCode == 0;
+
+    private static async Task RunAsync(string program, params string[] arguments) => Assert.EndsWith(
+        "done\n", (await ProgramRun.Expect(program, arguments, Patience, Cancelled, Folder)).Output, StringComparison.Ordinal);
+}

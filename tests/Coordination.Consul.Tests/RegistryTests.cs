@@ -1,0 +1,138 @@
+using Coordination.Discovery.Tests;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Coordination.Consul.Tests;
+
+/// <summary>Consul's clients and the platform's own share one registry.</summary>
+public sealed class RegistryTests(SharedCluster shared)
+{
+    private readonly ConsulCluster _cluster = shared.Cluster;
+    private readonly Agent _agent = shared.Cluster.Agents[2];
+
+    [Fact]
+    public async Task Instances_of_the_client_are_services_of_Consul()
+    {
+        var instance = new ServiceInstance { Service = "native", Id = "same", Address = "10.3.0.1", Zone = "eu", Note = "fine" };
+        await _cluster.Registry.RegisterForLeaseAsync(instance, LeaseId.None, Cancelled);
+        await _cluster.Registry.RegisterForLeaseAsync(instance with { Service = "native2", IsDraining = true }, LeaseId.None, Cancelled);
+        await _cluster.Client.KeyValues.PutAsync("services/native/unreadable", "{", null, Cancelled);
+
+        var first = Assert.Single((await _agent.GetAsync("health/service/native?passing")).Json.AsArray())!;
+        var second = Assert.Single((await _agent.GetAsync("health/service/native2")).Json.AsArray())!;
+        var services = (await _agent.GetAsync("agent/services")).Json;
+
+        Assert.Equal(("eu", "fine"), ((string?)first["Service"]!["Meta"]!["zone"], (string?)first["Checks"]![0]!["Output"]));
+        Assert.NotEqual((string?)first["Node"]!["ID"], (string?)second["Node"]!["ID"]);
+        Assert.Equal("passing critical", await _agent.GetStatusAsync("native2"));
+        Assert.Equal(("native", "native2"), ((string?)services["same"]!["Service"], (string?)services["native2/same"]!["Service"]));
+
+        await _agent.PutAsync("agent/service/maintenance/same?enable=true");
+        Assert.Empty(await _cluster.Registry.GetInstancesAsync("native", null, Cancelled));
+    }
+
+    [Fact]
+    public async Task An_expired_TTL_makes_an_instance_critical_for_all_clients()
+    {
+        await _agent.PutAsync("agent/service/register", """{"Name":"expiring","Check":{"TTL":"2s","Status":"passing"}}""");
+        await UntilAsync(async () => (await FindAsync("expiring"))!.Note == "TTL expired");
+
+        Assert.Equal(InstanceHealth.Critical, (await FindAsync("expiring"))!.Health);
+        Assert.Equal("critical", await _agent.GetStatusAsync("expiring"));
+
+        await _agent.PutAsync("agent/service/register", """{"Name":"expiring","Check":{"TTL":"1h"}}""");
+        await _cluster.Agents[0].PutAsync("agent/check/pass/service:expiring");
+        Assert.Single(await _cluster.Registry.GetInstancesAsync("expiring", null, Cancelled));
+    }
+
+    [Fact]
+    public async Task Heartbeats_write_nothing_and_a_critical_instance_is_deregistered_in_time()
+    {
+        await using var cluster = await ConsulCluster.StartAsync(size: 1);
+        var time = new FakeTimeProvider();
+        await using var remote = await RemoteAgent.StartAsync(cluster, time);
+        const string Check = """{"TTL":"1h","Status":"passing","DeregisterCriticalServiceAfter":"24h"}""";
+        await remote.Agent.PutAsync("agent/service/register", $$"""{"Name":"alive","Check":{{Check}}}""");
+        await remote.Agent.PutAsync("agent/service/register", $$"""{"Name":"dead","Check":{{Check}}}""");
+
+        // After these reads, both agents have the registrations.
+        await cluster.Agents[0].GetAsync("catalog/services");
+        await remote.Agent.GetAsync("catalog/services");
+        var before = await GetLogIndexAsync(cluster);
+        for (var beat = 0; beat < 100; beat++)
+        {
+            await (beat % 2 == 0 ? remote.Agent : cluster.Agents[0]).PutAsync($"agent/check/pass/service:alive?note={beat}");
+        }
+
+        // A member can write an entry of its own, such as its version.
+        Assert.InRange(await GetLogIndexAsync(cluster) - before, 0, 10);
+
+        await cluster.ExpireAsync("services/dead/dead/ttl/service:dead");
+        var expired = time.GetUtcNow();
+        await UntilAsync(async () =>
+        {
+            time.Advance(TimeSpan.FromHours(2));
+            return await remote.Agent.GetStatusAsync("dead") == "";
+        });
+        Assert.True(time.GetUtcNow() - expired >= TimeSpan.FromHours(24));
+        Assert.Equal("passing", await remote.Agent.GetStatusAsync("alive"));
+    }
+
+    [Fact]
+    public async Task Members_run_an_HTTP_check_at_another_port_except_during_maintenance()
+    {
+        using var service = new LoopbackService();
+        await _agent.PutAsync("agent/service/register", $$$"""
+            {"Name":"probed","Address":"127.0.0.1","Port":1,
+             "Check":{"HTTP":"http://localhost:{{{service.EndPoint.Port}}}/ready?a=b","Interval":"1s"}}
+            """);
+        await UntilAsync(async () => await _agent.GetStatusAsync("probed") == "passing");
+        Assert.Contains(service.Requests, static request => request.Contains("/ready?a=b", StringComparison.Ordinal));
+
+        await _agent.PutAsync("agent/service/maintenance/probed?enable=true&reason=upgrade");
+        var paused = (await FindAsync("probed"))!;
+        Assert.Equal((InstanceHealth.Critical, "maintenance: upgrade", 0), (paused.Health, paused.Note, paused.Metadata.Count));
+
+        service.Response = LoopbackService.RespondWith("429 Too Many Requests", "");
+        await _agent.PutAsync("agent/service/maintenance/probed?enable=false");
+        await UntilAsync(async () => await _agent.GetStatusAsync("probed") == "warning");
+    }
+
+    [Fact]
+    public async Task Members_run_TCP_and_gRPC_checks()
+    {
+        using var service = new LoopbackService();
+        await _agent.PutAsync("agent/service/register", $$$"""
+            {"Name":"tcp","Address":"127.0.0.2","Check":{"TCP":":{{{service.EndPoint.Port}}}","Interval":"1s","Status":"passing"}}
+            """);
+        await _agent.PutAsync("agent/service/register", $$$"""
+            {"Name":"grpc","Check":{"GRPC":"{{{service.EndPoint}}}/orders","Interval":"1s","Status":"passing"}}
+            """);
+
+        // The service listens at another address, and does not speak gRPC.
+        await UntilAsync(async () => await _agent.GetStatusAsync("tcp") == "critical" && await _agent.GetStatusAsync("grpc") == "critical");
+        Assert.Equal("grpc:orders", (await FindAsync("grpc"))!.Metadata["check"]);
+
+        using var other = new LoopbackService("127.0.0.2");
+        await _agent.PutAsync("agent/service/register", $$$"""
+            {"Name":"tcp","Address":"127.0.0.2","Check":{"TCP":":{{{other.EndPoint.Port}}}","Interval":"1s"}}
+            """);
+        await UntilAsync(async () => await _agent.GetStatusAsync("tcp") == "passing");
+    }
+
+    [Theory]
+    [InlineData("7")]
+    [InlineData("""{"id":"a"}""")]
+    [InlineData("""{"id":"a","checks":[null]}""")]
+    [InlineData("""{"id":"a","checks":[{"id":"c","name":"c","probe":{"zone":"a"}}]}""")]
+    public void A_damaged_field_of_Consul_is_ignored(string field) =>
+        Assert.Null(ConsulSection.Find($$"""{"address":"a","consul":{{field}}}"""));
+
+    [Fact]
+    public void A_check_of_another_host_names_it() => Assert.Equal(
+        "db.example", ProbeReader.Find(Fields.Parse("""{"TCP":"db.example:5432","Interval":"1s"}"""u8.ToArray()))!["check.address"]);
+
+    private static async Task<long> GetLogIndexAsync(ConsulCluster cluster) =>
+        long.Parse((string)(await cluster.PostAsync("maintenance/status", "{}"))["raftIndex"]!, provider: null);
+
+    private Task<ServiceInstance?> FindAsync(string name) => _cluster.Registry.FindInstanceAsync(name, name, Cancelled);
+}

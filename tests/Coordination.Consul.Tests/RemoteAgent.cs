@@ -1,0 +1,52 @@
+using System.Net;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Coordination.Consul.Tests;
+
+/// <summary>An agent in the process of the test, which reaches the members over the network as the proxy does.</summary>
+internal sealed class RemoteAgent : IAsyncDisposable
+{
+    private readonly CoordinationClient _client;
+    private readonly RemoteUsers _users;
+    private readonly ConsulServer _server;
+
+    private RemoteAgent(IReadOnlyList<string> urls, TimeProvider time, string? user)
+    {
+        _client = new CoordinationClient(CreateOptions());
+        _users = new RemoteUsers(CreateOptions);
+        _server = new ConsulServer(
+            new ConsulOptions
+            {
+                Listen = [new IPEndPoint(IPAddress.Loopback, 0)],
+                Client = _client,
+                SignIn = (_, credentials) => _users.GetAsync(credentials),
+                GetAddress = static _ => Task.FromResult("127.0.0.1"),
+                Time = time,
+            },
+            NullLoggerFactory.Instance);
+
+        CoordinationClientOptions CreateOptions()
+        {
+            var options = new CoordinationClientOptions { UserName = user, Password = user is null ? null : AccessTests.Password };
+            urls.Select(static url => new Uri(url)).ToList().ForEach(options.Endpoints.Add);
+            return options;
+        }
+    }
+
+    public Agent Agent => new(_server.EndPoints[0].Port);
+
+    public static async Task<RemoteAgent> StartAsync(ConsulCluster cluster, TimeProvider? time = null, string? user = null)
+    {
+        var agent = new RemoteAgent(cluster.Servers.Urls, time ?? TimeProvider.System, user);
+        await agent._server.StartAsync(Cancelled);
+        return agent;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _server.StopAsync(CancellationToken.None);
+        _server.Dispose();
+        await _users.DisposeAsync();
+        await _client.DisposeAsync();
+    }
+}
