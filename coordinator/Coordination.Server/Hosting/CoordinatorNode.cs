@@ -100,7 +100,7 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
         try
         {
             var options = EmbeddedOptions.In(folder.Path);
-            options = configure?.Invoke(options) ?? options;
+            options = EmbeddedOptions.Complete(configure?.Invoke(options) ?? options);
             OptionLimits.Check(options);
             if (!options.DataDirectory.StartsWith(folder.Path, StringComparison.Ordinal))
             {

@@ -13,4 +13,13 @@ internal static class EmbeddedOptions
         ListenPeerUrls = [],
         LogLevel = LogLevel.Warning,
     };
+
+    /// <summary>Makes a node that only got another name the sole member of its cluster, as <c>--name</c> does.</summary>
+    public static NodeOptions Complete(NodeOptions options) =>
+        options.InitialCluster == NodeOptions.Default.InitialCluster && options.Name != NodeOptions.Default.Name
+            ? options with
+            {
+                InitialCluster = new Dictionary<string, IReadOnlyList<Uri>> { [options.Name] = options.InitialAdvertisePeerUrls },
+            }
+            : options;
 }

@@ -12,6 +12,15 @@ public sealed class CoordinatorNodeTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task A_name_needs_no_list_of_members()
+    {
+        await using var node = await CoordinatorNode.StartEmbeddedAsync(static options => options with { Name = "named" }, null, Token);
+        await PutAsync(node, "key");
+
+        Assert.Equal(1, (await ReadAllAsync(node)).Count);
+    }
+
+    [Fact]
     public async Task Several_nodes_in_one_process_have_ports_and_data_of_their_own()
     {
         var nodes = await Task.WhenAll(
