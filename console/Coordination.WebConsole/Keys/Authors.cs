@@ -57,7 +57,7 @@ internal sealed class Authors(RecipeApi recipes)
         _reading = _reading.IsCompleted ? ReadTwiceAsync(found, cancellationToken) : _reading;
     }
 
-    /// <summary>Returns a change with what is known about its time and its author.</summary>
+    /// <summary>Returns a change with its time and its author, if they are known.</summary>
     public Change Describe(WatchEvent change)
     {
         var revision = change.Kv.ModRevision;

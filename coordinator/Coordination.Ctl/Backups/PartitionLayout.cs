@@ -58,7 +58,7 @@ internal sealed class PartitionLayout
         return [.. starts.Zip([.. starts.Skip(1), end], (first, next) => new KeySlice(GetOwner(first), first, next))];
     }
 
-    /// <summary>Reads the current revision of each partition that has keys of its own.</summary>
+    /// <summary>Reads the current revision of each partition that owns keys.</summary>
     public async Task<Dictionary<uint, long>> ReadRevisionsAsync(Connection connection)
     {
         Dictionary<uint, long> revisions = [];

@@ -5,6 +5,6 @@ namespace Coordination.Ctl.Connections;
 /// <param name="Value">The value.</param>
 internal sealed record MetricSample(IReadOnlyDictionary<string, string> Labels, double Value)
 {
-    /// <summary>Gets the value of a label; empty if there is none.</summary>
+    /// <summary>Gets the value of a label; empty if it is missing.</summary>
     public string this[string label] => Labels.GetValueOrDefault(label, "");
 }

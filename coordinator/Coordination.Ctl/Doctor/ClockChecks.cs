@@ -38,7 +38,7 @@ internal static class ClockChecks
 
     private sealed record Clock(string Name, double LeadMin, double LeadMax)
     {
-        /// <summary>Returns the seconds that this clock is at least ahead of another one, or behind it; 0 for small differences.</summary>
+        /// <summary>Returns the seconds that this clock is at least ahead of the other, or behind it; 0 for small differences.</summary>
         public double LeadOver(Clock other) =>
             LeadMin - other.LeadMax > DifferenceSecondsMax ? LeadMin - other.LeadMax
             : LeadMax - other.LeadMin < -DifferenceSecondsMax ? LeadMax - other.LeadMin

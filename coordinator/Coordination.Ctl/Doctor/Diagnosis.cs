@@ -3,7 +3,7 @@ using Coordination.Ctl.Printing;
 namespace Coordination.Ctl.Doctor;
 
 /// <summary>The result of <c>coordctl doctor</c>.</summary>
-/// <param name="Examined">Lines that say what was examined.</param>
+/// <param name="Examined">A description of the examined servers or directories.</param>
 /// <param name="Findings">The findings, with the critical ones first.</param>
 internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<Finding> Findings)
 {

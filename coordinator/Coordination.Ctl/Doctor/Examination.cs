@@ -43,7 +43,7 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
     /// <summary>Returns the name of the member with an id from a metric.</summary>
     public string NameOf(string id) => Members.FirstOrDefault(member => member.Id == id)?.Name ?? $"member {id}";
 
-    /// <summary>Asks all servers at once, because one that hangs would use up the time.</summary>
+    /// <summary>Asks all servers in parallel, because one that hangs would use up the time.</summary>
     private static async Task<(ServerEndpoint? Server, IReadOnlyList<Member> Members, string? Failure)> ListMembersAsync(
         Connection connection)
     {

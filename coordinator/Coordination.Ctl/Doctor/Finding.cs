@@ -4,7 +4,7 @@ namespace Coordination.Ctl.Doctor;
 /// <param name="IsCritical">Whether requests fail because of it, or soon will. Otherwise it is a warning.</param>
 /// <param name="Problem">The kind.</param>
 /// <param name="Subject">The member, proxy or folder; empty for the whole cluster.</param>
-/// <param name="Summary">What is wrong, in one sentence.</param>
+/// <param name="Summary">The problem, in one sentence.</param>
 /// <param name="Advice">What to do. If there are commands, it introduces them.</param>
 internal sealed record Finding(bool IsCritical, Problem Problem, string Subject, string Summary, string Advice)
 {

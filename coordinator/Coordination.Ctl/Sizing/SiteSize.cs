@@ -74,6 +74,6 @@ internal sealed record SiteSize
 
     private double AllConnections => Instances + Proxies + Connections;
 
-    /// <summary>While one member is down, each of the others has half of the clients.</summary>
+    /// <summary>While one member is down, each remaining one has half of the clients.</summary>
     private static double ShareOfMember(double all) => all / 2;
 }

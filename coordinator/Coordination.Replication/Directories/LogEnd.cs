@@ -5,6 +5,6 @@ namespace Coordination.Replication.Directories;
 /// <param name="Index">The index of the entry.</param>
 public readonly record struct LogEnd(ulong Term, ulong Index)
 {
-    /// <summary>Returns whether this log is newer than another one.</summary>
+    /// <summary>Returns whether this log is newer than the other.</summary>
     public bool IsAfter(LogEnd other) => Term != other.Term ? Term > other.Term : Index > other.Index;
 }

@@ -5,7 +5,7 @@ using Grpc.Core;
 namespace Coordination.Benchmarks.Sites;
 
 /// <summary>
-/// Renews leases over many connections, at an even rate. Each renewal is a message of its own, as if each instance were a process.
+/// Renews leases over many connections, at an even rate. Each renewal is a separate message, as if each instance were a process.
 /// </summary>
 internal sealed class Heartbeats(Site site, int leases, int connections, TimeSpan period)
 {

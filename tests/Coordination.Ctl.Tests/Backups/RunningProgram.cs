@@ -4,7 +4,7 @@ using System.Threading.Channels;
 
 namespace Coordination.Ctl.Tests.Backups;
 
-/// <summary>A program that runs beside a test. Disposing it kills it with its children.</summary>
+/// <summary>A program that runs during a test. Disposing it kills it with its children.</summary>
 internal sealed class RunningProgram : IAsyncDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(90);

@@ -1,5 +1,5 @@
 // Colors for a text area: its own text is transparent, and the element behind it has the same text in colors. This is a script, since the
-// colors must follow each key at once.
+// colors must follow each key immediately.
 const quoted = /"(?:[^"\\\n]|\\.)*"?/.source;
 const patterns = {
   JSON: new RegExp(`(?<comment>//.*|/\\*[^]*?(?:\\*/|$))|(?<name>${quoted}(?=\\s*:))|(?<text>${quoted})`

@@ -79,7 +79,7 @@ internal sealed class BackupCipher(byte[] key)
         }
     }
 
-    /// <summary>Returns the nonce of a chunk. Only the last chunk is shorter than the others, and can be empty.</summary>
+    /// <summary>Returns the nonce of a chunk. Only the last chunk is shorter, and can be empty.</summary>
     private static byte[] NonceOf(long number, int count)
     {
         var nonce = new byte[NonceBytes];
