@@ -105,7 +105,7 @@ public sealed class CoordinationClient : IAsyncDisposable
     /// <summary>Ends all watches and sessions and closes the connections.</summary>
     public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
-    /// <summary>Returns the id of the member that leads, as one member knows it; 0 if there is none.</summary>
+    /// <summary>Returns the id of the member that leads, as one member knows it; 0 without a leader.</summary>
     internal async Task<ulong> GetLeaderIdAsync(CancellationToken cancellationToken)
     {
         var response = await _connections.UnaryCaller.CallAsync(

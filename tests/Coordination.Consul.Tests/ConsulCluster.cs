@@ -39,7 +39,7 @@ public sealed class ConsulCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Kills the leader, and returns its number when the others serve again.</summary>
+    /// <summary>Kills the leader, and returns its number when the remaining members serve again.</summary>
     public async Task<int> KillLeaderAsync()
     {
         var leader = -1;

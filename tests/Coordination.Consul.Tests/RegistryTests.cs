@@ -63,7 +63,7 @@ public sealed class RegistryTests(SharedCluster shared)
             await (beat % 2 == 0 ? remote.Agent : cluster.Agents[0]).PutAsync($"agent/check/pass/service:alive?note={beat}");
         }
 
-        // A member can write an entry of its own, such as its version.
+        // A member can write its own entries, such as its version.
         Assert.InRange(await GetLogIndexAsync(cluster) - before, 0, 10);
 
         await cluster.ExpireAsync("services/dead/dead/ttl/service:dead");

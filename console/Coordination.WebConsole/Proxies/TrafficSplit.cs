@@ -10,7 +10,7 @@ public sealed record TrafficSplit(string Service, IReadOnlyList<TrafficShare> Sh
 
     public decimal PercentOf(int share) => Percent(Shares[share].Weight, Shares.Sum(static share => share.Weight));
 
-    /// <summary>Returns whether a share gets requests, and another one gets at least as many.</summary>
+    /// <summary>Returns whether a share gets requests, and a second share gets at least as many.</summary>
     public bool IsCanary(int share) =>
         Shares[share].Weight > 0 && Shares.Where((_, place) => place != share).Any(other => other.Weight >= Shares[share].Weight);
 

@@ -1,6 +1,6 @@
 namespace Coordination.Consul;
 
-/// <summary>The routes that read the services of an agent. Every agent shows all that were not registered in the catalogue.</summary>
+/// <summary>The routes that read the services of an agent. Every agent shows all, except those of catalog/register.</summary>
 internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json)
 {
     public Route[] All =>

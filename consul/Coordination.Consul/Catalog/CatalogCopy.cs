@@ -20,12 +20,12 @@ internal sealed class CatalogCopy(CoordinationClient client, string prefix)
     }
 
     /// <summary>Returns the instance with the id in a request's path. The caller has to check the permission.</summary>
-    /// <exception cref="ConsulException">There is none.</exception>
+    /// <exception cref="ConsulException">It does not exist.</exception>
     public async Task<Registration> GetServiceAsync(ConsulRequest request, string id) =>
         await FindAsync(request, content => content.FindService(id)) ?? throw UnknownService(id);
 
     /// <summary>Returns the instance that has a check. The caller has to check the permission.</summary>
-    /// <exception cref="ConsulException">There is none.</exception>
+    /// <exception cref="ConsulException">It does not exist.</exception>
     public async Task<Registration> GetByCheckAsync(ConsulRequest request, string id) =>
         await FindAsync(request, content => content.FindByCheck(id)) ?? throw UnknownCheck(id);
 

@@ -3,7 +3,7 @@ namespace Coordination.Consul;
 /// <summary>The field <c>consul</c> in the value of an instance: the parts of a registration that only Consul has.</summary>
 /// <param name="Id">The id of the service, which can have a slash.</param>
 /// <param name="Checks">The checks.</param>
-/// <param name="Maintenance">The reason for maintenance; null while there is none.</param>
+/// <param name="Maintenance">The reason for maintenance; null without maintenance.</param>
 /// <param name="Node">The node of a registration in the catalogue; null for one at an agent.</param>
 /// <param name="TaggedAddresses">Further addresses.</param>
 /// <param name="CheckMeta">The value of the Meta key <c>check</c>, which has another meaning in the registry.</param>

@@ -27,7 +27,7 @@ internal sealed class Registration
 
     public IReadOnlyList<KeyValue> Timers { get; }
 
-    /// <summary>Gets what was registered through this API, with the current status of each check; null for other instances.</summary>
+    /// <summary>Gets the registration through this API, with the current status of each check; null for other instances.</summary>
     public ConsulSection? Section { get; }
 
     /// <summary>Gets the checks that clients see.</summary>

@@ -2,7 +2,7 @@ namespace Coordination.Consul;
 
 /// <summary>Copies the entries of Consul's KV store, with their flags.</summary>
 /// <param name="client">The client of the new cluster.</param>
-/// <param name="report">Gets the progress, and what was left out.</param>
+/// <param name="report">Gets the progress, and the omitted entries.</param>
 internal sealed class KeyImport(CoordinationClient client, Action<string> report)
 {
     private const int ProgressStep = 1_000;

@@ -6,7 +6,7 @@ namespace Coordination.Consul;
 /// </summary>
 /// <param name="source">The Consul agent.</param>
 /// <param name="client">The client of the new cluster.</param>
-/// <param name="report">Gets the progress, and what was left out.</param>
+/// <param name="report">Gets the progress, and the omitted entries.</param>
 internal sealed class ServiceImport(ConsulSource source, CoordinationClient client, Action<string> report)
 {
     private const string Prefix = ServiceRegistry.PrefixDefault;

@@ -37,7 +37,7 @@ internal sealed class KvPlan
         }
     }
 
-    /// <summary>Gets the operations that have failed. If there is one, nothing may be written.</summary>
+    /// <summary>Gets the operations that have failed. After a failure, nothing may be written.</summary>
     public List<(int Operation, string Text)> Errors { get; } = [];
 
     public IEnumerable<Operation> GetWrites()

@@ -51,7 +51,7 @@ internal static class KvTransaction
 
     /// <summary>
     /// Returns the key that must not change. Each write of an entry changes its value's key. A plain write depends only on the attributes,
-    /// so simultaneous plain writes do not have to be repeated.
+    /// so simultaneous plain writes need no repetition.
     /// </summary>
     private static Key GuardOf(IGrouping<string, KvOperation> operations) =>
         operations.All(static operation => operation.Verb is KvVerb.Set or KvVerb.Delete)
@@ -65,7 +65,7 @@ internal static class KvTransaction
         ranges.Cast<RangeResult>().SelectMany(static range => KvLayout.Read(range.KeyValues)).DistinctBy(static entry => entry.Key);
 
     /// <summary>The result of a transaction.</summary>
-    /// <param name="Errors">The operations that have failed. If there is one, nothing was changed.</param>
+    /// <param name="Errors">The operations that have failed. After a failure, nothing was changed.</param>
     /// <param name="Results">The entries that the operations return.</param>
     /// <param name="DeletionRevision">The revision if a key was deleted; otherwise 0.</param>
     internal sealed record Outcome(

@@ -2,7 +2,7 @@ namespace Coordination.Consul;
 
 /// <summary>
 /// Writes the status of instances whose TTL has expired, and deregisters those that were critical for too long. Every agent does this, so
-/// no election is needed: each write has a condition, and the first one ends the work of the others. One loop has all state.
+/// no election is needed: each write has a condition, and the first one decides. One loop has all state.
 /// </summary>
 internal sealed class CheckExpiry(CatalogCopy catalog, CoordinationClient client, TimeProvider time)
 {

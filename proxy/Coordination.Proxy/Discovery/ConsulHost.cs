@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 
 namespace Coordination.Proxy;
 
-/// <summary>Offers Consul's API while the host runs, if there is an address to listen on.</summary>
+/// <summary>Offers Consul's API while the host runs, if it has an address to listen on.</summary>
 internal sealed class ConsulHost(IOptions<CoordinationProxyOptions> options, OutgoingTls tls, ILoggerFactory loggers, IMeterFactory meters)
     : IHostedService
 {

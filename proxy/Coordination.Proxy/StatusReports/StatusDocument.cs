@@ -44,7 +44,7 @@ internal sealed record StatusRoute(
 /// <param name="Durations">The number of requests by the upper limit of their duration in milliseconds.</param>
 /// <param name="Instances">The instances. Those without requests come first.</param>
 /// <param name="Unrouted">Why no route or port leads to the service; null if one does.</param>
-/// <param name="Versions">The requests by the version of the instances; null if there is only one version.</param>
+/// <param name="Versions">The requests by the version of the instances; null for a single version.</param>
 /// <param name="Shares">The requests by the share of the split; null without a split.</param>
 internal sealed record StatusService(
     string Name, int Total, int Used, long Requests, long Errors, IReadOnlyDictionary<string, long> Durations,
