@@ -93,7 +93,10 @@ internal sealed class PartitionChanges(
 
         var later = await _wait.UntilAsync(
             map => map.Find(partition) is not { IsChanging: true }, began, PartitionRefusals.StillMoving(partition)).ConfigureAwait(false);
-        return later.Find(partition) ?? throw PartitionRefusals.NotFound(partition);
+        var moved = later.Find(partition) ?? throw PartitionRefusals.NotFound(partition);
+
+        // The director reverses a move to a member that it has not heard for long, also if that member has just returned.
+        return moved.Replicas.Contains(to) ? moved : throw PartitionRefusals.MoveReversed(partition, to);
     }
 
     /// <summary>Returns the entry of a new partition.</summary>

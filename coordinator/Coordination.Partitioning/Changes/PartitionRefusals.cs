@@ -47,6 +47,10 @@ internal static class PartitionRefusals
         RefusalKind.Unavailable,
         $"a replica of partition {partition} is being moved; that takes longer than a request may, and goes on by itself");
 
+    public static RefusedException MoveReversed(uint partition, ulong member) => Refuse(
+        RefusalKind.Unavailable,
+        $"the move of partition {partition} was reversed, because member {NameOf(member)} was silent; repeat it when that member runs");
+
     public static RefusedException StillRepairing(uint partition) => Refuse(
         RefusalKind.Unavailable,
         $"partition {partition} replaces the lost one and gets its keys; that takes longer than a request may, and goes on by itself");
