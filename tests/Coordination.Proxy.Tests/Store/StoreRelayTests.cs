@@ -44,16 +44,14 @@ public sealed class StoreRelayTests
 
         // The watch is the only connection. The member that serves it is first suspended; then the next one is killed.
         await using var watch = await Watch(proxy);
-        await Until(() => members.All.Count(member => member.Connections.Value > 0) == 1, () => watch.Output);
-        var first = members.All.Single(member => member.Connections.Value > 0);
+        var first = await MemberOf(watch, members);
         var silent = cluster.Urls.ToList().IndexOf(first.Name);
         cluster.Send(silent, Signal.Stop);
         await PutUntilSeen(proxy, watch, "two");
         cluster.Send(silent, Signal.Continue);
         await Until(() => first.IsHealthy, () => cluster[silent].Output);
 
-        await Until(() => members.All.Count(member => member.Connections.Value > 0) == 1, () => watch.Output);
-        var second = members.All.Single(member => member.Connections.Value > 0);
+        var second = await MemberOf(watch, members);
         await cluster.Kill(cluster.Urls.ToList().IndexOf(second.Name), Token);
         await PutUntilSeen(proxy, watch, "three");
 
@@ -87,6 +85,15 @@ public sealed class StoreRelayTests
         var etcdctl = await DebianPackage.Require("etcd-client", "etcdctl", Token);
         return ServerProcess.Start(
             new ServerCommand(etcdctl), new DirectoryInfo(Path.GetTempPath()), [$"--endpoints={Url(proxy)}", "watch", "--rev=1", "key"]);
+    }
+
+    /// <summary>Returns the member of the only connection. Before the watch has an event, that can be one of an earlier request.</summary>
+    private static async Task<StoreMember> MemberOf(ServerProcess watch, StoreMembers members)
+    {
+        StoreMember[] connected = [];
+        await Until(() => watch.Output.Contains("key\none", StringComparison.Ordinal), () => watch.Output);
+        await Until(() => (connected = [.. members.All.Where(static member => member.Connections.Value > 0)]) is [_], () => watch.Output);
+        return connected[0];
     }
 
     /// <summary>Writes a value and waits until the watch has received it. Writes can fail while members are down.</summary>
