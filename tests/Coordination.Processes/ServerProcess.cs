@@ -84,10 +84,19 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>Returns the process id of the server, or null if it does not run.</summary>
     public int? FindId()
     {
-        // The server is the child of the process that limits its life.
-        var children = $"/proc/{_limiter}/task/{_limiter}/children";
-        return !_ended.IsCancellationRequested && File.Exists(children)
-            && int.TryParse(File.ReadAllText(children), CultureInfo.InvariantCulture, out var id) ? id : null;
+        try
+        {
+            // The server is the child of the process that limits its life.
+            return !_ended.IsCancellationRequested
+                && int.TryParse(File.ReadAllText($"/proc/{_limiter}/task/{_limiter}/children"), CultureInfo.InvariantCulture, out var id)
+                ? id
+                : null;
+        }
+        catch (IOException)
+        {
+            // That process has just ended.
+            return null;
+        }
     }
 
     /// <summary>SIGKILL to the server itself, which ends it where it stands.</summary>

@@ -26,11 +26,15 @@ public sealed class BootstrapCheckTests
         var bootstrap = new BootstrapCheck(identity, new MemberListReader(tls: null), time, loggers.CreateLogger<BootstrapCheck>());
         var check = bootstrap.RunAsync(ending.Token);
 
-        while (logs.Warnings.Count == 0)
-        {
-            time.Advance(TimeSpan.FromSeconds(1));
-            await Task.Yield();
-        }
+        // In small steps, because the warning is repeated after a minute.
+        time.Advance(TimeSpan.FromSeconds(5));
+        await Polling.UntilAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(20));
+                return Task.FromResult(logs.Warnings.Count > 0);
+            },
+            TestContext.Current.CancellationToken);
 
         await ending.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => check);
