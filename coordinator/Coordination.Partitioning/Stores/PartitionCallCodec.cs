@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication.Directories;
 using Coordination.Serialization;
 using Coordination.Silo.Partitions;
 using Coordination.StateMachine.Access;
