@@ -1,3 +1,4 @@
+using Coordination.Raft.Log;
 using Coordination.Raft.Messages;
 using Microsoft.Extensions.Logging;
 
@@ -78,12 +79,15 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
         }
 
         long bytes = 0;
+        var isAllEmpty = true;
         foreach (var entry in append.Entries.Span)
         {
             bytes += entry.SizeBytes;
+            isAllEmpty &= entry.Kind == EntryKind.Empty;
         }
 
-        return !IsLogWaiting() && TryUse(bytes, reservedBytes: ReservedForVotesBytes);
+        // The empty entry of a new leader belongs to its election, like the votes. It serves no reads until a majority has stored it.
+        return !IsLogWaiting() && (isAllEmpty || TryUse(bytes, reservedBytes: ReservedForVotesBytes));
     }
 
     /// <summary>Returns whether the disk has space for files of another member.</summary>

@@ -63,8 +63,10 @@ public sealed class FullDisksOfClusterTests : IAsyncDisposable
         }
 
         await Eventually.Holds(async () => await CountLocally(full) == _acknowledged.Count);
-        Assert.Equal(
-            target.Capabilities.GuardsItsFiles, full.Output.Contains("goes on from a snapshot of the leader", StringComparison.Ordinal));
+
+        // The line of the log can arrive after the keys.
+        await Eventually.Holds(() => Task.FromResult(
+            target.Capabilities.GuardsItsFiles == full.Output.Contains("goes on from a snapshot of the leader", StringComparison.Ordinal)));
         await AssertHasAll(full);
     }
 
@@ -78,6 +80,9 @@ public sealed class FullDisksOfClusterTests : IAsyncDisposable
 
         if (target.Capabilities.GuardsItsFiles)
         {
+            // The member with space becomes the leader. It can serve reads only after a majority has stored its first entry.
+            await Eventually.Holds(
+                async () => await cluster.Nodes[2].Calls.Status() is var status && status.Leader == status.Header.MemberId);
             foreach (var node in cluster.Nodes)
             {
                 await Eventually.Holds(async () => await FindRefusal(node, "refused") == LoadWriter.DiskFull);
