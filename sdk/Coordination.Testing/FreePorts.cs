@@ -9,7 +9,7 @@ namespace Coordination.Testing;
 /// </summary>
 internal static class FreePorts
 {
-    private const int First = 10_000;
+    private const int First = 20_000;
     private const int End = 32_000;
 
     /// <summary>Returns different URLs of the loopback interface whose ports are free.</summary>

@@ -1,5 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
+using Coordination.Processes;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
 using Coordination.Replication;
@@ -37,14 +36,10 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
         _replaceReplicasAfter = replaceReplicasAfter;
         _peerTls = peerTls ?? _peerTls;
         var scheme = peerTls is null ? "http" : "https";
-        List<TcpListener> listeners = [.. Enumerable.Range(0, members).Select(static _ => new TcpListener(IPAddress.Loopback, 0))];
-        listeners.ForEach(static listener => listener.Start());
-        for (var i = 0; i < listeners.Count; i++)
+        for (var i = 1; i <= members; i++)
         {
-            _members[$"n{i + 1}"] = [new Uri($"{scheme}://127.0.0.1:{((IPEndPoint)listeners[i].LocalEndpoint).Port}")];
+            _members[$"n{i}"] = [new Uri($"{scheme}://127.0.0.1:{ReservedPorts.Next()}")];
         }
-
-        listeners.ForEach(static listener => listener.Dispose());
     }
 
     private EmbeddedCluster()
@@ -93,12 +88,7 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
     /// <summary>Adds a member to the running cluster with a request to an existing member, and starts it.</summary>
     public async Task<ulong> JoinAsync(string name, string asked, bool isLearner = false)
     {
-        using (var listener = new TcpListener(IPAddress.Loopback, 0))
-        {
-            listener.Start();
-            _members[name] = [new Uri($"http://{listener.LocalEndpoint}")];
-        }
-
+        _members[name] = [new Uri($"http://127.0.0.1:{ReservedPorts.Next()}")];
         var cluster = new Protocol.Etcd.Cluster.ClusterClient(Channel(asked));
         var request = new MemberAddRequest { PeerURLs = { PeerUrl(name).OriginalString }, IsLearner = isLearner };
         var id = (await cluster.MemberAddAsync(request, cancellationToken: TestContext.Current.CancellationToken)).Member.ID;

@@ -44,7 +44,8 @@ public sealed class InstallationTests(Release release)
         await release.RunAsync("dotnet", "build", "All.slnx", "--nologo", "--verbosity", "quiet");
 
         Assert.Equal(
-            "found 1 instance\nlocked\nelected me\nrouted to order 42\nsilo Active\n", await release.RunApplicationAsync("Shop"));
+            "found 1 instance\nlocked\nelected me\nrouted to order 42\nsilo Active\n",
+            await release.RunApplicationAsync("Shop", $"{ReservedPorts.Next()}"));
         Assert.Equal("serves with Warning, slow\n", await release.RunApplicationAsync("Released"));
         Assert.Equal("does not serve, passing, Unhealthy\n", await release.RunApplicationAsync("Mixed"));
         Assert.Equal(
@@ -53,7 +54,7 @@ public sealed class InstallationTests(Release release)
         await using var server = await ServerCluster.Start(ServerKind.Coordinator, 1, Token);
         Assert.Equal(
             ".NET 8 is Healthy\norders says hello\nreport is done\nsilo Active\n",
-            await release.RunAsync(Path.Combine(release.Folder, "Net8/bin/Debug/net8.0/Net8"), server.Url));
+            await release.RunAsync(Path.Combine(release.Folder, "Net8/bin/Debug/net8.0/Net8"), server.Url, $"{ReservedPorts.Next()}"));
         AssertHasNativeLibrariesOfThisMachine("Shop/bin/Debug/net10.0");
         Assert.Empty(release.Libraries.Except(release.Installed, StringComparer.OrdinalIgnoreCase));
     }

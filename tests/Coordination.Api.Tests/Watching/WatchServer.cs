@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Coordination.Api.Access;
 using Coordination.Api.Calls;
 using Coordination.Api.Local;
@@ -11,6 +10,7 @@ using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
+using Coordination.Processes;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication.Directories;
 using Coordination.Replication.Hosting;
@@ -91,7 +91,7 @@ internal sealed class WatchServer : IAsyncDisposable
         var options = new PartitionHostOptions { DataDirectory = folder.FullName, ClusterId = 11, MemberId = 12, SyncWrites = false };
         var host = await PartitionHost.OpenAsync(options, new WatchEventEncoder(), NullLoggerFactory.Instance, TimeProvider.System);
         await host.Default.Started;
-        var server = new WatchServer(host, folder, FreePort());
+        var server = new WatchServer(host, folder, ReservedPorts.Next());
         await server._application.StartAsync();
         return server;
     }
@@ -138,13 +138,6 @@ internal sealed class WatchServer : IAsyncDisposable
     public void Advance(TimeSpan time) => _time.Advance(time);
 
     public Task StopAsync() => _application.StopAsync(TestContext.Current.CancellationToken);
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 
     /// <summary>Stops what lies behind the port, as a failure would.</summary>
     public ValueTask StopReplicaAsync() => _host.DisposeAsync();

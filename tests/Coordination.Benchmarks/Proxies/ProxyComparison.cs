@@ -51,7 +51,7 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
         }
     }
 
-    private static IPEndPoint FreePort() => new(IPAddress.Loopback, LoopbackPorts.Find().Client);
+    private static IPEndPoint FreePort() => new(IPAddress.Loopback, ReservedPorts.Next());
 
     /// <summary>
     /// Assigns a unique address and port to every instance, from a part of the loopback network that no other program uses.

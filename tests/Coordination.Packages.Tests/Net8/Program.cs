@@ -1,6 +1,5 @@
 // An application for .NET 8, in its language C# 12. Its argument is the address of a coordinator.
 using System.Net;
-using System.Net.Sockets;
 using Coordination.Client;
 using Coordination.Configuration;
 using Coordination.DataProtection;
@@ -16,10 +15,7 @@ await using var client = new CoordinationClient(args[0]);
 await client.KeyValues.When().When(Condition.Missing("config/greeting"))
     .Then(Operation.Put("config/greeting", "hello")).Else(Operation.Get("config/greeting")).CommitAsync();
 
-using var unused = new TcpListener(IPAddress.Loopback, 0);
-unused.Start();
-int siloPort = ((IPEndPoint)unused.LocalEndpoint).Port;
-unused.Stop();
+int siloPort = int.Parse(args[1]);
 
 var builder = WebApplication.CreateSlimBuilder(["--Logging:LogLevel:Default=None", $"--Coordination:Endpoints:0={args[0]}"]);
 builder.Configuration.AddCoordination(builder.Configuration.GetSection("Coordination"), prefix: "config/");

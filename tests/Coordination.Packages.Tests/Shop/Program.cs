@@ -1,6 +1,5 @@
 // An application that has only the packages: registers, finds, locks, elects, routes, and runs an Orleans silo with a store of its own.
 using System.Net;
-using System.Net.Sockets;
 using Coordination.Client;
 using Coordination.Recipes;
 using Coordination.Testing;
@@ -51,10 +50,7 @@ Console.WriteLine($"routed to {await response.Content.ReadAsStringAsync()}");
 await proxy.StopAsync();
 await orders.StopAsync();
 
-using var unused = new TcpListener(IPAddress.Loopback, 0);
-unused.Start();
-int siloPort = ((IPEndPoint)unused.LocalEndpoint).Port;
-unused.Stop();
+int siloPort = int.Parse(args[0]);
 var silo = Host.CreateApplicationBuilder(quiet);
 silo.UseOrleans(orleans => orleans.ConfigureEndpoints(IPAddress.Loopback, siloPort, gatewayPort: 0).UseEmbeddedCoordination());
 using IHost host = silo.Build();

@@ -1,7 +1,6 @@
-using System.Net;
-using System.Net.Sockets;
 using Coordination.EmbeddedNodes;
 using Coordination.Partitioning.Members;
+using Coordination.Processes;
 using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Microsoft.Extensions.Logging;
@@ -14,10 +13,7 @@ public sealed class BootstrapCheckTests
     [Fact]
     public async Task A_member_that_waits_logs_which_others_are_missing_and_why()
     {
-        using var closed = new TcpListener(IPAddress.Loopback, 0);
-        closed.Start();
-        var wrongUrl = $"http://{closed.LocalEndpoint}";
-        closed.Stop();
+        var wrongUrl = $"http://127.0.0.1:{ReservedPorts.Next()}";
         using var logs = new CapturedLogs();
         using var loggers = LoggerFactory.Create(logging => logging.AddProvider(logs));
         var identity = new StoredIdentity(1, 2, [new(2, "m1", [wrongUrl]), new(3, "m2", [wrongUrl]), new(4, "m3", [wrongUrl])]);

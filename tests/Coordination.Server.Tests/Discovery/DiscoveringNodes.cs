@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Coordination.Protocol.Etcd;
 using Grpc.Net.Client;
 
@@ -12,13 +10,6 @@ internal sealed class DiscoveringNodes : IAsyncDisposable
     private readonly List<CoordinatorNode> _nodes = [];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
-
-    public static int FindFreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 
     /// <summary>Starts a member with these discovery settings.</summary>
     public async Task<CoordinatorNode> StartAsync(string name, int peerPort, DiscoveryOptions discovery)

@@ -1,4 +1,5 @@
 using Coordination.EmbeddedNodes;
+using Coordination.Processes;
 
 namespace Coordination.Server.Tests.Discovery;
 
@@ -16,12 +17,12 @@ public sealed class RegistryDiscoveryTests
         var discovery = Discovery(other, "t1");
 
         var started = await Task.WhenAll(
-            nodes.StartAsync("a", DiscoveringNodes.FindFreePort(), discovery),
-            nodes.StartAsync("b", DiscoveringNodes.FindFreePort(), discovery));
+            nodes.StartAsync("a", ReservedPorts.Next(), discovery),
+            nodes.StartAsync("b", ReservedPorts.Next(), discovery));
 
         Assert.Equal(["a", "b"], await DiscoveringNodes.ReadNamesAsync(started[0]));
         var refusal = await Assert.ThrowsAsync<NodeStartException>(
-            () => nodes.StartAsync("c", DiscoveringNodes.FindFreePort(), discovery));
+            () => nodes.StartAsync("c", ReservedPorts.Next(), discovery));
         Assert.StartsWith("discovery: cluster is full: --discovery-token=t1 is for 2 members", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -34,15 +35,15 @@ public sealed class RegistryDiscoveryTests
         DiscoveryOptions discovery = new() { Url = new Uri(other.Node.ClientUrl, "/v2/keys/clusters/new") };
 
         var started = await Task.WhenAll(
-            nodes.StartAsync("a", DiscoveringNodes.FindFreePort(), discovery),
-            nodes.StartAsync("b", DiscoveringNodes.FindFreePort(), discovery));
+            nodes.StartAsync("a", ReservedPorts.Next(), discovery),
+            nodes.StartAsync("b", ReservedPorts.Next(), discovery));
 
         Assert.Equal(["a", "b"], await DiscoveringNodes.ReadNamesAsync(started[0]));
         var refusal = await Assert.ThrowsAsync<NodeStartException>(
-            () => nodes.StartAsync("c", DiscoveringNodes.FindFreePort(), discovery));
+            () => nodes.StartAsync("c", ReservedPorts.Next(), discovery));
         Assert.StartsWith("discovery: cluster is full: --discovery=http", refusal.Message, StringComparison.Ordinal);
         refusal = await Assert.ThrowsAsync<NodeStartException>(() => nodes.StartAsync(
-            "d", DiscoveringNodes.FindFreePort(), new DiscoveryOptions { Url = new Uri(other.Node.ClientUrl, "/metrics?") }));
+            "d", ReservedPorts.Next(), new DiscoveryOptions { Url = new Uri(other.Node.ClientUrl, "/metrics?") }));
         Assert.StartsWith("discovery: bad discovery endpoint: http", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -58,7 +59,7 @@ public sealed class RegistryDiscoveryTests
         await using var nodes = new DiscoveringNodes();
         var discovery = new DiscoveryOptions { Token = "t1", Endpoints = [other.Node.ClientUrls[1]], SkipsCertificateChecks = true };
 
-        var started = await nodes.StartAsync("a", DiscoveringNodes.FindFreePort(), discovery);
+        var started = await nodes.StartAsync("a", ReservedPorts.Next(), discovery);
 
         Assert.Equal(["a"], await DiscoveringNodes.ReadNamesAsync(started));
     }
@@ -67,7 +68,7 @@ public sealed class RegistryDiscoveryTests
     public async Task Member_with_data_does_not_need_the_other_cluster()
     {
         await using var nodes = new DiscoveringNodes();
-        var port = DiscoveringNodes.FindFreePort();
+        var port = ReservedPorts.Next();
         DiscoveryOptions discovery;
         ulong id;
         await using (var other = await SingleNode.StartAsync())
@@ -92,7 +93,7 @@ public sealed class RegistryDiscoveryTests
         await using var nodes = new DiscoveringNodes();
 
         var refusal = await Assert.ThrowsAsync<NodeStartException>(
-            () => nodes.StartAsync("a", DiscoveringNodes.FindFreePort(), Discovery(other, token)));
+            () => nodes.StartAsync("a", ReservedPorts.Next(), Discovery(other, token)));
 
         Assert.StartsWith(message, refusal.Message, StringComparison.Ordinal);
     }

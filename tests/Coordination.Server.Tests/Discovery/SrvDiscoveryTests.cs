@@ -1,3 +1,4 @@
+using Coordination.Processes;
 using Coordination.Programs.Tests.Dns;
 using Coordination.Server.Discovery;
 
@@ -13,7 +14,7 @@ public sealed class SrvDiscoveryTests
     [InlineData("blue", "_etcd-server-blue._tcp.cluster.test")]
     public async Task Members_find_each_other_by_their_records(string suffix, string record)
     {
-        int[] ports = [DiscoveringNodes.FindFreePort(), DiscoveringNodes.FindFreePort()];
+        int[] ports = [ReservedPorts.Next(), ReservedPorts.Next()];
         await using var dns = new SrvServer(new() { [record] = ports });
         await using var nodes = new DiscoveringNodes();
         var discovery = Discovery(dns) with { SrvName = suffix };
@@ -32,7 +33,7 @@ public sealed class SrvDiscoveryTests
         await using var nodes = new DiscoveringNodes();
 
         var refusal = await Assert.ThrowsAsync<NodeStartException>(
-            () => nodes.StartAsync("a", DiscoveringNodes.FindFreePort(), Discovery(dns)));
+            () => nodes.StartAsync("a", ReservedPorts.Next(), Discovery(dns)));
 
         Assert.StartsWith("cannot find local etcd member \"a\" in SRV records", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("http://localhost:1, http://localhost:2", refusal.Message, StringComparison.Ordinal);
@@ -41,7 +42,7 @@ public sealed class SrvDiscoveryTests
     [Fact]
     public async Task Record_with_another_scheme_than_the_member_does_not_count()
     {
-        var port = DiscoveringNodes.FindFreePort();
+        var port = ReservedPorts.Next();
         await using var dns = new SrvServer(new() { ["_etcd-server-ssl._tcp.cluster.test"] = [port] });
         await using var nodes = new DiscoveringNodes();
 
@@ -57,7 +58,7 @@ public sealed class SrvDiscoveryTests
         await using var nodes = new DiscoveringNodes();
 
         var refusal = await Assert.ThrowsAsync<NodeStartException>(
-            () => nodes.StartAsync("a", DiscoveringNodes.FindFreePort(), Discovery(dns)));
+            () => nodes.StartAsync("a", ReservedPorts.Next(), Discovery(dns)));
 
         Assert.StartsWith(
             "--discovery-srv=cluster.test finds no members: lookup _etcd-server-ssl._tcp.cluster.test: no such host; "

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
+using Coordination.Processes;
 
 namespace Coordination.Benchmarks.Load.Servers;
 
@@ -159,18 +159,5 @@ internal sealed class LaunchedCluster : IServerSession
         Directory.Delete(_directory, recursive: true);
     }
 
-    /// <summary>Keeps all listeners open until every port is chosen, so that no port is returned twice.</summary>
-    private static int[] FindFreePorts(int count)
-    {
-        List<TcpListener> listeners = [.. Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
-        try
-        {
-            listeners.ForEach(listener => listener.Start());
-            return [.. listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port)];
-        }
-        finally
-        {
-            listeners.ForEach(listener => listener.Dispose());
-        }
-    }
+    private static int[] FindFreePorts(int count) => [.. Enumerable.Range(0, count).Select(static _ => ReservedPorts.Next())];
 }
