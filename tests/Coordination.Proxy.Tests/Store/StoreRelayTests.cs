@@ -56,7 +56,7 @@ public sealed class StoreRelayTests
         await PutUntilSeen(proxy, watch, "three");
 
         Assert.Equal("key\nthree", await Etcdctl(proxy, "get", "key"));
-        Assert.Equal(2, members.All.Count(member => member.IsHealthy));
+        await Until(() => members.All.Count(member => member.IsHealthy) == 2 && !second.IsHealthy, () => watch.Output);
     }
 
     /// <summary>Plain HTTP uses the same port.</summary>
