@@ -9,6 +9,7 @@ using Coordination.Ctl.Maintenance;
 using Coordination.Ctl.Members;
 using Coordination.Ctl.Migration;
 using Coordination.Ctl.Overview;
+using Coordination.Ctl.Partitioning;
 using Coordination.Ctl.Sizing;
 using Coordination.Ctl.Ui;
 

@@ -1,6 +1,7 @@
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
 using Coordination.Ctl.Keys;
+using Coordination.Ctl.Partitioning;
 using Coordination.Protocol.Etcd;
 using Coordination.Snapshots;
 

@@ -1,5 +1,6 @@
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
+using Coordination.Ctl.Partitioning;
 using Coordination.Protocol.Etcd;
 using Coordination.Snapshots;
 

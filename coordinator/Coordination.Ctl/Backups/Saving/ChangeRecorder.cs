@@ -1,6 +1,7 @@
 using Coordination.Client;
 using Coordination.Ctl.Backups.Files;
 using Coordination.Ctl.Connections;
+using Coordination.Ctl.Partitioning;
 using Coordination.Protocol.Etcd;
 using Grpc.Core;
 

@@ -1,4 +1,5 @@
 using Coordination.Ctl.Backups.Files;
+using Coordination.Ctl.Partitioning;
 
 namespace Coordination.Ctl.Backups.Saving;
 

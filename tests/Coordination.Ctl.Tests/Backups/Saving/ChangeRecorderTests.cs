@@ -4,6 +4,7 @@ using Coordination.Ctl.Backups.Files;
 using Coordination.Ctl.Backups.Places;
 using Coordination.Ctl.Backups.Saving;
 using Coordination.Ctl.Connections;
+using Coordination.Ctl.Partitioning;
 
 namespace Coordination.Ctl.Tests.Backups.Saving;
 

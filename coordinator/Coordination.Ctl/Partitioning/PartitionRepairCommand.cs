@@ -1,7 +1,7 @@
 using Coordination.Ctl.CommandLine;
 using Coordination.Protocol.V1;
 
-namespace Coordination.Ctl.Overview;
+namespace Coordination.Ctl.Partitioning;
 
 /// <summary>
 /// The command <c>partitions repair</c>. Without <c>--force</c>, it only says what would be lost.

@@ -5,7 +5,7 @@ using Coordination.Protocol.V1;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Coordination.Ctl.Backups;
+namespace Coordination.Ctl.Partitioning;
 
 /// <summary>Says which partition has which keys. Revisions and transactions exist only within a partition.</summary>
 internal sealed class PartitionLayout

@@ -1,10 +1,11 @@
 using System.Globalization;
 using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Overview;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
 using Google.Protobuf;
 
-namespace Coordination.Ctl.Overview;
+namespace Coordination.Ctl.Partitioning;
 
 /// <summary>
 /// The commands <c>partitions create</c>, <c>drop</c>, <c>repair</c>, <c>move-leader</c>, <c>move-replica</c> and <c>compact</c>.

@@ -6,7 +6,7 @@ using Coordination.Snapshots;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Coordination.Ctl.Backups;
+namespace Coordination.Ctl.Partitioning;
 
 /// <summary>A range of keys that are all in one partition.</summary>
 /// <param name="Partition">The partition.</param>
@@ -43,7 +43,8 @@ internal sealed record KeySlice(uint Partition, ByteString Start, ByteString End
     }
 
     /// <summary>Reads the current keys in order. Each page is consistent, the whole is not.</summary>
-    private async IAsyncEnumerable<KeyValue> ReadAsync(Connection connection, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <exception cref="RpcException">The cluster refused a request, or did not respond.</exception>
+    public async IAsyncEnumerable<KeyValue> ReadAsync(Connection connection, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var request = new RangeRequest { Key = Start, RangeEnd = End, Limit = 16 };
         while (true)

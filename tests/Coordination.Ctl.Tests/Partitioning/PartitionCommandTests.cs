@@ -1,4 +1,4 @@
-namespace Coordination.Ctl.Tests.Overview;
+namespace Coordination.Ctl.Tests.Partitioning;
 
 public sealed class PartitionCommandTests(SharedServer server) : IClassFixture<SharedServer>
 {

@@ -1,8 +1,10 @@
 using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Connections;
+using Coordination.Ctl.Overview;
 using Coordination.Ctl.Printing;
 using Coordination.Protocol.V1;
 
-namespace Coordination.Ctl.Overview;
+namespace Coordination.Ctl.Partitioning;
 
 /// <summary>The command <c>partitions</c>: each partition with its replicas.</summary>
 internal static class PartitionsCommand
@@ -13,7 +15,7 @@ internal static class PartitionsCommand
         IsAddition = true,
         ArgumentsMax = 0,
         Flags = [Flag.Duration("observe", "how long to count the writes; 0s for not at all", "1s")],
-        Commands = PartitionChangeCommands.All,
+        Commands = [.. PartitionChangeCommands.All, DivideCommand.Command],
     };
 
     private static async Task<int> RunAsync(Invocation invocation)
@@ -24,10 +26,10 @@ internal static class PartitionsCommand
             throw CommandException.BadArguments("--observe must be between 0s and 1h");
         }
 
-        var before = await ListAsync(invocation);
+        var before = await ListAsync(invocation.Connection);
         var began = TimeProvider.System.GetTimestamp();
         await Task.Delay(time);
-        var response = time > TimeSpan.Zero ? await ListAsync(invocation) : before;
+        var response = time > TimeSpan.Zero ? await ListAsync(invocation.Connection) : before;
         var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
         var revisions = before.Partitions
             .SelectMany(static partition => partition.Replicas, static (partition, replica) => (partition, replica))
@@ -59,7 +61,7 @@ internal static class PartitionsCommand
         return ExitCode.Success;
     }
 
-    private static Task<ListPartitionsResponse> ListAsync(Invocation invocation) => invocation.Connection.CallAsync(
+    public static Task<ListPartitionsResponse> ListAsync(Connection connection) => connection.CallAsync(
         static (server, call) => new Partitions.PartitionsClient(server.Calls).ListPartitionsAsync(new ListPartitionsRequest(), call));
 
     private static Cell RoleOf(Replica replica) => replica.Role switch

@@ -1,0 +1,117 @@
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Connections;
+using Coordination.Ctl.Overview;
+using Coordination.Ctl.Printing;
+using Coordination.Protocol.V1;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Coordination.Ctl.Partitioning;
+
+/// <summary>The command <c>partitions divide</c>.</summary>
+internal static class DivideCommand
+{
+    public static readonly Command Command = new(
+        "divide", "Proposes or creates new partitions where one is too large or too busy", CoordinatorErrors.Explain(RunAsync))
+    {
+        Arguments = "<prefix>",
+        ArgumentsMax = 1,
+        Description = "Name a prefix whose folders are independent, such as tenants/ for tenants/a/ and tenants/b/; '' for the top level.\n"
+            + "The keys of a folder stay together. Transactions and watches from a revision cannot span partitions.",
+        Flags =
+        [
+            Flag.Switch("apply", "creates the proposed partitions"),
+            Flag.Duration("every", "the time between checks; 0s for a single one", "0s"),
+            Flag.Number("max-bytes", "the size that a partition should not exceed", 1_000_000_000),
+            Flag.Number("max-writes", "the writes per second that a partition should not exceed", 10_000),
+            Flag.Duration("observe", "how long to count the writes", "10s"),
+        ],
+    };
+
+    private static async Task<int> RunAsync(Invocation invocation)
+    {
+        var parsed = invocation.Parsed;
+        Require(parsed.Count == 1, "<prefix> is missing: name one whose folders are independent, such as tenants/");
+        Require(parsed[0].Length == 0 || parsed[0].EndsWith('/'), $"the prefix must end with a slash: '{parsed[0]}/'");
+        Require(parsed.Number("max-bytes") > 0 && parsed.Number("max-writes") > 0, "--max-bytes and --max-writes must be positive");
+        Require(parsed.Duration("observe").TotalSeconds is >= 1 and <= 3600, "--observe must be between 1s and 1h");
+        var every = parsed.Duration("every");
+        Require(every.TotalHours is >= 0 and <= 24, "--every must be between 0s and 24h");
+
+        using var signals = new ProcessSignals();
+        try
+        {
+            await (every > TimeSpan.Zero ? RepeatAsync(invocation, every, signals.Stopping) : CheckAsync(invocation, 0, signals.Stopping));
+        }
+        catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
+        {
+            return every > TimeSpan.Zero ? ExitCode.Success : throw new CommandException(ExitCode.Interrupted, "the check was stopped");
+        }
+
+        return ExitCode.Success;
+    }
+
+    private static async Task RepeatAsync(Invocation invocation, TimeSpan every, CancellationToken stopping)
+    {
+        for (var failures = 0; ;)
+        {
+            try
+            {
+                await CheckAsync(invocation, failures, stopping);
+            }
+            catch (Exception failure) when (failure is RpcException or CommandException)
+            {
+                failures++;
+                var reason = failure is RpcException error ? ErrorText.Of(error) : failure.Message;
+                await Console.Error.WriteLineAsync($"warning: the check failed, and is repeated: {reason}");
+            }
+
+            await Task.Delay(every, stopping);
+        }
+    }
+
+    private static async Task CheckAsync(Invocation invocation, int firstServer, CancellationToken stopping)
+    {
+        // Each check signs in again, because tokens expire.
+        using var connection = invocation.Connect(firstServer);
+        var parsed = invocation.Parsed;
+        await Console.Error.WriteLineAsync($"Counting the writes for {parsed.Text("observe")} ...");
+        var proposals = await new Division(connection, parsed[0], parsed.Number("max-bytes"), parsed.Number("max-writes"))
+            .ProposeAsync(parsed.Duration("observe"), stopping);
+
+        var listing = new Listing("partition", "load", "new prefix", "remark");
+        proposals.ForEach(proposal => listing.Add(proposal.Partition, proposal.Load, proposal.Prefix?.ToStringUtf8(), proposal.Remark));
+        invocation.Output.Write(listing.ToReply("No partition is too large or too busy."));
+
+        ByteString[] prefixes = [.. proposals.Select(static proposal => proposal.Prefix).OfType<ByteString>()];
+        if (parsed.Is("apply"))
+        {
+            await CreateAsync(connection, prefixes, stopping);
+        }
+        else if (prefixes.Length > 0)
+        {
+            await Console.Error.WriteLineAsync("Nothing was changed. --apply creates them; requests for their keys wait while these move.");
+        }
+    }
+
+    private static async Task CreateAsync(Connection connection, ByteString[] prefixes, CancellationToken stopping)
+    {
+        foreach (var prefix in prefixes)
+        {
+            stopping.ThrowIfCancellationRequested();
+            var request = new CreatePartitionRequest { Prefix = prefix };
+            var created = await connection.CallAsync(
+                (server, call) => new Partitions.PartitionsClient(server.Calls).CreatePartitionAsync(request, call),
+                Timeout.InfiniteTimeSpan);
+            await Console.Error.WriteLineAsync($"Partition {created.Partition.Id} has the keys of '{prefix.ToStringUtf8()}'.");
+        }
+    }
+
+    private static void Require(bool holds, string error)
+    {
+        if (!holds)
+        {
+            throw CommandException.BadArguments(error);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.Diagnostics;
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Connections;
+using Coordination.Ctl.Keys;
+using Coordination.Ctl.Printing;
+using Coordination.Protocol.V1;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Coordination.Ctl.Partitioning;
+
+/// <summary>Finds the partitions with keys below a prefix that are too large or too busy, and proposes new ones.</summary>
+/// <param name="connection">The connection to the cluster.</param>
+/// <param name="parent">The prefix, whose folders are independent of each other.</param>
+/// <param name="bytesMax">The size that a partition should not exceed.</param>
+/// <param name="writesMax">The writes in a second that a partition should not exceed.</param>
+internal sealed class Division(Connection connection, string parent, long bytesMax, long writesMax)
+{
+    private readonly ByteString _parent = ByteString.CopyFromUtf8(parent);
+
+    /// <summary>Observes the writes for a time, and reads the keys of partitions that are too large.</summary>
+    /// <exception cref="CommandException">The partitions changed meanwhile.</exception>
+    /// <exception cref="RpcException">The cluster refused a request, or did not respond.</exception>
+    public async Task<List<Proposal>> ProposeAsync(TimeSpan observed, CancellationToken cancellationToken)
+    {
+        var layout = await PartitionLayout.ReadAsync(connection);
+        var (start, end) = KeyArguments.Prefix(parent);
+        var slices = layout.Split(start, end);
+        var writes = slices.Select(static slice => slice.Partition).Distinct().ToDictionary(id => id, _ => new ObservedWrites(_parent));
+
+        var before = await layout.ReadRevisionsAsync(connection);
+        var began = Stopwatch.GetTimestamp();
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        over.CancelAfter(observed);
+        await Task.WhenAll(slices.Select(
+            slice => writes[slice.Partition].FollowAsync(connection, slice, before[slice.Partition] + 1, over.Token)));
+        cancellationToken.ThrowIfCancellationRequested();
+        var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
+        var after = await layout.ReadRevisionsAsync(connection);
+
+        var all = await PartitionsCommand.ListAsync(connection);
+        if (layout.IsChanging || !layout.IsSameAs(await PartitionLayout.ReadAsync(connection)))
+        {
+            throw new CommandException(ExitCode.Error, "a partition is being created or dropped; try again when that has ended");
+        }
+
+        List<Proposal> proposals = [];
+        foreach (var partition in all.Partitions.Where(partition => writes.ContainsKey(partition.Id)))
+        {
+            var seen = writes[partition.Id];
+            var count = after[partition.Id] - before[partition.Id];
+            if (count > writesMax * seconds)
+            {
+                var load = new Load(seen.Folders, count, (long)(writesMax * seconds), amount => $"{amount / seconds:#,0} writes a second");
+                proposals.AddRange(Divide(partition, load, seen));
+            }
+            else
+            {
+                proposals.AddRange(await CheckSizeAsync(layout, partition, seen, cancellationToken));
+            }
+        }
+
+        return proposals;
+    }
+
+    private async Task<IEnumerable<Proposal>> CheckSizeAsync(
+        PartitionLayout layout, Partition partition, ObservedWrites seen, CancellationToken cancellationToken)
+    {
+        // Members of earlier releases report no size.
+        var size = partition.Replicas.Max(static replica => replica.SizeBytes);
+        if (size > 0 && size <= bytesMax)
+        {
+            return [];
+        }
+
+        var load = await ReadSizesAsync(layout, partition.Id, cancellationToken);
+        if (load.Total > bytesMax)
+        {
+            return Divide(partition, load, seen);
+        }
+
+        var advice = $"its current keys take {ByteSize.Format(load.Total)}: run 'coordctl partitions compact {partition.Id}' and 'defrag'";
+        return size == 0 ? [] : [new Proposal(partition.Id, ByteSize.Format(size), advice)];
+    }
+
+    private IEnumerable<Proposal> Divide(Partition partition, Load load, ObservedWrites seen)
+    {
+        var total = load.Describe(load.Total);
+        if (seen.Connected is var (first, second))
+        {
+            var folders = $"'{first.ToStringUtf8()}' and '{second.ToStringUtf8()}'";
+            return [new Proposal(partition.Id, total, $"not divided, because a transaction wrote to both {folders}")];
+        }
+
+        return load.Folders.Choose(partition.Prefix, load.Total, load.Limit)
+            .Select(share => new Proposal(partition.Id, total, $"takes {load.Describe(share.Amount)}", share.Prefix))
+            .DefaultIfEmpty(new Proposal(
+                partition.Id, total, $"not divided, because the load is in one folder, or not below '{parent}'; try another prefix"));
+    }
+
+    private async Task<Load> ReadSizesAsync(PartitionLayout layout, uint partition, CancellationToken cancellationToken)
+    {
+        await Console.Error.WriteLineAsync($"Reading the keys of partition {partition} ...");
+        var folders = new FolderLoad(_parent);
+        long total = 0;
+        foreach (var slice in layout.Slices.Where(slice => slice.Partition == partition))
+        {
+            await foreach (var key in slice.ReadAsync(connection, cancellationToken))
+            {
+                folders.Add(key.Key, key.Key.Length + key.Value.Length);
+                total += key.Key.Length + key.Value.Length;
+            }
+        }
+
+        return new Load(folders, total, bytesMax, ByteSize.Format);
+    }
+
+    /// <summary>What to do about a partition that exceeds a limit.</summary>
+    /// <param name="Partition">The partition.</param>
+    /// <param name="Load">Its size or its writes, for people.</param>
+    /// <param name="Remark">What the new partition takes, or why there is none.</param>
+    /// <param name="Prefix">The prefix of a new partition; null for none.</param>
+    internal sealed record Proposal(uint Partition, string Load, string Remark, ByteString? Prefix = null);
+
+    private sealed record Load(FolderLoad Folders, long Total, long Limit, Func<long, string> Describe);
+}

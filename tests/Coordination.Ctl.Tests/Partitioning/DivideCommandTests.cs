@@ -1,0 +1,29 @@
+namespace Coordination.Ctl.Tests.Partitioning;
+
+public sealed class DivideCommandTests(SharedServer server) : IClassFixture<SharedServer>
+{
+    [Fact]
+    public async Task A_large_partition_is_divided_only_when_asked()
+    {
+        await Run("put", "tenants/big/1", new string('v', 60_000));
+        await Run("put", "tenants/small/1", new string('v', 30_000));
+        string[] divide = ["partitions", "divide", "tenants/", "--observe=1s", "--max-bytes=70000"];
+        const string Proposal = "0\t90 kB\ttenants/big/\ttakes 60 kB\n";
+
+        Assert.Equal(Proposal, await Run(divide));
+        Assert.Equal(Proposal, await Run([.. divide, "--apply"]));
+
+        Assert.Contains("\n1\ttenants/big/\tserving\t", await Run("partitions", "--observe=0s"), StringComparison.Ordinal);
+        Assert.DoesNotContain("takes", await Run(divide), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("<prefix> is missing: name one whose folders are independent, such as tenants/")]
+    [InlineData("the prefix must end with a slash: 'tenants/'", "tenants")]
+    [InlineData("--max-bytes and --max-writes must be positive", "tenants/", "--max-writes=0")]
+    [InlineData("--observe must be between 1s and 1h", "tenants/", "--observe=0s")]
+    public async Task Wrong_argument_is_explained(string explanation, params string[] arguments) => Assert.Equal(
+        $"Error: {explanation}\n", (await CtlProgram.Try(CtlProgram.Path, server.Url, ["partitions", "divide", .. arguments])).Errors);
+
+    private Task<string> Run(params string[] arguments) => CtlProgram.Run(server.Url, arguments);
+}
