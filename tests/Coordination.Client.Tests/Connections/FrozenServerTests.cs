@@ -68,6 +68,7 @@ public sealed class FrozenServerTests
     {
         var options = FakeServer.Options(urls);
         (options.KeepAlivePingDelay, options.KeepAlivePingTimeout) = (TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(1));
+        options.RequestTimeout = NoticedMax;
         return options;
     }
 }

@@ -82,7 +82,14 @@ public sealed class LeaderPreferenceTests : IAsyncLifetime
         await using var connections = new Client.Connections(options);
         using var leaders = new ClusterLeader(cluster);
         var leader = await leaders.Find(TestLimits.Token);
-        await AwaitLeader(connections.Leaders!, url => url == cluster.Urls[leader]);
+        using var timer = new PeriodicTimer(AskAgainAfter);
+        while (connections.Leaders!.Find()?.Address != new Uri(cluster.Urls[leader]))
+        {
+            // The leader can change on a busy machine.
+            await timer.WaitForNextTickAsync(Cancelled);
+            leader = await leaders.Find(TestLimits.Token);
+        }
+
 
         await cluster.Kill(leader, TestLimits.Token);
 

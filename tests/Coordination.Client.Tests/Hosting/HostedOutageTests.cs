@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -14,9 +16,12 @@ public sealed class HostedOutageTests
     [Fact]
     public async Task Leader_services_and_registrations_log_an_outage_only_once()
     {
+        // A port that refuses connections: the socket is bound, but does not listen.
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         await using var client = new CoordinationClient(new CoordinationClientOptions
         {
-            Endpoints = { new Uri("http://127.0.0.1:1") },
+            Endpoints = { new Uri($"http://{closed.LocalEndPoint}") },
             RequestTimeout = TimeSpan.FromMilliseconds(50),
             AttemptTimeout = TimeSpan.FromMilliseconds(50),
         });
@@ -30,6 +35,12 @@ public sealed class HostedOutageTests
         using var host = builder.Build();
 
         await host.StartAsync(Cancelled);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
+        while (log.Messages.Count < 2)
+        {
+            await timer.WaitForNextTickAsync(Cancelled);
+        }
+
         for (var attempt = 0; attempt < AttemptsMin; attempt++)
         {
             // Takes at least the time of one attempt of the services.

@@ -183,7 +183,7 @@ public sealed class HostingTests
         File.Copy(files.ClientCertificateFile, former.ClientCertificateFile, overwrite: true);
         File.Copy(files.ClientKeyFile, former.ClientKeyFile, overwrite: true);
 
-        await keys.GetAsync("k", cancellationToken: Cancelled);
+        await keys.ReadUntilServed();
         await host.StopAsync(Cancelled);
     }
 

@@ -21,7 +21,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
         var runs = Channel.CreateUnbounded<DateTimeOffset>();
 
         // Two clocks reach each hour 40 minutes before the third one.
-        FakeTimeProvider[] clocks = [new(Noon), new(Noon + TimeSpan.FromMinutes(40)), new(Noon + TimeSpan.FromMinutes(40))];
+        JobClock[] clocks = [new(Noon), new(Noon + TimeSpan.FromMinutes(40)), new(Noon + TimeSpan.FromMinutes(40))];
         var hosts = clocks.Select(clock => Build(client, clock, "0 * * * *", runs)).ToList();
         await Task.WhenAll(hosts.Select(host => host.StartAsync(Cancelled)));
         await AwaitKeyAsync(client, "jobs/report/last");
@@ -44,7 +44,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
     {
         await using var client = servers.Connect(kind);
         var runs = Channel.CreateUnbounded<DateTimeOffset>();
-        var clock = new FakeTimeProvider(Noon);
+        var clock = new JobClock(Noon);
         using (var host = Build(client, clock, "0 2 * * *", runs))
         {
             await host.StartAsync(Cancelled);
@@ -53,7 +53,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
             await host.StopAsync(Cancelled);
         }
 
-        clock.Advance(TimeSpan.FromDays(4));
+        clock.Jump(TimeSpan.FromDays(4));
         using (var host = Build(client, clock, "0 2 * * *", runs))
         {
             await host.StartAsync(Cancelled);
@@ -61,7 +61,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
             await host.StopAsync(Cancelled);
         }
 
-        clock.Advance(TimeSpan.FromDays(4) + TimeSpan.FromHours(1));
+        clock.Jump(TimeSpan.FromDays(4) + TimeSpan.FromHours(1));
         using (var host = Build(client, clock, "0 2 * * *", runs, settings => settings.MissedRuns = MissedRuns.Skip))
         {
             await host.StartAsync(Cancelled);
@@ -81,8 +81,9 @@ public sealed class ScheduledJobTests(SharedServers servers)
     [Theory, EveryServer]
     public async Task A_run_that_was_lost_or_failed_is_not_started_again(ServerKind kind)
     {
-        await using var client = servers.Connect(kind);
-        var clock = new FakeTimeProvider(Noon);
+        var clientClock = new ClientClock();
+        await using var client = servers.Connect(kind, clientClock);
+        var clock = new JobClock(Noon);
         var begun = Channel.CreateUnbounded<DateTimeOffset>();
         var builder = BuilderWith(client, clock);
         builder.Services.AddScheduledJob("report", "1.00:00:00", async (_, run, token) =>
@@ -94,7 +95,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
             }
 
             await new TaskCompletionSource().Task.WaitAsync(token);
-        }).Configure(settings => settings.TimeToLive = TimeSpan.FromSeconds(2));
+        }).Configure(settings => settings.TimeToLive = ClientClock.TimeToLive);
         using var host = builder.Build();
         await host.StartAsync(Cancelled);
         await AwaitKeyAsync(client, "jobs/report/last");
@@ -102,6 +103,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
 
         var running = await client.KeyValues.GetAsync("jobs/report/running", cancellationToken: Cancelled);
         await client.Leases.RevokeAsync(running.KeyValue!.Lease, Cancelled);
+        await clientClock.RenewLeases(client);
 
         Assert.Equal(3, (await NextAsync(begun, TimeSpan.FromDays(1), clock)).Day);
         Assert.Equal(4, (await NextAsync(begun, TimeSpan.FromDays(1), clock)).Day);
@@ -116,7 +118,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
     public async Task A_host_with_an_invalid_schedule_does_not_start()
     {
         await using var client = new CoordinationClient("http://127.0.0.1:1");
-        using var host = Build(client, new FakeTimeProvider(Noon), "0 25 * * *", Channel.CreateUnbounded<DateTimeOffset>());
+        using var host = Build(client, new JobClock(Noon), "0 25 * * *", Channel.CreateUnbounded<DateTimeOffset>());
 
         var refusal = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync(Cancelled));
 
@@ -147,14 +149,14 @@ public sealed class ScheduledJobTests(SharedServers servers)
     }
 
     /// <summary>Sets the clocks forward, and returns the next run.</summary>
-    private static async Task<DateTimeOffset> NextAsync(Channel<DateTimeOffset> runs, TimeSpan jump, params FakeTimeProvider[] clocks)
+    private static async Task<DateTimeOffset> NextAsync(Channel<DateTimeOffset> runs, TimeSpan jump, params JobClock[] clocks)
     {
         foreach (var clock in clocks)
         {
-            clock.Advance(jump);
+            clock.Jump(jump);
         }
 
-        // A service that has just read its clock starts its timer after the jump, so a few more seconds must pass.
+        // A service that has just read its clock starts its timer after the jump, so the timers must fire repeatedly.
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
         while (true)
         {
@@ -165,7 +167,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
 
             foreach (var clock in clocks)
             {
-                clock.Advance(TimeSpan.FromSeconds(1));
+                clock.Advance(TimeSpan.FromMinutes(1));
             }
 
             await timer.WaitForNextTickAsync(Cancelled);
@@ -189,5 +191,15 @@ public sealed class ScheduledJobTests(SharedServers servers)
                 run => run.Key.ToString()["jobs/report/runs/".Length..],
                 run => (string)JsonNode.Parse(run.Value.ToString())!["state"]!),
             StringComparer.Ordinal);
+    }
+
+    /// <summary>A clock whose timers advance without its wall time, so that waiting for a busy server does not make a run late.</summary>
+    private sealed class JobClock(DateTimeOffset start) : FakeTimeProvider
+    {
+        private long _ticks = start.UtcTicks;
+
+        public void Jump(TimeSpan time) => Interlocked.Add(ref _ticks, time.Ticks);
+
+        public override DateTimeOffset GetUtcNow() => new(Interlocked.Read(ref _ticks), TimeSpan.Zero);
     }
 }

@@ -102,12 +102,14 @@ public sealed class LeaseTests(SharedServers servers)
     [Theory, EveryServer]
     public async Task A_session_is_notified_when_its_lease_is_revoked(ServerKind kind)
     {
-        await using var client = servers.Connect(kind);
-        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(2), Cancelled);
+        var clock = new ClientClock();
+        await using var client = servers.Connect(kind, clock);
+        await using var session = await client.Leases.OpenSessionAsync(ClientClock.TimeToLive, Cancelled);
         var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var registration = session.LostToken.Register(told.SetResult);
 
         await client.Leases.RevokeAsync(session.Id, Cancelled);
+        await clock.RenewLeases(client);
         await told.Task.WaitAsync(Cancelled);
 
         Assert.Equal(LeaseLossCause.GoneAtServer, session.Cause);

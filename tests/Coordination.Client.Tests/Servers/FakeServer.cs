@@ -56,7 +56,8 @@ public sealed class FakeServer : IAsyncDisposable
     /// <summary>Returns the options of a client with these endpoints.</summary>
     public static CoordinationClientOptions Options(params IEnumerable<string> urls)
     {
-        var options = new CoordinationClientOptions();
+        // This timeout is in real time. A client with a fake clock would never end the pause before its next attempt.
+        var options = new CoordinationClientOptions { ConnectTimeout = TimeSpan.FromMinutes(1) };
         foreach (var url in urls)
         {
             options.Endpoints.Add(new Uri(url));

@@ -6,9 +6,10 @@ public sealed class SharedServers : ServersOfEachKind
     private int _namespaces;
 
     /// <summary>Returns a client with a new namespace.</summary>
-    public CoordinationClient Connect(ServerKind kind)
+    public CoordinationClient Connect(ServerKind kind, TimeProvider? time = null)
     {
         var options = new CoordinationClientOptions { Namespace = $"test-{Interlocked.Increment(ref _namespaces)}/" };
+        options.TimeProvider = time ?? TimeProvider.System;
         options.Endpoints.Add(new Uri(this[kind].Url));
         return new CoordinationClient(options);
     }

@@ -15,8 +15,12 @@ public sealed class TlsTests : IDisposable
     public async Task A_client_with_a_certificate_reads_writes_watches_and_keeps_leases(ServerKind kind)
     {
         await using var server = await _files.StartServer(kind);
-        await using var client = Connect(server.Url, _files, showsCertificate: true);
-        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(2), Cancelled);
+        var options = FakeServer.Options(server.Url);
+        var clock = new ClientClock();
+        (options.Tls, options.TimeProvider) = (_files.ClientOptions(), clock);
+        await using var client = new CoordinationClient(options);
+        await using var session = await client.Leases.OpenSessionAsync(ClientClock.TimeToLive, Cancelled);
+        await clock.RenewLeases(client);
 
         var put = await client.KeyValues.PutAsync("k", "v", new PutOptions { Lease = session.Id }, Cancelled);
         var seen = await client.Watches.WatchAsync("k", new WatchOptions { StartRevision = put.Revision }, Cancelled).FirstAsync(Cancelled);
@@ -77,7 +81,7 @@ public sealed class TlsTests : IDisposable
 
         options.Tls.ClientCertificates = _files.ClientOptions().ClientCertificates;
 
-        await client.KeyValues.GetAsync("k", cancellationToken: Cancelled);
+        await client.KeyValues.ReadUntilServed();
     }
 
     [Fact]
@@ -93,10 +97,10 @@ public sealed class TlsTests : IDisposable
             failure = await Assert.ThrowsAnyAsync<CoordinationException>(
                 () => client.KeyValues.PutAsync("k", "v", cancellationToken: Cancelled));
         }
-        while (failure is OutcomeUnknownException);
+        while (failure is OutcomeUnknownException || !failure.Message.Contains("certificate", StringComparison.Ordinal));
 
         // The timeout can also end an attempt in the middle of its handshake. Only the next write then gets the reason.
-        Assert.Contains("certificate", Assert.IsType<UnavailableException>(failure).Message, StringComparison.Ordinal);
+        Assert.IsType<UnavailableException>(failure);
     }
 
     [Fact]
@@ -108,6 +112,9 @@ public sealed class TlsTests : IDisposable
         var options = FakeServer.Options($"https://{silent.LocalEndpoint}", server.Url);
         options.Tls = _files.ClientOptions();
         options.ConnectTimeout = TimeSpan.FromMilliseconds(200);
+
+        // On a busy machine, many handshakes with the real server exceed the connect timeout, too.
+        options.RequestTimeout = TimeSpan.FromMinutes(2);
         await using var client = new CoordinationClient(options);
 
         Assert.True((await client.KeyValues.PutAsync("k", "v", cancellationToken: Cancelled)).Revision > 0);

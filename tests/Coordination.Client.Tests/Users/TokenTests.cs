@@ -181,10 +181,12 @@ public sealed class TokenTests : IAsyncLifetime
     [Fact]
     public async Task Lease_renewals_continue_with_a_new_token()
     {
-        var session = await _client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(9), Cancelled);
-        await _time.NextTimer(due => due == TimeSpan.FromSeconds(3));
-        await _time.NextTimer(due => due == TimeSpan.FromSeconds(3));
-        _time.Advance(TimeSpan.FromSeconds(3));
+        // The time until the renewal differs from the attempt timeout, whose timers are reported, too.
+        var third = TimeSpan.FromSeconds(4);
+        var session = await _client.Leases.OpenSessionAsync(3 * third, Cancelled);
+        await _time.NextTimer(due => due == third);
+        await _time.NextTimer(due => due == third);
+        _time.Advance(third);
         var first = await _server.Leases.NextCall();
         await first.NextRequest();
         _server.Users.Expire();

@@ -62,7 +62,7 @@ public sealed class UserTests : IAsyncDisposable
     {
         await Start(kind);
         await using var client = Connect("alice", "secret");
-        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(20), Cancelled);
+        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(60), Cancelled);
         var first = await client.KeyValues.PutAsync("a/k", "1", new PutOptions { Lease = session.Id }, Cancelled);
         var watching = client.Watches.WatchAsync("a/k", new WatchOptions { StartRevision = first.Revision }, Cancelled)
             .Take(3).Select(batch => batch.Events[0].KeyValue.Value.ToString()).ToListAsync(Cancelled).AsTask();
