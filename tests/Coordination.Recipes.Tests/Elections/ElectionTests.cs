@@ -54,8 +54,9 @@ public sealed class ElectionTests(SharedServers servers)
     [Theory, EveryServer]
     public async Task A_leader_that_lost_its_lease_cannot_proclaim_or_write(ServerKind kind)
     {
-        await using var client = servers.Connect(kind);
-        var election = new Election(client.Root, "election", new ElectionOptions { TimeToLive = TimeSpan.FromSeconds(2) });
+        var clock = new ClientClock();
+        await using var client = servers.Connect(kind, clock);
+        var election = new Election(client.Root, "election", new ElectionOptions { TimeToLive = ClientClock.TimeToLive });
         await using var old = await election.CampaignAsync("old", Cancelled);
         var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var registration = old.LostToken.Register(told.SetResult);
@@ -67,6 +68,7 @@ public sealed class ElectionTests(SharedServers servers)
         await Assert.ThrowsAsync<LockLostException>(() => old.ProclaimAsync("old again", Cancelled));
         await Assert.ThrowsAsync<LockLostException>(() => old.WriteAsync([Operation.Put("protected", "stale")], Cancelled));
         Assert.Equal("new", (await election.FindLeaderAsync(Cancelled))!.Proposal);
+        await clock.RenewLeases(client);
         await told.Task.WaitAsync(Cancelled);
         Assert.Equal(TimeSpan.Zero, old.Remaining);
     }

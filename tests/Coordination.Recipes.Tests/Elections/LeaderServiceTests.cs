@@ -32,12 +32,14 @@ public sealed class LeaderServiceTests(SharedServers servers)
     [Theory, EveryServer]
     public async Task Work_is_cancelled_when_the_lease_is_lost_and_starts_again_with_the_next_leadership(ServerKind kind)
     {
-        await using var client = servers.Connect(kind);
+        var clock = new ClientClock();
+        await using var client = servers.Connect(kind, clock);
         var worker = new Worker(client, "a");
         await worker.Service.StartAsync(Cancelled);
         var first = await worker.Begun.Reader.ReadAsync(Cancelled);
 
         await client.Leases.RevokeAsync((await worker.Election.FindLeaderAsync(Cancelled))!.Lease, Cancelled);
+        await clock.RenewLeases(client);
         await worker.Ended.Reader.ReadAsync(Cancelled);
 
         Assert.True((await worker.Begun.Reader.ReadAsync(Cancelled)).Epoch > first.Epoch);
@@ -49,17 +51,23 @@ public sealed class LeaderServiceTests(SharedServers servers)
     {
         await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled);
         await using var client = cluster.Connect();
-        var worker = new Worker(client, "a");
+        var worker = new Worker(client, "a", TimeSpan.FromSeconds(3));
         await worker.Service.StartAsync(Cancelled);
         await worker.Begun.Reader.ReadAsync(Cancelled);
 
-        cluster.Send(0, Signal.Stop);
-        var left = await worker.Ended.Reader.ReadAsync(Cancelled);
-        cluster.Send(0, Signal.Continue);
-
         // A busy machine can use some of the second that the work has.
-        Assert.InRange(left, TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1));
-        await worker.Begun.Reader.ReadAsync(Cancelled);
+        var margin = TimeSpan.FromSeconds(1);
+        await TimeLimit.ExpectWithin(TimeSpan.FromMilliseconds(900), async () =>
+        {
+            cluster.Send(0, Signal.Stop);
+            var left = await worker.Ended.Reader.ReadAsync(Cancelled);
+            cluster.Send(0, Signal.Continue);
+
+            Assert.InRange(left, TimeSpan.Zero, margin);
+            await worker.Begun.Reader.ReadAsync(Cancelled);
+            return margin - left;
+        });
+
         await worker.Service.StopAsync(Cancelled);
     }
 
@@ -79,9 +87,9 @@ public sealed class LeaderServiceTests(SharedServers servers)
 
     private sealed class Worker
     {
-        public Worker(CoordinationClient client, string name)
+        public Worker(CoordinationClient client, string name, TimeSpan? timeToLive = null)
         {
-            Election = new Election(client.Root, "election", new ElectionOptions { TimeToLive = TimeSpan.FromSeconds(3) });
+            Election = new Election(client.Root, "election", new ElectionOptions { TimeToLive = timeToLive ?? ClientClock.TimeToLive });
             Service = new LeaderService(Election, name, Work, NullLogger<LeaderService>.Instance);
         }
 

@@ -47,14 +47,17 @@ public sealed class KeptKeyTests(SharedServers servers)
     public async Task A_refused_write_leaves_no_lease(ServerKind kind)
     {
         // An unusual time to live identifies the leases of this test.
-        var life = TimeSpan.FromSeconds(4);
-        await using var client = servers.Connect(kind);
+        var life = ClientClock.TimeToLive + TimeSpan.FromSeconds(1);
+        var clock = new ClientClock();
+        await using var client = servers.Connect(kind, clock);
         var member = await new MemberGroup(client.Root, "group").JoinAsync("a", "", life, Cancelled);
         var first = Assert.Single(await FindLeases(client, life));
         await client.Leases.RevokeAsync(first, Cancelled);
 
         // The server refuses the write because of its size, first with the revoked lease and then with new ones.
         Value tooLarge = new byte[4 * 1024 * 1024];
+        await Assert.ThrowsAsync<RequestRefusedException>(() => member.UpdateAsync(tooLarge, Cancelled));
+        await clock.RenewLeases(client);
         for (var refusalsOfOthers = 0; refusalsOfOthers < 3;)
         {
             await Assert.ThrowsAsync<RequestRefusedException>(() => member.UpdateAsync(tooLarge, Cancelled));

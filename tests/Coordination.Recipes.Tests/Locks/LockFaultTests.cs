@@ -54,22 +54,27 @@ public sealed class LockFaultTests(BreakableClusters clusters) : IClassFixture<B
         await using var cluster = await ServerCluster.Start(kind, size: 1, Cancelled);
         await using var client = cluster.Connect();
         var mutex = new DistributedMutex(client.Root, "lock", new LockOptions { TimeToLive = TimeSpan.FromSeconds(3) });
-        var handle = await mutex.AcquireAsync(Cancelled);
-        var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var registration = handle.LostToken.Register(told.SetResult);
-
-        cluster.Send(0, Signal.Stop);
-        var stopped = Stopwatch.StartNew();
-        await told.Task.WaitAsync(Cancelled);
 
         // The last renewal was before the server fell silent, and the lease lives for 3 seconds from then on at least.
-        Assert.InRange(stopped.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(3));
-        Assert.True(handle.IsLost);
-        cluster.Send(0, Signal.Continue);
-        await using var next = await mutex.AcquireAsync(Cancelled);
-        await Assert.ThrowsAsync<LockLostException>(() => handle.PutAsync("k", "stale", Cancelled));
-        await handle.DisposeAsync();
-        await next.PutAsync("k", "v", Cancelled);
+        await TimeLimit.ExpectWithin(TimeSpan.FromSeconds(3), async () =>
+        {
+            await using var handle = await mutex.AcquireAsync(Cancelled);
+            var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            await using var registration = handle.LostToken.Register(told.SetResult);
+
+            cluster.Send(0, Signal.Stop);
+            var stopped = Stopwatch.StartNew();
+            await told.Task.WaitAsync(Cancelled);
+            stopped.Stop();
+
+            Assert.True(handle.IsLost);
+            cluster.Send(0, Signal.Continue);
+            await using var next = await new DistributedMutex(client.Root, "lock").AcquireAsync(Cancelled);
+            await Assert.ThrowsAsync<LockLostException>(() => handle.PutAsync("k", "stale", Cancelled));
+            await handle.DisposeAsync();
+            await next.PutAsync("k", "v", Cancelled);
+            return stopped.Elapsed;
+        });
     }
 
     /// <summary>The member that was killed may have been the leader, and have received the first write.</summary>

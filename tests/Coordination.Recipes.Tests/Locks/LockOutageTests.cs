@@ -31,7 +31,9 @@ public sealed class LockOutageTests(SharedServers servers)
     public async Task An_outage_during_the_wait_throws(ServerKind kind)
     {
         using var road = new Road();
-        await using var client = Connect(servers[kind].Urls[0], road);
+        var clock = new ClientClock();
+        await using var client = servers[kind].ConnectWith(
+            new CoordinationClientOptions { CallInvokers = road.Open, TimeProvider = clock }, 0);
         await using var other = servers[kind].Connect();
         var name = $"outage-{kind}";
         await using var held = await new DistributedMutex(other.Root, name).AcquireAsync(Cancelled);
@@ -40,6 +42,7 @@ public sealed class LockOutageTests(SharedServers servers)
             .TryAcquireAsync(TimeSpan.FromHours(1), Cancelled);
         await road.Watching.WaitAsync(Cancelled);
 
+        clock.ShortenTimeouts();
         road.Cut();
         await time.PassNextTimer();
 

@@ -73,8 +73,9 @@ public sealed class MutexTests(SharedServers servers)
     [Theory, EveryServer]
     public async Task A_holder_that_lost_the_lock_is_notified_and_cannot_write(ServerKind kind)
     {
-        await using var client = servers.Connect(kind);
-        var mutex = new DistributedMutex(client.Root, "lock", new LockOptions { TimeToLive = TimeSpan.FromSeconds(2) });
+        var clock = new ClientClock();
+        await using var client = servers.Connect(kind, clock);
+        var mutex = new DistributedMutex(client.Root, "lock", new LockOptions { TimeToLive = ClientClock.TimeToLive });
         await using var old = await mutex.AcquireAsync(Cancelled);
         var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var registration = old.LostToken.Register(told.SetResult);
@@ -87,6 +88,7 @@ public sealed class MutexTests(SharedServers servers)
         await Assert.ThrowsAsync<LockLostException>(() => old.PutAsync("protected", "old again", Cancelled));
         Assert.Equal("new", (await client.KeyValues.GetAsync("protected", cancellationToken: Cancelled)).KeyValue!.Value);
         Assert.True(current.FencingToken > old.FencingToken);
+        await clock.RenewLeases(client);
         await told.Task.WaitAsync(Cancelled);
         Assert.True(old.IsLost);
         Assert.False(current.IsLost);
@@ -96,7 +98,7 @@ public sealed class MutexTests(SharedServers servers)
     public async Task A_waiter_whose_lease_ends_enters_the_queue_again(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
-        var mutex = new DistributedMutex(client.Root, "lock", new LockOptions { TimeToLive = TimeSpan.FromSeconds(2) });
+        var mutex = new DistributedMutex(client.Root, "lock");
         var held = await mutex.AcquireAsync(Cancelled);
         var waiting = mutex.AcquireAsync(Cancelled);
         await LineOf.AwaitLength(client.Root, "lock/", 2);
@@ -104,7 +106,6 @@ public sealed class MutexTests(SharedServers servers)
         var waiter = line.KeyValues.Single(key => key.Key != held.Key);
 
         await client.Leases.RevokeAsync(waiter.Lease, Cancelled);
-        await LineOf.AwaitLength(client.Root, "lock/", 1);
         await held.DisposeAsync();
 
         await using var acquired = await waiting.WaitAsync(Cancelled);

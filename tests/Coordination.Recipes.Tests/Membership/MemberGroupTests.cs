@@ -30,33 +30,42 @@ public sealed class MemberGroupTests(SharedServers servers)
     public async Task A_crashed_member_is_removed_half_a_second_after_its_time_to_live_at_the_latest(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
-        await using var dying = servers[kind].Connect(client.Root.Prefix);
         var group = new MemberGroup(client.Root, "group");
-        await new MemberGroup(dying.Root, "group").JoinAsync("a", "", TimeSpan.FromSeconds(2), Cancelled);
+
+        // The first event shows that the watch runs, so it cannot miss the short life of the other member.
+        await using var steady = await group.JoinAsync("steady", "", TimeSpan.FromMinutes(1), Cancelled);
         await using var events = group.WatchAsync(Cancelled).GetAsyncEnumerator(Cancelled);
-        Assert.Equal((MemberEventKind.Joined, "a", ""), await Next(events));
-
-        // A disposed client does not renew its leases, and does not revoke them.
-        await dying.DisposeAsync();
-        var died = System.Diagnostics.Stopwatch.StartNew();
-
-        Assert.Equal((MemberEventKind.Left, "a", ""), await Next(events));
+        await Next(events);
 
         // The documented limit, and some time for a busy machine.
-        Assert.InRange(died.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(2.5 + 2));
+        await TimeLimit.ExpectWithin(TimeSpan.FromSeconds(2.5 + 2), async () =>
+        {
+            // A disposed client does not renew its leases, and does not revoke them.
+            await using (var dying = servers[kind].Connect(client.Root.Prefix))
+            {
+                await new MemberGroup(dying.Root, "group").JoinAsync("a", "", TimeSpan.FromSeconds(2), Cancelled);
+            }
+
+            var died = System.Diagnostics.Stopwatch.StartNew();
+            Assert.Equal((MemberEventKind.Joined, "a", ""), await Next(events));
+            Assert.Equal((MemberEventKind.Left, "a", ""), await Next(events));
+            return died.Elapsed;
+        });
     }
 
     [Theory, EveryServer]
     public async Task A_member_whose_lease_is_lost_joins_again(ServerKind kind)
     {
-        await using var client = servers.Connect(kind);
+        var clock = new ClientClock();
+        await using var client = servers.Connect(kind, clock);
         var group = new MemberGroup(client.Root, "group");
-        await using var member = await group.JoinAsync("a", "x", TimeSpan.FromSeconds(2), Cancelled);
+        await using var member = await group.JoinAsync("a", "x", ClientClock.TimeToLive, Cancelled);
         await using var events = group.WatchAsync(Cancelled).GetAsyncEnumerator(Cancelled);
         await Next(events);
         var key = (await client.KeyValues.GetAsync("group/a", cancellationToken: Cancelled)).KeyValue!;
 
         await client.Leases.RevokeAsync(key.Lease, Cancelled);
+        await clock.RenewLeases(client);
 
         Assert.Equal((MemberEventKind.Left, "a", "x"), await Next(events));
         Assert.Equal((MemberEventKind.Joined, "a", "x"), await Next(events));

@@ -11,6 +11,10 @@ public sealed class SharedServers : ServersOfEachKind
     /// <summary>Returns a client with a new namespace, whose calls the test can delay.</summary>
     public CoordinationClient Connect(ServerKind kind, Road road) => this[kind].Connect(NextNamespace(), road);
 
+    /// <summary>Returns a client with a new namespace and its own clock.</summary>
+    public CoordinationClient Connect(ServerKind kind, TimeProvider time) =>
+        this[kind].ConnectWith(new CoordinationClientOptions { Namespace = NextNamespace(), TimeProvider = time });
+
     protected override int SizeOf(ServerKind kind) => ClusterClients.SizeOf(kind);
 
     private string NextNamespace() => $"test-{Interlocked.Increment(ref _namespaces)}/";

@@ -78,15 +78,19 @@ public sealed class HealthTests(SharedServers servers)
         await using var client = servers.Connect(kind);
         var registry = new ServiceRegistry(client.Root);
         var check = new SwitchedCheck();
-        var options = new RegistrationOptions { Checks = [check], DeregisterCriticalAfter = TimeSpan.FromMilliseconds(300) };
+        var time = new FakeTimeProvider();
+        var options = new RegistrationOptions { Checks = [check], DeregisterCriticalAfter = TimeSpan.FromSeconds(1), TimeProvider = time };
         await using var registration = await registry.RegisterAsync(Orders, options, Cancelled);
         await using var seen = registry.WatchChangesAsync("orders", InstanceFilter.All, Cancelled).GetAsyncEnumerator(Cancelled);
         Assert.Equal(ServiceChangeKind.Added, await NextKind(seen));
 
         check.Report = new HealthReport(InstanceHealth.Critical);
+        time.Advance(check.Interval);
         Assert.Equal(ServiceChangeKind.Changed, await NextKind(seen));
+        time.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(ServiceChangeKind.Removed, await NextKind(seen));
         check.Report = new HealthReport(InstanceHealth.Passing);
+        time.Advance(check.Interval);
         Assert.Equal(ServiceChangeKind.Added, await NextKind(seen));
     }
 

@@ -141,14 +141,16 @@ public sealed class RegistryTests(SharedServers servers)
     [Theory, EveryServer]
     public async Task An_instance_whose_lease_is_lost_is_registered_again(ServerKind kind)
     {
-        await using var client = servers.Connect(kind);
+        var clock = new ClientClock();
+        await using var client = servers.Connect(kind, clock);
         var registry = new ServiceRegistry(client.Root);
         await using var registration = await registry.RegisterAsync(
-            Orders, new RegistrationOptions { TimeToLive = TimeSpan.FromSeconds(2) }, Cancelled);
+            Orders, new RegistrationOptions { TimeToLive = ClientClock.TimeToLive }, Cancelled);
         await using var deltas = registry.WatchChangesAsync(null, cancellationToken: Cancelled).GetAsyncEnumerator(Cancelled);
         var first = (await Next(deltas)).Changes[0].Instance;
 
         await client.Leases.RevokeAsync(first.Lease, Cancelled);
+        await clock.RenewLeases(client);
 
         Assert.Equal((ServiceChangeKind.Removed, "1"), Describe(await Next(deltas)));
         var again = await Next(deltas);

@@ -54,16 +54,18 @@ public sealed class ReplacementTests(SharedServers servers)
     [Theory, EveryServer]
     public async Task A_lost_lease_or_a_change_by_others_is_not_a_replacement(ServerKind kind)
     {
-        await using var client = servers.Connect(kind);
+        var clock = new ClientClock();
+        await using var client = servers.Connect(kind, clock);
         var registry = new ServiceRegistry(client.Root);
         await using var registration = await registry.RegisterAsync(
-            Orders, new RegistrationOptions { TimeToLive = TimeSpan.FromSeconds(2) }, Cancelled);
+            Orders, new RegistrationOptions { TimeToLive = ClientClock.TimeToLive }, Cancelled);
         await using var seen = registry.WatchAsync("orders", cancellationToken: Cancelled).GetAsyncEnumerator(Cancelled);
         Assert.True(await seen.MoveNextAsync());
 
         var lease = seen.Current[0].Lease;
         await registry.UpdateAsync("orders", "orders-1", instance => instance with { Weight = 7 }, Cancelled);
         await client.Leases.RevokeAsync(lease, Cancelled);
+        await clock.RenewLeases(client);
         while (seen.Current is not [var again] || again.Lease == lease)
         {
             Assert.True(await seen.MoveNextAsync());
