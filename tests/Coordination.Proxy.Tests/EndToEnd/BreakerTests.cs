@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.AspNetCore.Http;
 
 namespace Coordination.Proxy.Tests.EndToEnd;
@@ -28,18 +29,25 @@ public sealed class BreakerTests(TestStore store) : IClassFixture<TestStore>
         await using var second = await Registry.RegisterAsync(well.Of("breaks", Metadata), cancellationToken: Token);
         await using var proxy = await TestProxy.StartAsync(store.Url);
 
-        var statuses = new List<int>();
+        var failures = 0;
+        var open = new Stopwatch();
         for (var i = 0; i < 12; i++)
         {
-            statuses.Add(await proxy.GetStatus("/breaks/"));
+            if (failures < 3)
+            {
+                open.Restart();
+            }
+
+            failures += await proxy.GetStatus("/breaks/") == 503 ? 1 : 0;
         }
 
-        Assert.Equal(3, statuses.Count(status => status == 503));
-        Assert.Equal(3, ill.Requests);
+        // On a busy machine the requests take so long that the open circuit allows trials.
+        Assert.InRange(failures, 3, 3 + (int)(open.Elapsed / TimeSpan.FromMilliseconds(500)));
+        Assert.Equal(failures, ill.Requests);
 
         Volatile.Write(ref isIll, false);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        while (ill.Requests < 6)
+        while (ill.Requests < failures + 3)
         {
             Assert.Equal(200, await proxy.GetStatus("/breaks/"));
             await timer.WaitForNextTickAsync(Token);

@@ -60,6 +60,9 @@ public sealed class DnsTests
         await using (first)
         {
             Assert.Equal(["10.0.0.1"], (await Ask(first, Orders)).Answers);
+
+            // Only a stop waits until the state file is written.
+            await first.Stop();
         }
 
         await using (var second = await TestProxy.StartAsync(ports.ClientUrl, ConfigureWithFile))
@@ -93,6 +96,7 @@ public sealed class DnsTests
         var settings = new ProxySettings { Listen = [], Admin = [], LogLevel = LogLevel.Error };
         settings.Proxy.Coordinators.Add(store.Url);
         settings.Proxy.StateFile = null;
+        settings.Proxy.StartupWait = TestProxy.StartupWait;
         Configure(settings);
         await using var application = ProxyApplication.Build(settings);
 

@@ -7,6 +7,9 @@ namespace Coordination.Proxy.Tests.EndToEnd;
 public sealed class HedgingTests(TestStore store) : IClassFixture<TestStore>
 {
     private static readonly (string, string)[] Metadata = [("proxy.hedge", "50ms"), ("proxy.balancing", "round-robin")];
+    private static readonly (string, string)[] HeldMetadata = [("proxy.hedge", HeldTimers.Duration), ("proxy.balancing", "round-robin")];
+
+    private readonly HeldTimers _timers = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -22,13 +25,15 @@ public sealed class HedgingTests(TestStore store) : IClassFixture<TestStore>
             givenUp.Release();
         });
         await using var quick = await Backend.StartAsync("hedged-2");
-        await using var first = await Registry.RegisterAsync(slow.Of("hedged", Metadata), cancellationToken: Token);
-        await using var second = await Registry.RegisterAsync(quick.Of("hedged", Metadata), cancellationToken: Token);
-        await using var proxy = await TestProxy.StartAsync(store.Url);
+        await using var first = await Registry.RegisterAsync(slow.Of("hedged", HeldMetadata), cancellationToken: Token);
+        await using var second = await Registry.RegisterAsync(quick.Of("hedged", HeldMetadata), cancellationToken: Token);
+        await using var proxy = await TestProxy.StartAsync(store.Url, time: _timers);
 
         for (var i = 0; i < 6; i++)
         {
-            Assert.Equal("hedged-2 //some/thing?a=b", await proxy.Get("/hedged//some/thing?a=b") + "?a=b");
+            var before = slow.Requests;
+            var response = await HedgeWhen(() => slow.Requests > before, proxy.Get("/hedged//some/thing?a=b"));
+            Assert.Equal("hedged-2 //some/thing?a=b", response + "?a=b");
         }
 
         // The slow instance got every second request first, and all were cancelled.
@@ -144,12 +149,12 @@ public sealed class HedgingTests(TestStore store) : IClassFixture<TestStore>
         await using var one = await Backend.StartAsync("refused-1", Answer);
         await using var two = await Backend.StartAsync("refused-2", Answer);
         await using var three = await Backend.StartAsync("refused-3", Answer);
-        await using var first = await Registry.RegisterAsync(one.Of("refused", Metadata), cancellationToken: Token);
-        await using var second = await Registry.RegisterAsync(two.Of("refused", Metadata), cancellationToken: Token);
-        await using var third = await Registry.RegisterAsync(three.Of("refused", Metadata), cancellationToken: Token);
-        await using var proxy = await TestProxy.StartAsync(store.Url);
+        await using var first = await Registry.RegisterAsync(one.Of("refused", HeldMetadata), cancellationToken: Token);
+        await using var second = await Registry.RegisterAsync(two.Of("refused", HeldMetadata), cancellationToken: Token);
+        await using var third = await Registry.RegisterAsync(three.Of("refused", HeldMetadata), cancellationToken: Token);
+        await using var proxy = await TestProxy.StartAsync(store.Url, time: _timers);
 
-        Assert.Equal("good", await proxy.Get("/refused/"));
+        Assert.Equal("good", await HedgeWhen(() => Volatile.Read(ref requests) > 0, proxy.Get("/refused/")));
         Assert.Equal(3, requests);
     }
 
@@ -185,5 +190,20 @@ public sealed class HedgingTests(TestStore store) : IClassFixture<TestStore>
 
         Assert.Equal(expected, await proxy.GetStatus($"/{service}/"));
         Assert.Equal(2, requests);
+    }
+
+    /// <summary>Returns the response to a read. Its hedging delay ends when a condition holds.</summary>
+    private async Task<string> HedgeWhen(Func<bool> isSlow, Task<string> read)
+    {
+        await Eventually.Holds(() =>
+        {
+            if (isSlow())
+            {
+                _timers.Fire();
+            }
+
+            return read.IsCompleted;
+        });
+        return await read;
     }
 }

@@ -76,6 +76,7 @@ public sealed class LibraryTests(TestStore store) : IClassFixture<TestStore>
                 options.Coordinators.Add(coordinator);
             }
 
+            options.StartupWait = TestProxy.StartupWait;
             configure?.Invoke(options);
         });
         var application = builder.Build();

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
 using Microsoft.AspNetCore.Http;
@@ -18,6 +19,7 @@ public sealed class LimitTests(TestStore store) : IClassFixture<TestStore>
             backend.Of("rated", ("proxy.rate", "2/m"), ("proxy.rate.by", "header:x-user")), cancellationToken: Token);
         await using var proxy = await TestProxy.StartAsync(store.Url);
 
+        var clock = Stopwatch.StartNew();
         var statuses = new List<int>();
         for (var i = 0; i < 3; i++)
         {
@@ -28,7 +30,7 @@ public sealed class LimitTests(TestStore store) : IClassFixture<TestStore>
         Assert.Equal([200, 429, 429], statuses);
         Assert.Equal(200, await proxy.GetStatus("/rated/", null, ("x-user", "bob")));
         using var response = await proxy.Client.SendAsync(Request("/rated/", "ann"), Token);
-        Assert.InRange(response.Headers.RetryAfter!.Delta!.Value.TotalSeconds, 25, 31);
+        Assert.InRange(response.Headers.RetryAfter!.Delta!.Value.TotalSeconds, 29 - clock.Elapsed.TotalSeconds, 31);
     }
 
     [Fact]

@@ -43,6 +43,7 @@ public sealed class ListTests
         var settings = new ProxySettings { Listen = [], Admin = [], LogLevel = LogLevel.Error };
         settings.Proxy.Coordinators.Add(coordinator);
         settings.Proxy.StateFile = null;
+        settings.Proxy.StartupWait = TestProxy.StartupWait;
         settings.Proxy.ListsListen = [new IPEndPoint(IPAddress.Loopback, 0)];
         return settings;
     }

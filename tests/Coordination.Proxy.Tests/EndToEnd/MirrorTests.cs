@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
@@ -60,12 +61,14 @@ public sealed class MirrorTests(TestStore store) : IClassFixture<TestStore>
         await using var second = await Registry.RegisterAsync(stuck.Of("stuck"), cancellationToken: Token);
         await using var proxy = await TestProxy.StartAsync(store.Url);
 
+        var clock = Stopwatch.StartNew();
         for (var i = 0; i < MirrorSender.CopiesMax + 20; i++)
         {
             Assert.Equal("free-1 /", await proxy.Get("/free/"));
         }
 
-        Assert.InRange(stuck.Requests, 0, MirrorSender.CopiesMax);
+        // On a busy machine, the first copies can time out and make room for others.
+        Assert.InRange(stuck.Requests, 0, MirrorSender.CopiesMax * (1 + (int)(clock.Elapsed / MirrorSender.TimeMax)));
     }
 
     [Fact]

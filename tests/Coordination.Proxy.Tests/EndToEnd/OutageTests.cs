@@ -17,6 +17,9 @@ public sealed class OutageTests
             await store.Put("kept", "kept-1", $$"""{"address":"127.0.0.1","port":{{backend.Port}}}""");
             await using var first = await TestProxy.StartAsync(ports.ClientUrl, Configure);
             Assert.Equal("kept-1 /", await first.Get("/kept/"));
+
+            // Only a stop waits until the state file is written.
+            await first.Stop();
         }
 
         await using (var proxy = await TestProxy.StartAsync(ports.ClientUrl, settings =>

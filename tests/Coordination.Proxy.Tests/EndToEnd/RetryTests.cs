@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -69,20 +70,27 @@ public sealed class RetryTests(TestStore store) : IClassFixture<TestStore>
     public async Task A_request_to_a_silent_instance_is_retried_elsewhere()
     {
         TaskCompletionSource end = new();
-        await using var silent = await Backend.StartAsync("mute-1", _ => end.Task);
+        var timers = new HeldTimers();
+        await using var silent = await Backend.StartAsync("mute-1", _ =>
+        {
+            timers.Fire();
+            return end.Task;
+        });
         await using var quick = await Backend.StartAsync("mute-2");
-        (string, string)[] metadata = [("proxy.try-timeout", "200ms"), ("proxy.balancing", "round-robin"), ("proxy.eject-after", "1")];
+        (string, string)[] metadata =
+            [("proxy.try-timeout", HeldTimers.Duration), ("proxy.balancing", "round-robin"), ("proxy.eject-after", "1")];
         await using var first = await Registry.RegisterAsync(silent.Of("mute", metadata), cancellationToken: Token);
         await using var second = await Registry.RegisterAsync(quick.Of("mute", metadata), cancellationToken: Token);
-        await using var proxy = await TestProxy.StartAsync(store.Url);
+        await using var proxy = await TestProxy.StartAsync(store.Url, time: timers);
+        var clock = Stopwatch.StartNew();
 
         for (var i = 0; i < 10; i++)
         {
             Assert.Equal("mute-2 /", await proxy.Get("/mute/"));
         }
 
-        // The first timeout ejected the instance. On a busy machine the attempt can time out before the instance has read the request.
-        Assert.InRange(silent.Requests, 0, 1);
+        // The first timeout ejected the instance. On a busy machine the ejection can end before the last request.
+        Assert.InRange(silent.Requests, 1, 1 + (int)(clock.Elapsed / OutlierEjection.TimeMin));
         end.SetResult();
     }
 
@@ -113,16 +121,15 @@ public sealed class RetryTests(TestStore store) : IClassFixture<TestStore>
             await context.Response.WriteAsync("last");
         });
         await using var registration = await Registry.RegisterAsync(
-            backend.Of("stream", ("proxy.timeout", "300ms"), ("proxy.try-timeout", "300ms")), cancellationToken: Token);
-        await using var proxy = await TestProxy.StartAsync(store.Url);
+            backend.Of("stream", ("proxy.timeout", HeldTimers.Duration), ("proxy.try-timeout", HeldTimers.Duration)),
+            cancellationToken: Token);
+        var timers = new HeldTimers();
+        await using var proxy = await TestProxy.StartAsync(store.Url, time: timers);
 
         using var response = await proxy.Client.GetAsync(
             new Uri("/stream/", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, Token);
         await begun.Task;
-        using var longer = new CancellationTokenSource(TimeSpan.FromMilliseconds(600));
-        TaskCompletionSource passed = new();
-        await using var registered = longer.Token.Register(passed.SetResult);
-        await passed.Task;
+        timers.Fire();
         end.SetResult();
 
         Assert.Equal("first last", await response.Content.ReadAsStringAsync(Token));

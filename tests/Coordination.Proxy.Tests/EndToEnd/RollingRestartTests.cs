@@ -8,8 +8,11 @@ public sealed class RollingRestartTests
     private const int Members = 3;
     private const int Phase = 300;
 
-    /// <summary>The maximum time until a change reaches the proxy while a member is down, which may have been the leader.</summary>
-    private static readonly TimeSpan ChangeMax = TimeSpan.FromSeconds(10);
+    /// <summary>
+    /// The maximum time until a change reaches the proxy while a member is down, which may have been the leader. Five seconds are for a
+    /// stall of the machine.
+    /// </summary>
+    private static readonly TimeSpan ChangeMax = TimeSpan.FromSeconds(10 + 5);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

@@ -8,6 +8,9 @@ namespace Coordination.Proxy.Tests.EndToEnd;
 /// <summary>The proxy in this process, on free ports, with an HTTP client.</summary>
 internal sealed class TestProxy : IAsyncDisposable
 {
+    /// <summary>The longest wait for the routes. On a busy machine, the default could end before they are known.</summary>
+    public static readonly TimeSpan StartupWait = TimeSpan.FromMinutes(1);
+
     private static readonly Uri Anywhere = new("http://127.0.0.1:0");
 
     private readonly WebApplication _application;
@@ -38,15 +41,16 @@ internal sealed class TestProxy : IAsyncDisposable
     /// <summary>Gets the number of applied plans.</summary>
     public long Plans => Services.GetRequiredService<AppliedConfig>().Count;
 
-    public static async Task<TestProxy> StartAsync(Uri coordinator, Action<ProxySettings>? configure = null)
+    public static async Task<TestProxy> StartAsync(Uri coordinator, Action<ProxySettings>? configure = null, TimeProvider? time = null)
     {
         var settings = new ProxySettings { Listen = [Anywhere], Admin = [Anywhere], LogLevel = LogLevel.Error };
         settings.Proxy.Coordinators.Add(coordinator);
         settings.Proxy.StateFile = null;
+        settings.Proxy.StartupWait = StartupWait;
         configure?.Invoke(settings);
         var plans = new PlanEvents();
         var application = ProxyApplication.Build(
-            settings, builder => builder.Services.AddSingleton<IConfigChangeListener>(plans));
+            settings, builder => builder.Services.AddSingleton<IConfigChangeListener>(plans).AddSingleton(time ?? TimeProvider.System));
         await application.StartAsync(TestContext.Current.CancellationToken);
         return new TestProxy(application, plans);
     }

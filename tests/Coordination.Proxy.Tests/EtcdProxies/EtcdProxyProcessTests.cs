@@ -21,7 +21,8 @@ public sealed class EtcdProxyProcessTests(TestStore store) : IClassFixture<TestS
 
         Assert.Equal("OK", await Etcdctl(ports, "put", "gateway", "1"));
         Assert.Equal("gateway\n1", await Etcdctl(ports, "get", "gateway"));
-        Assert.Contains($"deactivated endpoint 127.0.0.1:{ports.Peer}", proxy.Output, StringComparison.Ordinal);
+        await Eventually.Holds(
+            () => proxy.Output.Contains($"deactivated endpoint 127.0.0.1:{ports.Peer}", StringComparison.Ordinal), () => proxy.Output);
     }
 
     [Fact]
@@ -78,8 +79,8 @@ public sealed class EtcdProxyProcessTests(TestStore store) : IClassFixture<TestS
         await Eventually.Holds(() => proxy.Output.Contains("started gRPC proxy", StringComparison.Ordinal), () => proxy.Output);
         using var client = new HttpClient { BaseAddress = ports.ClientUrl };
 
-        Assert.Equal("""{"health":"true","reason":""}""", await client.GetStringAsync(new Uri("/health", UriKind.Relative), Token));
-        Assert.Equal("""{"health":"true","reason":""}""", await client.GetStringAsync(new Uri("/proxy/health", UriKind.Relative), Token));
+        Assert.Equal("""{"health":"true","reason":""}""", await UntilHealthy(client, "/health"));
+        Assert.Equal("""{"health":"true","reason":""}""", await UntilHealthy(client, "/proxy/health"));
         Assert.StartsWith(
             "# ", await client.GetStringAsync(new Uri("/proxy/metrics", UriKind.Relative), Token), StringComparison.Ordinal);
         Assert.Equal("OK", await Etcdctl(ports, "put", "a", "1"));
@@ -123,6 +124,9 @@ public sealed class EtcdProxyProcessTests(TestStore store) : IClassFixture<TestS
         using var client = new HttpClient { BaseAddress = ports.ClientUrl };
         await Eventually.Holds(() => File.Exists(Path.Combine(folder.FullName, "proxy", "cluster")), () => proxy.Output);
 
+        // The proxy reads the members while it opens its port.
+        await Eventually.Holds(() => proxy.Output.Contains("listening for client requests", StringComparison.Ordinal), () => proxy.Output);
+
         using var created = await client.PutAsync(
             new Uri("/v2/keys/a", UriKind.Relative), new FormUrlEncodedContent([KeyValuePair.Create("value", "1")]), Token);
 
@@ -133,6 +137,23 @@ public sealed class EtcdProxyProcessTests(TestStore store) : IClassFixture<TestS
             node.ClientUrl.Authority, await client.GetStringAsync(new Uri("/v2/config/local/proxy", UriKind.Relative), Token),
             StringComparison.Ordinal);
         folder.Delete(recursive: true);
+    }
+
+    /// <summary>Returns the first healthy response. The check has a second, which a new process on a busy machine can exceed.</summary>
+    private static async Task<string> UntilHealthy(HttpClient client, string path)
+    {
+        using var limit = new CancellationTokenSource(CommandMax);
+        while (true)
+        {
+            using var response = await client.GetAsync(new Uri(path, UriKind.Relative), Token);
+            var body = await response.Content.ReadAsStringAsync(Token);
+            if (response.IsSuccessStatusCode)
+            {
+                return body;
+            }
+
+            Assert.False(limit.IsCancellationRequested, body);
+        }
     }
 
     private static ServerProcess Start(LoopbackPorts ports, string command, params IEnumerable<string> flags) => ServerProcess.Start(

@@ -178,7 +178,14 @@ public sealed class TcpRelayTests(TestStore store) : IClassFixture<TestStore>
 
         var port = Assert.Single((await proxy.Report()).Connections.Tcp);
         using var client = new HttpClient { BaseAddress = proxy.Admin };
-        var metrics = await client.GetStringAsync(new Uri("/metrics", UriKind.Relative), Token);
+        string metrics;
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        do
+        {
+            // Bytes are counted after they were forwarded, which can be after the response.
+            metrics = await client.GetStringAsync(new Uri("/metrics", UriKind.Relative), Token);
+        }
+        while (!metrics.Contains("tcp_bytes_total{direction=\"in\"", StringComparison.Ordinal) && !limit.IsCancellationRequested);
 
         Assert.Equal((EndPointOf(proxy).ToString(), "counted-lines", 1), (port.Listen, port.Service, port.Connections));
         Assert.Contains("coordination_proxy_tcp_connections_total{service=\"counted-lines\"} 1\n", metrics, StringComparison.Ordinal);

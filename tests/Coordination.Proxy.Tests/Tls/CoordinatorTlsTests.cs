@@ -94,6 +94,9 @@ public sealed class CoordinatorTlsTests : IDisposable
         {
             settings.Proxy.CoordinatorTls = new TlsFiles { AuthorityFile = _authority.AuthorityFile };
             (settings.Proxy.UserName, settings.Proxy.Password) = ("proxy", "proxy-secret");
+
+            // This user cannot read the configuration document, for which the start would wait.
+            settings.Proxy.StartupWait = TimeSpan.Zero;
             settings.Proxy.StoreListen.Add(new IPEndPoint(IPAddress.Loopback, 0));
             settings.DrainTime = TimeSpan.FromSeconds(1);
         });
