@@ -28,13 +28,15 @@ public sealed class LeaderRemovalTests
         ];
 
         await new MemberChanges(cluster).Remove(leader);
-        await Task.WhenAll(cluster.CurrentMembers.Select(Write));
+        await Task.WhenAll(cluster.CurrentMembers.Select(member => cluster.Insist(member, "accept a write", _ => Write(member))));
         await ending.CancelAsync();
 
         foreach (var longest in await Task.WhenAll(writers))
         {
             TestContext.Current.TestOutputHelper!.WriteLine($"longest write: {longest.TotalMilliseconds:0} ms");
-            Assert.InRange(longest, TimeSpan.Zero, ElectionTimeout / 2);
+
+            // An election timeout has at least nine of its ten ticks.
+            Assert.InRange(longest, TimeSpan.Zero, ElectionTimeout * 0.8);
         }
     }
 
@@ -59,8 +61,10 @@ public sealed class LeaderRemovalTests
             await Pace.Take(Thinking, CancellationToken.None);
         }
 
-        return longest;
+        // The last gap counts, too, although no write has ended it.
+        return TimeSpan.FromTicks(Math.Max(longest.Ticks, Stopwatch.GetElapsedTime(last).Ticks));
     }
 
-    private static Task Write(TestMember member) => member.Calls.Put(new Etcd.PutRequest { Key = ByteString.CopyFromUtf8(member.Name) });
+    private static Task<Etcd.PutResponse> Write(TestMember member) =>
+        member.Calls.Put(new Etcd.PutRequest { Key = ByteString.CopyFromUtf8(member.Name) });
 }

@@ -67,7 +67,8 @@ public sealed class LostBytesTests
             await timer.WaitForNextTickAsync(limit.Token);
         }
 
-        while ((await follower.Calls.Range(new Etcd.RangeRequest { Key = key, Serializable = true }, limit.Token)).Count == 0)
+        Etcd.RangeRequest read = new() { Key = key, Serializable = true };
+        while ((await cluster.Insist(follower, "serve its own data", calls => calls.Range(read))).Count == 0)
         {
             await timer.WaitForNextTickAsync(limit.Token);
         }

@@ -19,8 +19,8 @@ public sealed class LostMajorityTests
         await using var cluster = await FaultyCluster.Start();
         var last = cluster.Members[0];
         await cluster.Partitions.Create(KeySpace.Movable, new Random(1), Token);
-        await Task.WhenAll(KeySpace.All.Select(space => Write(last, space)));
-        var before = await ReadAll(last);
+        await Task.WhenAll(KeySpace.All.Select(space => Write(cluster, last, space)));
+        var before = await ReadAll(cluster, last);
 
         await Task.WhenAll(cluster.Members.Select(member => member.Kill()));
         foreach (var lost in cluster.Members.Skip(1))
@@ -33,10 +33,11 @@ public sealed class LostMajorityTests
         last.Start();
         await cluster.AwaitServing([last]);
 
-        Assert.Equal(before, await ReadAll(last));
-        Assert.Equal([last.Name], (await last.Calls.ListMembers()).Select(static member => member.Name));
+        Assert.Equal(before, await ReadAll(cluster, last));
+        var members = await cluster.Insist(last, "list the members", static calls => calls.ListMembers());
+        Assert.Equal([last.Name], members.Select(static member => member.Name));
         Assert.Contains("removed member", last.Output, StringComparison.Ordinal);
-        await Task.WhenAll(KeySpace.All.Select(space => Write(last, space)));
+        await Task.WhenAll(KeySpace.All.Select(space => Write(cluster, last, space)));
 
         await last.Kill();
         last.ExtraFlags = [];
@@ -48,48 +49,40 @@ public sealed class LostMajorityTests
             await changes.Add(added);
         }
 
-        before = await ReadAll(last);
+        before = await ReadAll(cluster, last);
         foreach (var member in cluster.Members)
         {
-            Assert.Equal(before, await ReadAll(member));
+            Assert.Equal(before, await ReadAll(cluster, member));
         }
 
-        await AwaitReplicas(last, count: 3);
+        await cluster.Insist(
+            last, "have three replicas of the partition", static calls => calls.Partitions(),
+            until: static all => all.Single(static partition => partition.Id != 0).Replicas.Count >= 3);
     }
 
-    private static async Task Write(TestMember member, KeySpace space)
+    private static async Task Write(FaultyCluster cluster, TestMember member, KeySpace space)
     {
         for (var i = 0; i < Keys; i++)
         {
-            await member.Calls.Put(new Etcd.PutRequest
+            var put = new Etcd.PutRequest
             {
                 Key = ByteString.CopyFromUtf8(space.Key($"k{i:d4}")),
                 Value = ByteString.CopyFromUtf8($"{i}"),
-            });
+            };
+            await cluster.Insist(member, "accept a write", calls => calls.Put(put));
         }
     }
 
-    private static async Task<string[]> ReadAll(TestMember member)
+    private static async Task<string[]> ReadAll(FaultyCluster cluster, TestMember member)
     {
         List<string> found = [];
         foreach (var space in KeySpace.All)
         {
-            var read = await member.Calls.Range(StoreMessages.Range(new StoreRequest.Read(space.Range)), Token);
+            var request = StoreMessages.Range(new StoreRequest.Read(space.Range));
+            var read = await cluster.Insist(member, "serve", calls => calls.Range(request, Token));
             found.AddRange(read.Kvs.Select(StoreMessages.Record).Select(static record => $"{record}"));
         }
 
         return [.. found];
-    }
-
-    /// <summary>Waits until the partition of the movable keys has replicas on so many members.</summary>
-    private static async Task AwaitReplicas(TestMember asked, int count)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Token);
-        limit.CancelAfter(FaultyCluster.RecoveryMax);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(200));
-        while ((await asked.Calls.Partitions()).Single(static partition => partition.Id != 0).Replicas.Count < count)
-        {
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
     }
 }

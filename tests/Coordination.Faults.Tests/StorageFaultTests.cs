@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Coordination.Faults.Tests.Load;
 using Coordination.Faults.Tests.Members;
 using Coordination.Faults.Tests.Rounds;
@@ -41,8 +42,18 @@ public sealed class StorageFaultTests
     {
         await using var cluster = await FaultyCluster.Start(SmallLog);
         var leader = await cluster.FindLeader();
-        await leader.Calls.Put(new Etcd.PutRequest { Key = StoreMessages.Bytes("k0"), Value = StoreMessages.Bytes("acknowledged") });
+        Etcd.PutRequest put = new() { Key = StoreMessages.Bytes("k0"), Value = StoreMessages.Bytes("acknowledged") };
+        await cluster.Insist(leader, "accept a write", calls => calls.Put(put));
         var victim = cluster.Members.First(member => member != leader);
+
+        // The others know that a member has run once it has published its client URLs. It serves a moment before that.
+        foreach (var other in cluster.Members.Where(member => member != victim))
+        {
+            await cluster.Insist(
+                other, "list all members as started", static calls => calls.ListMembers(),
+                until: static all => all.All(static member => member.ClientURLs.Count > 0));
+        }
+
         await victim.Kill();
         Directory.Delete(Path.Combine(victim.Folder.FullName, "data"), recursive: true);
 
@@ -69,7 +80,15 @@ public sealed class StorageFaultTests
         {
             Fill(ballast);
             await scene.AwaitWrites(EntriesMissed);
-            Assert.Contains("the disk is full", victim.Output, StringComparison.Ordinal);
+
+            // The others acknowledge writes without the victim, which can be far behind.
+            var began = Stopwatch.GetTimestamp();
+            while (!victim.Output.Contains("the disk is full", StringComparison.Ordinal))
+            {
+                Assert.True(Stopwatch.GetElapsedTime(began) < DiskNoticedMax, $"The full disk is not logged:\n{victim.Output}");
+                await scene.AwaitWrites();
+            }
+
             await victim.Kill();
             victim.Start();
             using var limit = new CancellationTokenSource(DiskNoticedMax);

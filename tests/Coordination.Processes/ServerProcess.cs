@@ -104,8 +104,15 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         if (FindId() is { } id)
         {
-            using var process = Process.GetProcessById(id);
-            process.Kill();
+            try
+            {
+                using var process = Process.GetProcessById(id);
+                process.Kill();
+            }
+            catch (ArgumentException)
+            {
+                // The server has just ended by itself.
+            }
         }
         else
         {

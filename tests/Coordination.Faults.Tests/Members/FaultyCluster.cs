@@ -112,7 +112,7 @@ public sealed class FaultyCluster : IAsyncDisposable
     /// <summary>Makes a member the leader.</summary>
     public async Task MoveLeadership(TestMember target)
     {
-        var id = (await target.Calls.Status(StatusMax)).Header.MemberId;
+        var id = (await Insist(target, "report its status", static calls => calls.Status(MemberCalls.CallMax))).Header.MemberId;
         for (var leader = await FindLeader(); leader != target; leader = await FindLeader())
         {
             await leader.Calls.MoveLeader(id);
@@ -141,6 +141,28 @@ public sealed class FaultyCluster : IAsyncDisposable
         {
             Etcd.RangeRequest read = new() { Key = ByteString.CopyFromUtf8(space.Key("!ready?")) };
             await Repeat(member, "serve", async () => await member.Calls.Range(read, limit.Token), limit.Token);
+        }
+    }
+
+    /// <summary>
+    /// Repeats a call until the member responds, and until the response meets a condition if there is one. On a busy machine, a call can
+    /// miss its deadline or meet an election, even without a fault.
+    /// </summary>
+    /// <exception cref="TimeoutException">The member has ended, or the time is over. The message contains the members' output.</exception>
+    public async Task<T> Insist<T>(TestMember member, string what, Func<MemberCalls, Task<T>> call, Predicate<T>? until = null)
+    {
+        using var limit = new CancellationTokenSource(RecoveryMax);
+        using var timer = new PeriodicTimer(AskAgainAfter);
+        while (true)
+        {
+            T response = default!;
+            await Repeat(member, what, async () => response = await call(member.Calls), limit.Token);
+            if (until?.Invoke(response) ?? true)
+            {
+                return response;
+            }
+
+            await timer.WaitForNextTickAsync(CancellationToken.None);
         }
     }
 

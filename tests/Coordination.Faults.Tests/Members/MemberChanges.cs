@@ -48,7 +48,7 @@ public sealed class MemberChanges(FaultyCluster cluster)
             }
         });
 
-        if (removed.ProcessId is not null)
+        if (removed.IsStarted)
         {
             using var limit = new CancellationTokenSource(FaultyCluster.RecoveryMax);
             Assert.Equal(0, await removed.Exit(limit.Token));

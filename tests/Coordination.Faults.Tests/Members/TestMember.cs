@@ -76,6 +76,9 @@ public sealed class TestMember : IAsyncDisposable
     /// <summary>Gets a value that indicates whether the process runs. It is false after a kill and after an exit.</summary>
     public bool IsRunning => _process is { Ended.IsCancellationRequested: false };
 
+    /// <summary>Gets a value that indicates whether a process was started, and neither killed nor awaited. It may have exited.</summary>
+    public bool IsStarted => _process is not null;
+
     /// <summary>Gets the last output lines of the current and the previous process.</summary>
     public string Output => $"{_earlierOutput}\n{_process?.Output}";
 

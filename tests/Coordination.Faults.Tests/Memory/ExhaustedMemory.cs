@@ -33,9 +33,9 @@ internal static class ExhaustedMemory
 
         leader.HeapMebibytes = null;
         await Restart(cluster, cluster.Members);
-        var revision = (await FaultyCluster.FindStatus(leader))!.Header.Revision;
-        await cluster.AssertAgreement(revision);
-        await AssertWrites(leader, load, puts, cancellationToken);
+        var status = await cluster.Insist(leader, "report its status", static calls => calls.Status(MemberCalls.CallMax));
+        await cluster.AssertAgreement(status.Header.Revision);
+        await AssertWrites(cluster, leader, load, puts, cancellationToken);
         var checkedAfter = Stopwatch.GetElapsedTime(began);
         return string.Create(
             CultureInfo.InvariantCulture,
@@ -58,10 +58,11 @@ internal static class ExhaustedMemory
     private static ParallelOptions Options(CancellationToken cancellationToken) =>
         new() { MaxDegreeOfParallelism = Clients, CancellationToken = cancellationToken };
 
-    private static Task AssertWrites(TestMember asked, TransactionLoad load, int puts, CancellationToken cancellationToken) =>
+    private static Task AssertWrites(
+        FaultyCluster cluster, TestMember asked, TransactionLoad load, int puts, CancellationToken cancellationToken) =>
         Parallel.ForEachAsync(load.Transactions, Options(cancellationToken), async (transaction, cancelled) =>
         {
-            var found = await load.CountKeys(asked, transaction.Key, cancelled);
+            var found = await cluster.Insist(asked, "count keys", _ => load.CountKeys(asked, transaction.Key, cancelled));
             Assert.True(
                 found == puts || (found == 0 && !transaction.Value),
                 $"{asked.Name} has {found} of {puts} keys of transaction {transaction.Key}, acknowledged: {transaction.Value}.");

@@ -60,6 +60,9 @@ internal sealed class BytePump(Socket source, Socket sink, Link link)
             }
 
             await link.Open.WaitAsync(stop);
+
+            // A reset also ends the receiving. The sink must not see that as a normal end.
+            stop.ThrowIfCancellationRequested();
             sink.Shutdown(SocketShutdown.Send);
         }
         catch (Exception error) when (IsEnd(error))

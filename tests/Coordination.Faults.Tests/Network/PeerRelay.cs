@@ -107,7 +107,6 @@ internal sealed class PeerRelay : IAsyncDisposable
 
     private async Task Run(RelayedConnection connection)
     {
-        await Task.Yield();
         await connection.Run();
         connection.Dispose();
         _connections.TryRemove(connection, out _);

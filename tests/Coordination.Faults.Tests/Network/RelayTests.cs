@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
@@ -78,11 +79,11 @@ public sealed class RelayTests : IAsyncLifetime
     public async Task Bytes_that_are_delayed_stay_in_order()
     {
         _links[0, 1].Delay = Silence;
+        var sent = Stopwatch.GetTimestamp();
         await _dialed.SendAsync(new byte[] { 1 }, Token);
         await _dialed.SendAsync(new byte[] { 2 }, Token);
-        var first = Receive(Answered);
-        await Assert.ThrowsAsync<TimeoutException>(() => first.WaitAsync(Silence / 3, Token));
-        Assert.Equal((byte?)1, await first);
+        Assert.Equal((byte?)1, await Receive(Answered));
+        Assert.InRange(Stopwatch.GetElapsedTime(sent), Silence / 2, TimeSpan.MaxValue);
         Assert.Equal((byte?)2, await Receive(Answered));
     }
 

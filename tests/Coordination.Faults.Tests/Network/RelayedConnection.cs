@@ -11,10 +11,16 @@ internal sealed class RelayedConnection(int from, int to, Socket dialed, Socket 
     /// <summary>Returns whether the connection is between these two members, in either direction.</summary>
     public bool Joins(int one, int other) => (from, to) == (one, other) || (from, to) == (other, one);
 
-    /// <summary>Forwards data until both directions have ended.</summary>
-    public Task Run() => Task.WhenAll(
-        new BytePump(dialed, answered, links[from, to]).Run(_stop.Token),
-        new BytePump(answered, dialed, links[to, from]).Run(_stop.Token));
+    /// <summary>Forwards data until both directions have ended. Call it before other threads can dispose of the connection.</summary>
+    public async Task Run()
+    {
+        // A disposed source has no token, and a reset can come before the pumps start.
+        var stop = _stop.Token;
+        await Task.Yield();
+        await Task.WhenAll(
+            new BytePump(dialed, answered, links[from, to]).Run(stop),
+            new BytePump(answered, dialed, links[to, from]).Run(stop));
+    }
 
     /// <summary>Closes both sockets immediately.</summary>
     public void Dispose()

@@ -20,8 +20,6 @@ internal sealed class Round : IDisposable
     private const int WritesAfter = 50;
     private const int WriteAttemptsMax = 10;
 
-    private static readonly TimeSpan LastLeasesMax = TimeSpan.FromSeconds(12);
-
     private readonly ClusterStory _story;
     private readonly PartitionChange _change;
     private readonly Random _random;
@@ -72,7 +70,9 @@ internal sealed class Round : IDisposable
         await _clientsStop.CancelAsync();
         var stoppedAt = _story.Clock.Now;
         await Task.WhenAll(clients);
-        await Unless(observers, Task.WhenAll(lives).WaitAsync(LastLeasesMax + Cluster.Settings.ElectionTimeout));
+
+        // Each election prolongs the leases. The judge checks that they ended in time.
+        await Unless(observers, Task.WhenAll(lives).WaitAsync(FaultyCluster.RecoveryMax));
         foreach (var space in KeySpace.All)
         {
             var last = await Finish(space, number);
