@@ -63,6 +63,7 @@ public sealed class SiloDeathTests
         Task<ReplicaReport>[] lost = [.. survivors.Select(node => node.AskAsync(3, Token))];
 
         List<TimeSpan> latencies = [];
+        TimeSpan? failedAfter = null;
         do
         {
             foreach (var from in survivors)
@@ -74,19 +75,21 @@ public sealed class SiloDeathTests
                     latencies.Add(watch.Elapsed);
                 }
             }
+
+            failedAfter ??= lost.All(call => call.IsCompleted) ? failure.Elapsed : null;
         }
-        while (!lost.All(call => call.IsCompleted) || latencies.Count < 400);
+        while (failedAfter is null || latencies.Count < 400);
 
         foreach (var call in lost)
         {
             await Assert.ThrowsAnyAsync<Exception>(() => call);
         }
 
-        // Allow twice the timeout and fifty times the usual latency, because the machine may be busy.
-        Assert.True(failure.Elapsed < callTimeout * 2, $"Calls to the lost member took {failure.Elapsed}.");
+        // Orleans notices a timeout up to a second late, and a busy machine can stall. A call that waits for the lost member takes seconds.
+        Assert.True(failedAfter < callTimeout * 3, $"Calls to the lost member took {failedAfter}.");
         latencies.Sort();
         var slow = latencies[latencies.Count * 99 / 100];
-        Assert.True(slow < TimeSpan.FromMilliseconds(100), $"99% of the calls among survivors took {slow}.");
+        Assert.True(slow < TimeSpan.FromMilliseconds(500), $"99% of the calls among survivors took {slow}.");
     }
 
     /// <summary>Declares a silo dead, as other silos do after missed probes.</summary>

@@ -51,7 +51,7 @@ public sealed class SiloRoutingTests
     [Fact]
     public async Task Replica_responds_while_other_calls_are_pending()
     {
-        await using var cluster = await EmbeddedSilos.StartAsync(Token);
+        await using var cluster = await EmbeddedSilos.StartAsync(Token, EmbeddedSilos.LongCallTimeout);
         var gate = new TaskCompletionSource();
         cluster.Nodes[1].Hosting.Gate = gate.Task;
         var replica = cluster.Nodes[0].Silo.GetReplica(new ReplicaAddress(0, 2));
@@ -79,7 +79,7 @@ public sealed class SiloRoutingTests
     [Fact]
     public async Task Call_to_a_member_without_a_silo_fails_and_is_not_redirected()
     {
-        await using var cluster = await EmbeddedSilos.StartAsync(Token);
+        await using var cluster = await EmbeddedSilos.StartAsync(Token, EmbeddedSilos.LongCallTimeout);
         var watch = Stopwatch.StartNew();
 
         var refusal = await Assert.ThrowsAnyAsync<Exception>(() => cluster.Nodes[0].AskAsync(9, Token));

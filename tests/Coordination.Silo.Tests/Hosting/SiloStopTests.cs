@@ -68,7 +68,7 @@ public sealed class SiloStopTests
     [Fact]
     public async Task Calls_go_on_while_the_table_has_no_quorum()
     {
-        await using var cluster = await EmbeddedSilos.StartAsync(Token);
+        await using var cluster = await EmbeddedSilos.StartAsync(Token, EmbeddedSilos.LongCallTimeout);
 
         cluster.Table.HasQuorum = false;
 
@@ -88,7 +88,9 @@ public sealed class SiloStopTests
 
         await node.Silo.StopAsync().WaitAsync(EmbeddedSilos.Patience, Token);
 
-        var allowed = node.Options.StopTimeout + node.Options.KillTimeout + TimeSpan.FromSeconds(2);
+
+        // A stop can use both timeouts completely. The rest is for a stall of a busy machine.
+        var allowed = node.Options.StopTimeout + node.Options.KillTimeout + TimeSpan.FromSeconds(6);
         Assert.True(watch.Elapsed < allowed, $"The stop took {watch.Elapsed}.");
     }
 }

@@ -12,7 +12,7 @@ internal sealed class EmbeddedSilo : IAsyncDisposable
 {
     public const ulong ClusterId = 0xc1;
 
-    private EmbeddedSilo(ulong id, NodeNetwork network, InMemoryClusterTable table)
+    private EmbeddedSilo(ulong id, NodeNetwork network, InMemoryClusterTable table, TimeSpan? callTimeout)
     {
         Id = id;
         Network = network;
@@ -24,7 +24,7 @@ internal sealed class EmbeddedSilo : IAsyncDisposable
             MemberId = id,
             AdvertisedEndPoint = network.EndPoint,
             Connections = network.Connections,
-            CallTimeout = TimeSpan.FromSeconds(3),
+            CallTimeout = callTimeout ?? TimeSpan.FromSeconds(3),
             ProbePeriod = TimeSpan.FromSeconds(3),
             TableRefreshPeriod = TimeSpan.FromSeconds(1),
             SignOfLifePeriod = TimeSpan.FromSeconds(3),
@@ -51,8 +51,8 @@ internal sealed class EmbeddedSilo : IAsyncDisposable
 
     public SiloHost Silo { get; }
 
-    public static async Task<EmbeddedSilo> StartAsync(ulong id, InMemoryClusterTable table) =>
-        new(id, await NodeNetwork.OpenAsync(), table);
+    public static async Task<EmbeddedSilo> StartAsync(ulong id, InMemoryClusterTable table, TimeSpan? callTimeout = null) =>
+        new(id, await NodeNetwork.OpenAsync(), table, callTimeout);
 
     /// <summary>Calls the replica of a member through this node's silo.</summary>
     public Task<ReplicaReport> AskAsync(ulong member, CancellationToken cancellationToken) =>

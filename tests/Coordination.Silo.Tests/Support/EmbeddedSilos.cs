@@ -6,6 +6,9 @@ internal sealed class EmbeddedSilos : IAsyncDisposable
     /// <summary>The timeout for all waits, long enough for a busy machine.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
+    /// <summary>The timeout of calls in tests in which none may time out. It is longer than a stall of a busy machine.</summary>
+    public static readonly TimeSpan LongCallTimeout = TimeSpan.FromSeconds(15);
+
     private EmbeddedSilos(InMemoryClusterTable table, IReadOnlyList<EmbeddedSilo> nodes)
     {
         Table = table;
@@ -20,13 +23,13 @@ internal sealed class EmbeddedSilos : IAsyncDisposable
     /// Starts three nodes one after the other, and waits until all can reach each other. This is faster than starting them together,
     /// because a node that loses a race for the membership waits for seconds.
     /// </summary>
-    public static async Task<EmbeddedSilos> StartAsync(CancellationToken cancellationToken)
+    public static async Task<EmbeddedSilos> StartAsync(CancellationToken cancellationToken, TimeSpan? callTimeout = null)
     {
         var table = new InMemoryClusterTable();
         List<EmbeddedSilo> nodes = [];
         for (ulong id = 1; id <= 3; id++)
         {
-            var node = await EmbeddedSilo.StartAsync(id, table);
+            var node = await EmbeddedSilo.StartAsync(id, table, callTimeout);
             nodes.Add(node);
             await node.Silo.WaitUntilActiveAsync(cancellationToken).WaitAsync(Patience, cancellationToken);
         }
