@@ -140,14 +140,17 @@ public sealed class TokenTests(SecuredServers servers, ServerPool pool) : IClass
         using var stream = session.Watch();
         await stream.Watch(session.Key("k"));
         var root = session.With(await AccessControl.Enable(session));
-        await root.Put("used");
+        await Eventually.InTime(AccessRefusals.InvalidToken, async () => await (root = await SignInAgain()).Put("used"));
 
-        var other = await SignInAgain();
-        await other.Put("k", lease: await other.Grant(6));
+        await Eventually.InTime(AccessRefusals.InvalidToken, async () =>
+        {
+            var other = await SignInAgain();
+            await other.Put("k", lease: await other.Grant(6));
+        });
         await stream.Events(2);
 
         await AccessRefusals.InvalidToken.Answers(() => root.Put("k"));
-        await (await SignInAgain()).Put("k");
+        await Eventually.InTime(AccessRefusals.InvalidToken, async () => await (await SignInAgain()).Put("k"));
 
         async Task<Session> SignInAgain() =>
             session.With(await session.Auth.SignIn(AccessControl.Root, AccessControl.RootPassword));

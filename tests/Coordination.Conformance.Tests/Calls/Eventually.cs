@@ -6,7 +6,9 @@ namespace Coordination.Conformance.Tests.Calls;
 public static class Eventually
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
+
+    /// <summary>Enough for several attempts, each of which can take 7 seconds to time out during an election.</summary>
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
 
     /// <summary>Repeats the call until it fails with the expected error. A different error fails the test.</summary>
     public static Task Refused(Refusal expected, Func<Task> call) => Holds(async () => !await Succeeds(expected, call));
@@ -24,6 +26,9 @@ public static class Eventually
             return false;
         }
     });
+
+    /// <summary>Repeats steps while they fail with the given error, because a short lease or token expired between them.</summary>
+    public static Task InTime(Refusal expired, Func<Task> steps) => Holds(() => Succeeds(expired, steps));
 
     /// <summary>Repeats the query until it returns true.</summary>
     public static async Task Holds(Func<Task<bool>> question)

@@ -11,6 +11,9 @@ public sealed class ClusterStatusTests(Servers servers, ServerPool pool) : IClas
     public async Task All_members_tell_of_one_leader_and_one_term(IConformanceTarget target)
     {
         var session = await servers.Open(target);
+
+        // The tests of this class share the cluster. A busy machine can have caused an election during an earlier one.
+        await Leadership.GiveToFirst(session.Members);
         var leader = (await session.Through(0).Status()).Header.MemberId;
 
         var status = await session.Status();

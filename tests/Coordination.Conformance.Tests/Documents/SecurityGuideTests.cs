@@ -32,8 +32,10 @@ public sealed partial class SecurityGuideTests : IDisposable
             PATH=$PWD:$PATH
             export ETCDCTL_DIAL_TIMEOUT=30s ETCDCTL_COMMAND_TIMEOUT=60s
             {string.Join('\n', commands[..2])}
-            until etcdctl --endpoints=https://127.0.0.1:{PortOf(1)} --cacert=certificates/ca.pem --cert=certificates/alice.pem \
-                --key=certificates/alice.key endpoint health 2> errors; do sleep 0.1; done
+            for port in {PortOf(1)} {PortOf(2)} {PortOf(3)}; do
+                until etcdctl --endpoints=https://127.0.0.1:$port --cacert=certificates/ca.pem --cert=certificates/alice.pem \
+                    --key=certificates/alice.key endpoint health 2> errors; do sleep 0.1; done
+            done
             {string.Join('\n', commands[2..5])}
             {PythonClientTests.Python} -c 'import etcd3
             with etcd3.client(

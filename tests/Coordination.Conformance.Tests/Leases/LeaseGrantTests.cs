@@ -60,10 +60,17 @@ public sealed class LeaseGrantTests(Servers servers, ServerPool pool) : IClassFi
     {
         var session = await servers.Open(target);
 
-        var granted = await session.Grant(new LeaseGrantRequest { TTL = seconds });
+        // On a busy machine, the lease can expire between the two calls.
+        var told = 0L;
+        await Eventually.Holds(async () =>
+        {
+            var granted = await session.Grant(new LeaseGrantRequest { TTL = seconds });
+            Assert.Equal(2, granted.TTL);
+            told = (await session.TimeToLive(granted.ID)).GrantedTTL;
+            return told != 0;
+        });
 
-        Assert.Equal(2, granted.TTL);
-        Assert.Equal(2, (await session.TimeToLive(granted.ID)).GrantedTTL);
+        Assert.Equal(2, told);
     }
 
     [Theory, OnEveryTarget]

@@ -1,3 +1,4 @@
+using Coordination.Conformance.Tests.Calls;
 using Coordination.Conformance.Tests.Targets;
 
 namespace Coordination.Conformance.Tests.Maintenance;
@@ -49,7 +50,9 @@ public sealed class StatusTests(Servers servers) : IClassFixture<Servers>
         var after = await session.Status();
 
         Assert.True(after.RaftIndex >= before.RaftIndex + 2);
-        Assert.Equal(after.RaftIndex, after.RaftAppliedIndex);
+
+        // etcd responds to a write before it counts the entry as applied.
+        await Eventually.Holds(async () => await session.Status() is var status && status.RaftIndex == status.RaftAppliedIndex);
     }
 
     [Theory, OnEveryTarget]

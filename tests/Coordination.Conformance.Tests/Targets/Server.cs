@@ -49,7 +49,7 @@ public sealed class Server : IAsyncDisposable
             var users = target.IsSecure ? new SignedInUsers() : null;
             var server = new Server([.. names.Select((name, number) =>
                 new ServerNode(name, command, users, disks?[number].CreateSubdirectory("member")))], flags);
-            if (await server.Run())
+            if (await server.Run(isNew: true))
             {
                 return server;
             }
@@ -99,7 +99,7 @@ public sealed class Server : IAsyncDisposable
 
     private string Output => string.Join('\n', Nodes.Select(node => $"--- {node.Name}:\n{node.Output}"));
 
-    private async Task<bool> Run()
+    private async Task<bool> Run(bool isNew = false)
     {
         var initialCluster = string.Join(',', Nodes.Select(node => node.InitialMember));
         await Starting.WaitAsync(TestContext.Current.CancellationToken);
@@ -114,6 +114,12 @@ public sealed class Server : IAsyncDisposable
             if (ready.Contains(false))
             {
                 return false;
+            }
+
+            // A new member serves a moment before it publishes its client URLs. Until then, it is listed as unstarted.
+            foreach (var node in isNew ? Nodes : [])
+            {
+                await Eventually.Holds(async () => (await node.Calls.MemberList()).Members.All(member => member.ClientURLs.Count > 0));
             }
 
             await SignIn();

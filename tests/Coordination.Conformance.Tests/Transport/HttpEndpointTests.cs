@@ -17,7 +17,11 @@ public sealed class HttpEndpointTests(Servers servers) : IClassFixture<Servers>
         var session = await servers.Open(target);
         var status = await session.Status();
 
-        using var version = JsonDocument.Parse(await Get(session, "/version", HttpStatusCode.OK));
+        // A new etcd serves before it has decided the version of its cluster.
+        var text = "";
+        await Eventually.Holds(async () =>
+            !(text = await Get(session, "/version", HttpStatusCode.OK)).Contains("not_decided", StringComparison.Ordinal));
+        using var version = JsonDocument.Parse(text);
 
         Assert.Equal(status.Version, version.RootElement.GetProperty("etcdserver").GetString());
         Assert.Equal($"{session.Capabilities.Release}.0", version.RootElement.GetProperty("etcdcluster").GetString());

@@ -140,15 +140,15 @@ public sealed class WatchProgressTests(Servers servers, ServerPool pool) : IClas
         var current = await session.Revision();
         var future = await stream.Watch(new WatchCreateRequest { Key = session.Key("k"), StartRevision = current + 2 });
         await stream.RequestProgress();
+        if (!session.Capabilities.ProgressWaitsForWatchers)
+        {
+            // Before the writes, because they can overtake the request.
+            Assert.Equal(-1, (await stream.Next()).WatchId);
+        }
+
         await session.PutAll("k", "k");
 
         var response = await stream.Next();
-        if (!session.Capabilities.ProgressWaitsForWatchers)
-        {
-            Assert.Equal(-1, response.WatchId);
-            response = await stream.Next();
-        }
-
         Assert.Equal(future.WatchId, response.WatchId);
         Assert.Equal(current + 2, Assert.Single(response.Events).Kv.ModRevision);
     }

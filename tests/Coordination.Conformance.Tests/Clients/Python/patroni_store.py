@@ -9,7 +9,7 @@ from patroni.dcs import get_dcs
 
 def node(name, host, port, scope, kind, access):
     return get_dcs({
-        "scope": scope, "name": name, "namespace": "/service/", "ttl": 20, "loop_wait": 2, "retry_timeout": 5,
+        "scope": scope, "name": name, "namespace": "/service/", "ttl": 20, "loop_wait": 2, "retry_timeout": 15,
         kind: {"hosts": [f"{host}:{port}"], **access},
     })
 

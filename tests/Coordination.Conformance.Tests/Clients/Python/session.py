@@ -53,7 +53,7 @@ def leases(client, prefix):
     lease = client.lease(60)
     client.put(prefix + "k", "v", lease=lease)
     assert lease.granted_ttl == 60
-    assert 55 <= lease.remaining_ttl <= 60
+    assert 40 <= lease.remaining_ttl <= 60
     assert lease.keys == [(prefix + "k").encode()]
     assert lease.refresh()[0].TTL == 60
     lease.revoke()

@@ -48,8 +48,10 @@ public sealed class FullDisksOfClusterTests : IAsyncDisposable
         if (target.Capabilities.GuardsItsFiles)
         {
             Assert.True(full.IsRunning, full.Output);
-            Assert.Equal([LoadWriter.DiskFull], (await full.Calls.Status()).Errors);
-            Assert.Empty((await other.Calls.Status()).Errors);
+
+            // During an election, members also report that they have no leader.
+            await Eventually.Holds(async () => (await full.Calls.Status()).Errors is [LoadWriter.DiskFull]);
+            await Eventually.Holds(async () => (await other.Calls.Status()).Errors is []);
             await AssertHasAll(full);
             await Eventually.Holds(() => IsAccepted(full, "through the full member"));
             Free(_disks[0]);
