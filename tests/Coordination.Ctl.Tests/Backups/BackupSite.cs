@@ -61,6 +61,17 @@ internal sealed class BackupSite : IAsyncDisposable
 
     public Task Delete(string prefix) => Client.KeyValues.DeleteRangeAsync(KeyRange.Prefix(prefix), cancellationToken: Cancelled);
 
+    /// <summary>Creates a partition. On a busy machine, that outlasts its request and continues in the background.</summary>
+    public async Task CreatePartition(string prefix)
+    {
+        var run = await CtlProgram.Try(CtlProgram.Path, Cluster.Url, ["partitions", "create", prefix]);
+        if (run.ExitCode != 0)
+        {
+            Assert.Contains("goes on by itself", run.Errors);
+            await CtlProgram.RunUntil($"\t{prefix}\tserving\t", Cluster.Url, "partitions", "--observe=0s");
+        }
+    }
+
     /// <summary>Runs a backup command on the place, which must succeed, and returns its output.</summary>
     public async Task<string> Run(string command, params string[] arguments) =>
         (await ProgramRun.Expect("env", LineOf(command, arguments), WaitMax, Cancelled)).Output;
@@ -120,7 +131,7 @@ internal sealed class BackupSite : IAsyncDisposable
 
     private string[] LineOf(string command, string[] arguments) =>
     [
-        .. Variables, CtlProgram.Path, $"--endpoints={string.Join(',', Cluster.Urls)}", "--dial-timeout=20s", "--command-timeout=20s",
+        .. Variables, CtlProgram.Path, $"--endpoints={string.Join(',', Cluster.Urls)}", .. CtlProgram.Patience,
         "backup", command, Place, .. Flags, .. arguments,
     ];
 }

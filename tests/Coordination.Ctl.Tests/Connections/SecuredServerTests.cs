@@ -68,7 +68,10 @@ public sealed class SecuredServerTests : IAsyncLifetime
         var destination = mirror.Urls[0].Replace("http://", "", StringComparison.Ordinal);
         using var mirroring = Process.Start(
             CtlProgram.Path,
-            [$"--endpoints={_server.Urls[0]}", Authority, "make-mirror", "--prefix=from/", "--dest-prefix=to/", destination]);
+            [
+                $"--endpoints={_server.Urls[0]}", .. CtlProgram.Patience, Authority,
+                "make-mirror", "--prefix=from/", "--dest-prefix=to/", destination,
+            ]);
         try
         {
             await Holds("to/a\n1\n");

@@ -25,7 +25,8 @@ public sealed class MakeMirrorTests(SharedServer source) : IClassFixture<SharedS
         await PutManyAsync(0);
         await PutManyAsync(Keys / 2);
         using var mirroring = Process.Start(
-            CtlProgram.Path, [$"--endpoints={source.Url}", "make-mirror", "--rev=3", $"--dest-user={User}", mirror.Urls[0]]);
+            CtlProgram.Path,
+            [$"--endpoints={source.Url}", .. CtlProgram.Patience, "make-mirror", "--rev=3", $"--dest-user={User}", mirror.Urls[0]]);
         try
         {
             await HasAsync(Keys);

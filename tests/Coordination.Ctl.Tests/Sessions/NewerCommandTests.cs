@@ -52,7 +52,7 @@ public sealed class NewerCommandTests : IAsyncLifetime
     public async Task Progress_of_a_watch_is_shown()
     {
         await CtlProgram.Run(Url, "put", "k", "v");
-        string[] arguments = [$"--endpoints={Url}", "watch", "none", "--progress-notify"];
+        string[] arguments = [$"--endpoints={Url}", .. CtlProgram.Patience, "watch", "none", "--progress-notify"];
         using var watch = Process.Start(new ProcessStartInfo(CtlProgram.Path, arguments)
         {
             RedirectStandardOutput = true,

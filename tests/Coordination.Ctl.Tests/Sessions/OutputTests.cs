@@ -14,8 +14,8 @@ public sealed class OutputTests(SharedServer server) : IClassFixture<SharedServe
         await CtlProgram.Run(server.Url, "put", "k", "v");
 
         var run = await ProgramRun.Of(
-            "/bin/sh", ["-c", $"{CtlProgram.Path} {command} --endpoints={server.Url} > /dev/full"], TimeSpan.FromSeconds(60),
-            TestContext.Current.CancellationToken);
+            "/bin/sh", ["-c", $"{CtlProgram.Path} {command} --endpoints={server.Url} {string.Join(' ', CtlProgram.Patience)} > /dev/full"],
+            TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
 
         Assert.Equal((1, "Error: No space left on device\n"), (run.ExitCode, run.Errors));
     }

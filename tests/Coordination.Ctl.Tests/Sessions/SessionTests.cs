@@ -55,6 +55,9 @@ public sealed partial class SessionTests
         server.Start(0);
         await server.Serves(0, TestContext.Current.CancellationToken);
         var endpoint = server.Urls[0];
+
+        // A member serves a moment before it publishes its client URLs, which changes the list of members and the index of the log.
+        await CtlProgram.RunUntil(", started, ", endpoint, "member", "list");
         List<string> lines = [];
         var lease = "";
         foreach (var command in commands)

@@ -10,7 +10,8 @@ public sealed class StopTests(SharedServer server) : IClassFixture<SharedServer>
     public async Task Stopped_holder_releases_its_key_at_once(params string[] command)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        using var holder = Process.Start(new ProcessStartInfo(CtlProgram.Path, [$"--endpoints={server.Url}", .. command])
+        string[] arguments = [$"--endpoints={server.Url}", .. CtlProgram.Patience, .. command];
+        using var holder = Process.Start(new ProcessStartInfo(CtlProgram.Path, arguments)
         {
             RedirectStandardOutput = true,
         })!;

@@ -11,7 +11,8 @@ public sealed class UiTests(SharedServer server) : IClassFixture<SharedServer>
     [Fact]
     public async Task Only_the_console_can_send_requests_to_the_cluster()
     {
-        using var ui = Process.Start(new ProcessStartInfo(CtlProgram.Path, [$"--endpoints={server.Url}", "ui", "--port=0"])
+        string[] arguments = [$"--endpoints={server.Url}", .. CtlProgram.Patience, "ui", "--port=0"];
+        using var ui = Process.Start(new ProcessStartInfo(CtlProgram.Path, arguments)
         {
             RedirectStandardOutput = true,
         })!;

@@ -46,8 +46,8 @@ public sealed class RestorePointTests
         await using var site = await BackupSite.Start();
         string[] prefixes = ["a/", "orders/", "orders/eu/", "orders/us/", "z/"];
         await Task.WhenAll(prefixes.Select(prefix => site.Put($"{prefix}moved", "before the partitions")));
-        await CtlProgram.Run(site.Cluster.Url, "partitions", "create", "orders/");
-        await CtlProgram.Run(site.Cluster.Url, "partitions", "create", "orders/eu/");
+        await site.CreatePartition("orders/");
+        await site.CreatePartition("orders/eu/");
         await using var worker = site.Begin("save", Schedule);
         var backup = worker.Prints("was restored and compared");
         for (var number = 0; !backup.IsCompleted || number < 100; number++)
@@ -80,7 +80,7 @@ public sealed class RestorePointTests
     public async Task Prefix_is_set_back_in_the_running_cluster()
     {
         await using var site = await BackupSite.Start();
-        await CtlProgram.Run(site.Cluster.Url, "partitions", "create", "config/2");
+        await site.CreatePartition("config/2");
         await Task.WhenAll(Enumerable.Range(100, 300).Select(number => site.Put($"config/{number}", "old")));
         await Task.WhenAll(Enumerable.Range(0, 3).Select(number => site.Put($"config/large-{number}", new string('x', 700_000))));
         var granted = await site.Client.Leases.GrantAsync(TimeSpan.FromHours(1), cancellationToken: Cancelled);
@@ -114,7 +114,7 @@ public sealed class RestorePointTests
             await site.Saved("a/");
         }
 
-        await CtlProgram.Run(site.Cluster.Url, "partitions", "create", "b/");
+        await site.CreatePartition("b/");
         await worker.Prints("cannot be saved, because the cluster has compacted them or changed its partitions");
         var first = Directory.GetFiles(site.Place, "*.changes").Min(StringComparer.Ordinal)!;
         File.Delete(first);

@@ -17,7 +17,7 @@ public sealed class BackupMakerTests
     public async Task Damaged_and_outdated_snapshots_do_not_count()
     {
         await using var site = await BackupSite.Start();
-        await CtlProgram.Run(site.Cluster.Url, "partitions", "create", "orders/");
+        await site.CreatePartition("orders/");
         await site.Put("orders/1", "old");
         var outdated = site.PathOf("outdated.db");
         await CtlProgram.Run(site.Cluster.Url, "snapshot", "save", outdated);

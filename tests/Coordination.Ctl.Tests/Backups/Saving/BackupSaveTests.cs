@@ -81,7 +81,9 @@ public sealed class BackupSaveTests
 
         await site.Put("a", "2");
         await site.Cluster.Stop(0, Cancelled);
-        await CtlProgram.Run(site.Cluster.Urls[1], "put", "a", "3");
+
+        // A write can fail while the leader changes.
+        await CtlProgram.RunUntil("OK", site.Cluster.Urls[1], "put", "a", "3");
         await site.Saved("a");
         Assert.Equal((0, 0), (await first.Stop(), await second.Stop()));
     }
