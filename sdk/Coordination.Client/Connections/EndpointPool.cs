@@ -21,6 +21,7 @@ internal sealed class EndpointPool : IDisposable
     private readonly Telemetry _telemetry;
     private readonly long _began;
     private int _first;
+    private long _failures;
 
     public EndpointPool(CoordinationClientOptions options, Telemetry telemetry)
     {
@@ -56,7 +57,9 @@ internal sealed class EndpointPool : IDisposable
     /// <summary>Gets all endpoints.</summary>
     public IReadOnlyList<Endpoint> All => _endpoints;
 
-    /// <summary>Returns the endpoint for the next call: a healthy one, or the one whose back-off ends first.</summary>
+    /// <summary>
+    /// Returns the endpoint for the next call: a healthy one, or the one that failed longest ago, so that a call's attempts reach them all.
+    /// </summary>
     /// <param name="preferred">The endpoint to use if it is healthy.</param>
     public Endpoint Choose(Endpoint? preferred = null)
     {
@@ -78,7 +81,7 @@ internal sealed class EndpointPool : IDisposable
                     break;
                 }
 
-                if (_health[candidate].AvoidedUntil < _health[chosen].AvoidedUntil)
+                if (_health[candidate].LastFailure < _health[chosen].LastFailure)
                 {
                     chosen = candidate;
                 }
@@ -139,6 +142,7 @@ internal sealed class EndpointPool : IDisposable
             ref var health = ref _health[index];
             var now = Now;
             _outage.Fail(now, $"{endpoint.Address}: {reason}", duration);
+            health = health with { LastFailure = ++_failures };
             if (health.AvoidedUntil > now && health.Failures > 0)
             {
                 // Concurrent calls that fail for the same reason count as one failure.
@@ -146,7 +150,7 @@ internal sealed class EndpointPool : IDisposable
             }
 
             backoff = TimeSpan.FromTicks((long)Math.Min(_backoffMin.Ticks * Math.Pow(2, Math.Min(health.Failures, 30)), _backoffMaxTicks));
-            health = new Health(health.Failures + 1, now + backoff);
+            health = new Health(health.Failures + 1, now + backoff, health.LastFailure);
             isFirstFailure = _outages[index].Fail(now);
             if (_first == index)
             {
@@ -181,5 +185,6 @@ internal sealed class EndpointPool : IDisposable
 
     /// <param name="Failures">The number of consecutive failures.</param>
     /// <param name="AvoidedUntil">The end of the back-off on the pool's clock; zero for a healthy endpoint.</param>
-    private readonly record struct Health(int Failures, TimeSpan AvoidedUntil);
+    /// <param name="LastFailure">The position of its last failure among those of all endpoints.</param>
+    private readonly record struct Health(int Failures, TimeSpan AvoidedUntil, long LastFailure);
 }

@@ -94,17 +94,22 @@ public sealed class EndpointPoolTests : IDisposable
         Assert.Contains("a", Choose(pool, 2));
     }
 
-    [Fact]
-    public void The_endpoint_whose_backoff_ends_first_is_used_when_all_have_failed()
+    [Theory]
+    [InlineData(EndpointSelection.Sticky)]
+    [InlineData(EndpointSelection.RoundRobin)]
+    public void Attempts_reach_every_endpoint_when_all_have_failed(EndpointSelection selection)
     {
-        var pool = Create(EndpointSelection.Sticky, "a", "b");
-        var first = pool.Choose();
-        pool.ReportFailure(first, "refused");
-        _time.Advance(TimeSpan.FromMilliseconds(100));
-        pool.ReportFailure(first, "refused");
-        pool.ReportFailure(pool.Choose(), "refused");
+        var pool = Create(selection);
+        List<string> tried = [];
+        for (var attempt = 0; attempt < 6; attempt++)
+        {
+            var endpoint = pool.Choose();
+            tried.Add(Name(endpoint));
+            pool.ReportFailure(endpoint, "refused");
+            _time.Advance(TimeSpan.FromMilliseconds(1));
+        }
 
-        Assert.Equal("b", Name(pool.Choose()));
+        Assert.Equal(["a", "b", "c", "a", "b", "c"], tried);
     }
 
     public void Dispose() => _pool?.Dispose();
