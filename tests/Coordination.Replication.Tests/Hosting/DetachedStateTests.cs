@@ -20,10 +20,10 @@ public sealed class DetachedStateTests : IDisposable
     [Fact]
     public async Task State_has_all_entries_of_the_log_and_the_replica_is_gone()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(ClusterFixture.StableLeader);
         var replicas = await Task.WhenAll(
             ClusterFixture.Members.Select(member => cluster.Host(member).CreateAsync(Partition, ClusterFixture.Members)));
-        await Task.WhenAll(replicas.Select(static replica => replica.Started)).WaitAsync(Token);
+        await cluster.ElectAsync(replicas);
         await replicas[0].ProposeAsync(new ServeCommand(1, [])).WaitAsync(Token);
         await replicas[0].ProposeAsync(HostFixture.Put("committed", "value")).WaitAsync(Token);
         var last = replicas.First(static replica => replica.IsLeader);

@@ -35,6 +35,19 @@ internal sealed class HostFixture : IAsyncDisposable
 
     public static RangeOperation Get(string key) => new(KeyRange.OfKey(Bytes(key)));
 
+    /// <summary>Puts a key. A put that a new leader has superseded had no effect, and is repeated.</summary>
+    public static async Task<ProposalOutcome> PutAsync(PartitionReplica replica, string key, string value)
+    {
+        ProposalOutcome outcome;
+        do
+        {
+            outcome = await replica.ProposeAsync(Put(key, value)).WaitAsync(TestContext.Current.CancellationToken);
+        }
+        while (outcome.End == ProposalEnd.Superseded);
+
+        return outcome;
+    }
+
     /// <summary>Opens the host, and waits until its replicas can serve.</summary>
     public Task OpenAsync() => OpenAsync(waits: true);
 

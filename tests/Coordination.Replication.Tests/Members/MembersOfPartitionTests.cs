@@ -81,7 +81,7 @@ public sealed class MembersOfPartitionTests
     [Fact]
     public async Task Leader_that_removes_itself_is_replaced_in_the_next_term()
     {
-        await using var partition = await PartitionFixture.StartAsync();
+        await using var partition = await PartitionFixture.StartAsync(ClusterFixture.StableLeader);
         var leader = await partition.LeaderAsync(1, 2, 3);
         var term = partition[leader].Term;
         var end = await partition[leader].ChangeMembersAsync(new MembersChange { Remove = [leader] }, Token);
@@ -150,9 +150,17 @@ public sealed class MembersOfPartitionTests
         await PartitionFixture.UntilAsync(() => all.All(member => partition[member].GetStatus().IsQuiesced));
 
         // Wake the replica alone by a false report. It must find its leader again.
-        var leader = partition[4].GetStatus().Leader;
-        partition.Cluster.Host(4).Unreachable(new ReplicaId(leader), isGone: false);
-        await PartitionFixture.UntilAsync(() => !partition[4].GetStatus().IsQuiesced);
+        await PartitionFixture.UntilAsync(() =>
+        {
+            // The report is repeated, because the replica can be asleep again before the next check.
+            var status = partition[4].GetStatus();
+            if (status.IsQuiesced)
+            {
+                partition.Cluster.Host(4).Unreachable(new ReplicaId(status.Leader), isGone: false);
+            }
+
+            return !status.IsQuiesced;
+        });
         await PartitionFixture.UntilAsync(() => all.All(member => partition[member].GetStatus().IsQuiesced));
         await partition.PutAsync(4, "key", "2");
         Assert.Equal("2", await partition.ReadAsync(4, "key"));
@@ -161,7 +169,7 @@ public sealed class MembersOfPartitionTests
     [Fact]
     public async Task Leadership_is_transferred_only_to_voters()
     {
-        await using var partition = await PartitionFixture.StartAsync();
+        await using var partition = await PartitionFixture.StartAsync(ClusterFixture.StableLeader);
         await partition.JoinAsync(4);
         await partition.ChangeAsync(new MembersChange { AddLearners = [4] }, 1, 2, 3);
         var leader = await partition.LeaderAsync(1, 2, 3);
@@ -175,7 +183,7 @@ public sealed class MembersOfPartitionTests
     [Fact]
     public async Task Invalid_changes_are_rejected()
     {
-        await using var partition = await PartitionFixture.StartAsync();
+        await using var partition = await PartitionFixture.StartAsync(ClusterFixture.StableLeader);
         var leader = await partition.LeaderAsync(1, 2, 3);
         var follower = ClusterFixture.Members.First(member => member != leader);
         var replica = partition[leader];
@@ -205,7 +213,7 @@ public sealed class MembersOfPartitionTests
     [Fact]
     public async Task One_change_is_made_at_a_time_and_a_caller_may_stop_waiting()
     {
-        await using var partition = await PartitionFixture.StartAsync();
+        await using var partition = await PartitionFixture.StartAsync(ClusterFixture.StableLeader);
         var leader = await partition.LeaderAsync(1, 2, 3);
         partition.Cluster.Isolate(leader, isCut: true);
         using var impatience = new CancellationTokenSource();

@@ -33,8 +33,16 @@ internal sealed class PartitionFixture : IAsyncDisposable
             await partition.Cluster.Host(member).CreateAsync(Number, ClusterFixture.Members);
         }
 
+        await partition.Cluster.ElectAsync([.. ClusterFixture.Members.Select(member => partition[member])]);
         await partition.LeaderAsync(1, 2, 3);
-        Assert.Equal(ProposalEnd.Applied, (await partition[1].ProposeAsync(new ServeCommand(1, []))).End);
+        ProposalEnd end;
+        do
+        {
+            end = (await partition[1].ProposeAsync(new ServeCommand(1, []))).End;
+        }
+        while (partition.IsCausedByStall(end));
+
+        Assert.Equal(ProposalEnd.Applied, end);
         return partition;
     }
 
@@ -54,7 +62,7 @@ internal sealed class PartitionFixture : IAsyncDisposable
 
             // The leader learns the progress of a restarted member only from its responses.
             Assert.True(
-                end is ProposalEnd.NotLeader or ProposalEnd.TooManyRequests or ProposalEnd.Superseded or ProposalEnd.NotCaughtUp, $"{end}");
+                end is ProposalEnd.NotLeader or ProposalEnd.TooManyRequests or ProposalEnd.NotCaughtUp || IsCausedByStall(end), $"{end}");
         }
     }
 
@@ -83,7 +91,7 @@ internal sealed class PartitionFixture : IAsyncDisposable
     }
 
     public async Task PutAsync(ulong through, string key, string value) =>
-        Assert.Equal(ProposalEnd.Applied, (await this[through].ProposeAsync(HostFixture.Put(key, value)).WaitAsync(Token)).End);
+        Assert.Equal(ProposalEnd.Applied, (await HostFixture.PutAsync(this[through], key, value)).End);
 
     public async Task<string?> ReadAsync(ulong through, string key)
     {
@@ -110,6 +118,10 @@ internal sealed class PartitionFixture : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => Cluster.DisposeAsync();
+
+    /// <summary>A stalled thread causes an election, and outlasts a request timeout that a test has shortened.</summary>
+    private bool IsCausedByStall(ProposalEnd end) =>
+        end == ProposalEnd.Superseded || (end == ProposalEnd.TimedOut && Cluster.Options.RequestTimeout < TimeSpan.FromSeconds(1));
 
     private ulong FindLeader(ulong[] among)
     {

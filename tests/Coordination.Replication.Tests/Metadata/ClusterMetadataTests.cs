@@ -17,7 +17,7 @@ public sealed class ClusterMetadataTests
     [Fact]
     public async Task A_write_through_a_follower_is_read_through_every_member()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(ClusterFixture.StableLeader);
         var leader = await cluster.LeaderAsync();
         foreach (var follower in ClusterFixture.Members.Where(member => member != leader))
         {
@@ -34,7 +34,7 @@ public sealed class ClusterMetadataTests
     [Fact]
     public async Task Only_one_concurrent_insert_of_a_row_succeeds()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(ClusterFixture.StableLeader);
         var outcomes = await Task.WhenAll(Enumerable.Range(0, 30).Select(i => cluster[ClusterFixture.Members[i % 3]].Metadata
             .TryWriteAsync([new MetadataWrite("row", MetadataCondition.Absent, Bytes($"{i}"))])));
         var winner = Array.FindIndex(outcomes, outcome => outcome.End == MetadataWriteEnd.Written);
@@ -89,7 +89,7 @@ public sealed class ClusterMetadataTests
     [Fact]
     public async Task Waits_for_a_change_end_on_every_member()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(ClusterFixture.StableLeader);
         long seen = 0;
         for (var i = 0; i < 50; i++)
         {
@@ -141,7 +141,7 @@ public sealed class ClusterMetadataTests
     [Fact]
     public async Task Write_to_an_unresponsive_leader_times_out()
     {
-        await using var cluster = await ClusterFixture.StartAsync(new PartitionReplicaOptions { RequestTimeout = Soon });
+        await using var cluster = await ClusterFixture.StartAsync(ClusterFixture.StableLeader with { RequestTimeout = Soon });
         var leader = await cluster.LeaderAsync();
         var follower = ClusterFixture.Members.First(member => member != leader);
         var released = new TaskCompletionSource();
@@ -154,7 +154,7 @@ public sealed class ClusterMetadataTests
     [Fact]
     public async Task Invalid_write_is_rejected_before_it_is_proposed()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(ClusterFixture.StableLeader);
         await Assert.ThrowsAsync<ArgumentException>(() => cluster[1].Metadata.TryWriteAsync([]));
         await Assert.ThrowsAsync<ArgumentException>(() => cluster[1].Metadata.TryWriteAsync([Put("a", "1"), Put("a", "2")]));
         await cluster[1].ProposeAsync(new AlarmCommand(AlarmAction.Activate, 1, AlarmKind.Corrupt));

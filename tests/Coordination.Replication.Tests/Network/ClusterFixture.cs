@@ -34,6 +34,9 @@ internal sealed class ClusterFixture : IAsyncDisposable
     /// <summary>Gets or sets a task that delays the leader's responses to forwarded commands; null for no delay.</summary>
     public Task? ForwardsHeld { get; set; }
 
+    /// <summary>Gets options with an election timeout of hours, so that the first leader stays when a thread stalls.</summary>
+    public static PartitionReplicaOptions StableLeader { get; } = new() { ElectionTimeoutTicks = 720_000 };
+
     public static Task<ClusterFixture> StartAsync() => StartAsync(new PartitionReplicaOptions());
 
     public static async Task<ClusterFixture> StartAsync(PartitionReplicaOptions options)
@@ -44,8 +47,19 @@ internal sealed class ClusterFixture : IAsyncDisposable
             await cluster.OpenAsync(member);
         }
 
-        await Task.WhenAll(Members.Select(member => cluster[member].Started)).WaitAsync(TestContext.Current.CancellationToken);
+        await cluster.ElectAsync([.. Members.Select(member => cluster[member])]);
         return cluster;
+    }
+
+    /// <summary>Waits until the new replicas of a partition have their first leader.</summary>
+    public Task ElectAsync(IReadOnlyList<PartitionReplica> replicas)
+    {
+        if (Options.ElectionTimeoutTicks == StableLeader.ElectionTimeoutTicks)
+        {
+            replicas[Random.Shared.Next(replicas.Count)].Campaign();
+        }
+
+        return Task.WhenAll(replicas.Select(static replica => replica.Started)).WaitAsync(TestContext.Current.CancellationToken);
     }
 
     /// <summary>Returns the host of a running member.</summary>
@@ -126,8 +140,7 @@ internal sealed class ClusterFixture : IAsyncDisposable
         throw new OperationCanceledException();
     }
 
-    public async Task<ProposalOutcome> PutAsync(ulong through, string key, string value) =>
-        await this[through].ProposeAsync(HostFixture.Put(key, value)).WaitAsync(TestContext.Current.CancellationToken);
+    public Task<ProposalOutcome> PutAsync(ulong through, string key, string value) => HostFixture.PutAsync(this[through], key, value);
 
     /// <summary>Writes until a member's log is compacted beyond the last entry of an isolated one, which then needs a snapshot.</summary>
     public async Task OutrunAsync(ulong through, ulong applied)

@@ -25,7 +25,7 @@ public sealed class LostLeaderTests : IAsyncLifetime
     {
         for (ulong id = 1; id <= 3; id++)
         {
-            _members[id] = await NetworkedMember.ListenAsync(id, FolderOf(id), port: 0);
+            _members[id] = await NetworkedMember.ListenAsync(id, FolderOf(id));
             _urls[id] = _members[id].Url;
         }
 

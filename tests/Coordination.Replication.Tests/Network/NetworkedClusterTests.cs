@@ -1,5 +1,6 @@
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine.Apply;
+using Coordination.Transport;
 
 namespace Coordination.Replication.Tests.Network;
 
@@ -16,7 +17,7 @@ public sealed class NetworkedClusterTests : IAsyncLifetime
     {
         for (ulong id = 1; id <= 3; id++)
         {
-            _members[id] = await NetworkedMember.ListenAsync(id, FolderOf(id), port: 0);
+            _members[id] = await NetworkedMember.ListenAsync(id, FolderOf(id));
             _urls[id] = _members[id].Url;
         }
 
@@ -53,12 +54,24 @@ public sealed class NetworkedClusterTests : IAsyncLifetime
         var away = _members.Values.First(member => !member.Replica.IsLeader).Id;
         await _members[away].DisposeAsync();
         var other = _members.Values.First(member => member.Id != away);
-        for (var i = 0; i < 600; i++)
+        var missed = other.Replica.GetStatus().CommittedIndex;
+        NetworkedMember[] running = [.. _members.Values.Where(member => member.Id != away)];
+
+        // Logs are compacted in the background, which a slow disk delays.
+        for (var i = 0; i < 600 || await running[0].Replica.FindLogBaseAsync() <= missed
+            || await running[1].Replica.FindLogBaseAsync() <= missed; i++)
         {
             Assert.Equal(ProposalEnd.Applied, (await other.PutAsync($"key-{i % 100}", $"{i}")).End);
         }
 
-        _members[away] = await NetworkedMember.ListenAsync(away, FolderOf(away), _urls[away].Port);
+        // Another program may have taken the previous port.
+        _members[away] = await NetworkedMember.ListenAsync(away, FolderOf(away));
+        _urls[away] = _members[away].Url;
+        foreach (var member in running)
+        {
+            await member.Replicas.Network.SetAsync(new MemberId(away), [_urls[away]]);
+        }
+
         await _members[away].OpenAsync(_urls, Options);
         for (var i = 600; i < 700; i++)
         {

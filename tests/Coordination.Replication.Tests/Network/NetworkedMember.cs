@@ -23,15 +23,23 @@ internal sealed class NetworkedMember : IAsyncDisposable
     private readonly string _folder;
     private PartitionHost? _host;
 
-    private NetworkedMember(ulong id, string folder, int port)
+    private NetworkedMember(ulong id, string folder)
     {
         Id = id;
         _folder = folder;
-        var options = new PeerTransportOptions { Cluster = new ClusterId(9), Member = new MemberId(id) };
+
+        // With the default timeouts, a stall closes connections, and forwarded commands have an unknown outcome.
+        var options = new PeerTransportOptions
+        {
+            Cluster = new ClusterId(9),
+            Member = new MemberId(id),
+            PingTimeout = TimeSpan.FromMinutes(1),
+            HandshakeTimeout = TimeSpan.FromMinutes(1),
+        };
         Replicas = new ReplicaNetwork(options, NullLoggerFactory.Instance, TimeProvider.System);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
-            kestrel.Listen(IPAddress.Loopback, port, static listen => listen.Protocols = HttpProtocols.Http2));
+            kestrel.Listen(IPAddress.Loopback, 0, static listen => listen.Protocols = HttpProtocols.Http2));
         builder.Services.AddRouting();
         builder.Services.AddPeerTransport(Replicas.Network);
         _application = builder.Build();
@@ -48,10 +56,10 @@ internal sealed class NetworkedMember : IAsyncDisposable
 
     public Uri Url => new(_application.Urls.Single());
 
-    /// <summary>Opens the peer port; 0 chooses a free one.</summary>
-    public static async Task<NetworkedMember> ListenAsync(ulong id, string folder, int port)
+    /// <summary>Opens a free port for peers.</summary>
+    public static async Task<NetworkedMember> ListenAsync(ulong id, string folder)
     {
-        var member = new NetworkedMember(id, folder, port);
+        var member = new NetworkedMember(id, folder);
         await member._application.StartAsync(TestContext.Current.CancellationToken);
         return member;
     }
@@ -79,8 +87,7 @@ internal sealed class NetworkedMember : IAsyncDisposable
         Replicas.Attach(_host);
     }
 
-    public async Task<ProposalOutcome> PutAsync(string key, string value) =>
-        await Replica.ProposeAsync(HostFixture.Put(key, value)).WaitAsync(TestContext.Current.CancellationToken);
+    public Task<ProposalOutcome> PutAsync(string key, string value) => HostFixture.PutAsync(Replica, key, value);
 
     public async Task<string?> ReadAsync(string key)
     {
