@@ -1,3 +1,4 @@
+using System.Net;
 using Coordination.EmbeddedNodes;
 
 namespace Coordination.Api.Tests.Json;
@@ -24,6 +25,13 @@ public sealed class ClusterRoutesTests
         Assert.Equal("one", (string)(await nodes[2].DoAsync("GET", "/v1/config/web"))["text"]!);
         Assert.Equal("added", (string)(await watch.NextAsync())["changes"]![0]!["kind"]!);
         await cluster.StopAsync("n1");
+
+        // A write that a member still forwards to the stopped leader has an unknown outcome. Reads wait for the next leader.
+        foreach (var node in nodes[1..])
+        {
+            await PartitionClient.UntilAsync(async () => (await node.AskAsync("GET", Queue)).Status == HttpStatusCode.OK);
+        }
+
 
         await nodes[2].DoAsync("DELETE", $"{Queue}/claims/{claim}");
         Assert.Equal("60s", (string)(await nodes[1].DoAsync("POST", Instance + "/heartbeat"))["ttl"]!);

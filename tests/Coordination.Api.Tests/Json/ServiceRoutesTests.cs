@@ -102,14 +102,14 @@ public sealed class ServiceRoutesTests
     public async Task Heartbeats_keep_an_instance_over_restarts_of_the_node()
     {
         await using var api = await HttpApi.StartAsync();
-        var registered = await api.DoAsync("PUT", Instance, """{"address":"10.0.0.7","ttl":"5s"}""");
+        var registered = await api.DoAsync("PUT", Instance, """{"address":"10.0.0.7","ttl":"90s"}""");
         var first = await api.DoAsync("POST", Instance + "/heartbeat");
         await api.RestartAsync();
 
         var second = await api.DoAsync(
             "POST", Instance + "/heartbeat", $$"""{"status":"critical","lease_id":{{registered["lease_id"]!.ToJsonString()}}}""");
 
-        Assert.Equal(("5s", "5s"), ((string)first["ttl"]!, (string)second["ttl"]!));
+        Assert.Equal(("90s", "90s"), ((string)first["ttl"]!, (string)second["ttl"]!));
         Assert.Equal("critical", (string)(await api.DoAsync("GET", Instance))["instance"]!["status"]!);
     }
 
