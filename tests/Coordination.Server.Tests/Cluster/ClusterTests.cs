@@ -85,11 +85,8 @@ public sealed class ClusterTests(SharedCluster shared)
         var cluster = await shared.StartedAsync();
         for (var i = 0; i < 3; i++)
         {
-            var leader = await FindLeaderAsync(cluster);
-            var target = cluster.Names.First(name => name != leader);
-            var request = new MoveLeaderRequest { TargetID = cluster[target].MemberId };
-
-            await new Maintenance.MaintenanceClient(cluster.Channel(leader)).MoveLeaderAsync(request, cancellationToken: Token);
+            string? target = null;
+            await Polling.UntilAsync(async () => (target = await MoveLeaderAsync(cluster)) is not null, Token);
 
             Assert.Equal(target, await FindLeaderAsync(cluster));
         }
@@ -219,7 +216,32 @@ public sealed class ClusterTests(SharedCluster shared)
         Assert.True((await PutAsync(kv, "another")).Header.Revision > read.Header.Revision);
     }
 
+    /// <summary>Returns the new leader; null if the request met an election or timed out, as on a busy machine.</summary>
+    private static async Task<string?> MoveLeaderAsync(EmbeddedCluster cluster)
+    {
+        var leader = await FindLeaderAsync(cluster);
+        var target = cluster.Names.First(name => name != leader);
+        var request = new MoveLeaderRequest { TargetID = cluster[target].MemberId };
+        try
+        {
+            await new Maintenance.MaintenanceClient(cluster.Channel(leader)).MoveLeaderAsync(request, cancellationToken: Token);
+            return target;
+        }
+        catch (RpcException busy) when (busy.StatusCode == StatusCode.Unavailable || busy.Status.Detail == "etcdserver: not leader")
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Asks again if leadership has moved to a member that was already asked.</summary>
     private static async Task<string> FindLeaderAsync(EmbeddedCluster cluster)
+    {
+        string? leader = null;
+        await Polling.UntilAsync(async () => (leader = await AskForLeaderAsync(cluster)) is not null, Token);
+        return leader!;
+    }
+
+    private static async Task<string?> AskForLeaderAsync(EmbeddedCluster cluster)
     {
         foreach (var name in cluster.Names)
         {
@@ -234,7 +256,7 @@ public sealed class ClusterTests(SharedCluster shared)
             }
         }
 
-        throw new InvalidOperationException("No member leads.");
+        return null;
     }
 
     /// <summary>

@@ -125,7 +125,15 @@ public sealed class CoordinatorNodeTests
     {
         using var logs = new CapturedLogs();
         using var loggers = LoggerFactory.Create(logging => logging.AddProvider(logs));
-        await using (var node = await CoordinatorNode.StartEmbeddedAsync(null, loggers, Token))
+
+        // A busy machine causes warnings about slow calls and a slow disk.
+        static NodeOptions Patient(NodeOptions options) => options with
+        {
+            WarningApplyDuration = TimeSpan.FromHours(1),
+            WarningUnaryRequestDuration = TimeSpan.FromHours(1),
+            UnsafeNoFsync = true,
+        };
+        await using (var node = await CoordinatorNode.StartEmbeddedAsync(Patient, loggers, Token))
         {
             await PutAsync(node, "k");
         }

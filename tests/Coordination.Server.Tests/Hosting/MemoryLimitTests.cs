@@ -154,7 +154,21 @@ public sealed class MemoryLimitTests
     {
         var all = new RangeRequest { Key = ByteString.CopyFromUtf8("\0"), RangeEnd = ByteString.CopyFromUtf8("\0"), CountOnly = true };
         var options = new CallOptions(cancellationToken: Token).WithWaitForReady();
-        Assert.Equal(txns * KeysPerTxn, (await new KV.KVClient(channel).RangeAsync(all, options)).Count);
+        await Polling.UntilAsync(
+            async () =>
+            {
+                try
+                {
+                    Assert.Equal(txns * KeysPerTxn, (await new KV.KVClient(channel).RangeAsync(all, options)).Count);
+                    return true;
+                }
+                catch (RpcException early) when (early.StatusCode == StatusCode.Unavailable)
+                {
+                    // The call took the connection to the killed process, or the new one is still catching up.
+                    return false;
+                }
+            },
+            Token);
     }
 
     private static async Task EmptyAsync(GrpcChannel channel)

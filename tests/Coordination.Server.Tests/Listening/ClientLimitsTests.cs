@@ -87,7 +87,11 @@ public sealed class ClientLimitsTests
     {
         var limits = new ClientLimits { KeepAliveInterval = TimeSpan.FromSeconds(1), KeepAliveTimeout = TimeSpan.FromSeconds(1) };
         await using var host = await PortHost.StartAsync(new PortHost.Setup { Limits = limits });
-        await using var client = await RawHttp2Client.OpenAsync(host.EndPoint);
+
+        // The short timeout would also drop a client that answers late because it has stalled.
+        await using var patient = await PortHost.StartAsync(
+            new PortHost.Setup { Limits = limits with { KeepAliveTimeout = TimeSpan.FromMinutes(1) } });
+        await using var client = await RawHttp2Client.OpenAsync(patient.EndPoint);
 
         // Until then it has been idle for longer than Kestrel's clock ticks, and was not sent away.
         Frame? frame;

@@ -41,10 +41,14 @@ public sealed class HealthCheckerTests : IAsyncLifetime
     [Fact]
     public async Task An_instance_becomes_critical_when_two_members_find_it_failing()
     {
-        await RegisterAsync("10.0.0.1");
-        Start(Members);
-        await ExpectAsync("10.0.0.1", InstanceHealth.Passing, "fake Passing");
+        // The responsible member joins first. Any other one would check the instance until it knows the responsible one.
         var (responsible, confirming) = CheckRoles.Find("db", "10.0.0.1", Members);
+        Start(responsible!);
+        await ExpectMembersAsync(1);
+        Start([.. Members.Where(member => member != responsible)]);
+        await ExpectMembersAsync(Members.Length);
+        await RegisterAsync("10.0.0.1");
+        await ExpectAsync("10.0.0.1", InstanceHealth.Passing, "fake Passing");
         Assert.Equal([responsible], _checks.Keys.Select(check => check.Member).Distinct());
 
         // Only the responsible member cannot reach the instance. The other one checks it, and disagrees.
@@ -109,6 +113,9 @@ public sealed class HealthCheckerTests : IAsyncLifetime
             Metadata = new Dictionary<string, string> { ["check"] = "tcp", ["check.interval"] = "1s", ["check.failures"] = "2" },
         },
         LeaseId.None, Cancelled);
+
+    private Task ExpectMembersAsync(int count) => Polling.UntilAsync(
+        async () => (await new MemberGroup(_client.Root, "services-checks").GetMembersAsync(Cancelled)).Count == count, Cancelled);
 
     private Task ExpectAsync(string id, InstanceHealth health, string note) => Polling.UntilAsync(
         async () =>

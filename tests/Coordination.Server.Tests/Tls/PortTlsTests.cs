@@ -6,6 +6,7 @@ using Coordination.Certificates;
 using Coordination.EmbeddedNodes;
 using Coordination.Processes;
 using Coordination.Server.Listening.Ports;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.Server.Tests.Tls;
 
@@ -75,8 +76,8 @@ public sealed class PortTlsTests
     [Fact]
     public async Task A_slow_and_a_malformed_handshake_end_without_disturbing_others()
     {
-        var limits = new SharedPortLimits { FirstBytesTimeout = TimeSpan.FromSeconds(1) };
-        await using var port = await SecuredPort.StartAsync(limits: limits);
+        var time = new FakeTimeProvider();
+        await using var port = await SecuredPort.StartAsync(time: time);
         await using var slow = await RawConnection.ConnectAsync(port.Host.EndPoint);
         await using var malformed = await RawConnection.ConnectAsync(port.Host.EndPoint);
         await slow.SendAsync([0x16, 0x03, 0x01, 0x02, 0x00, 0x01]);
@@ -85,8 +86,9 @@ public sealed class PortTlsTests
         using var client = port.CreateClient(HttpVersion.Version20);
         Assert.Equal("HTTP/2 https", await client.GetStringAsync("/version", Stop));
 
-        await slow.ReadToEndAsync();
         await malformed.ReadToEndAsync();
+        time.Advance(new SharedPortLimits().FirstBytesTimeout);
+        await slow.ReadToEndAsync();
         await port.Host.WaitForSilentConnectionsAsync(0);
         Assert.Single(port.Logs.Warnings);
         Assert.Empty(port.Host.Logs.Warnings);

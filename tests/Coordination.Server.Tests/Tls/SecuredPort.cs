@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Security;
 using Coordination.EmbeddedNodes;
 using Coordination.Processes;
-using Coordination.Server.Listening.Ports;
 using Coordination.Server.Tests.Listening.Hosting;
 using Coordination.Server.Tls;
 using Microsoft.Extensions.Logging;
@@ -39,10 +38,10 @@ internal sealed class SecuredPort : IAsyncDisposable
     /// <param name="configure">Changes the settings.</param>
     /// <param name="isForMembers">Whether it is a peer port.</param>
     /// <param name="servesPlain">Whether it also serves http.</param>
-    /// <param name="limits">The limits for silent connections.</param>
+    /// <param name="time">The clock that limits handshakes; null for the real one.</param>
     public static async Task<SecuredPort> StartAsync(
         Func<TlsOptions, TestCertificateAuthority, TlsOptions>? configure = null, bool isForMembers = false, bool servesPlain = false,
-        SharedPortLimits? limits = null)
+        TimeProvider? time = null)
     {
         var authority = new TestCertificateAuthority();
         var server = authority.IssueServer();
@@ -55,8 +54,7 @@ internal sealed class SecuredPort : IAsyncDisposable
             isForMembers ? "peer" : "client", meter.CreateCounter<long>("rejected"), TimeProvider.System,
             loggers.CreateLogger<TlsRejections>());
         var tls = new PortTls(options, new PortCertificates(options, TlsFlags.Client), rejections, isForMembers);
-        var host = await PortHost.StartAsync(
-            new PortHost.Setup { Tls = tls, ServesPlain = servesPlain, PortLimits = limits ?? new SharedPortLimits() });
+        var host = await PortHost.StartAsync(new PortHost.Setup { Tls = tls, ServesPlain = servesPlain, Time = time });
         return new SecuredPort(authority, loggers, logs, host, meter);
     }
 

@@ -1,3 +1,4 @@
+using Coordination.Client;
 using Coordination.Processes;
 using Coordination.Server.Tests.Hosting;
 
@@ -32,6 +33,17 @@ public sealed class SecuredProgram : IAsyncLifetime
             $"--trusted-ca-file={Authority.CertificateFile}", $"--client-crl-file={Authority.WriteRevocationList()}",
             $"--listen-peer-urls={_ports.PeerUrl.OriginalString}", $"--initial-advertise-peer-urls={_ports.PeerUrl.OriginalString}");
         await _program.Ready;
+    }
+
+    public CoordinationClient Connect(TestCertificate certificate, TimeSpan? timeout = null)
+    {
+        var options = new CoordinationClientOptions
+        {
+            Tls = Authority.ClientOptions(certificate),
+            RequestTimeout = timeout ?? TimeSpan.FromSeconds(20),
+        };
+        options.Endpoints.Add(new Uri(Url));
+        return new CoordinationClient(options);
     }
 
     public async ValueTask DisposeAsync()
