@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Coordination.EmbeddedNodes;
 using Grpc.Core;
 using static Coordination.EmbeddedNodes.PartitionClient;
@@ -94,8 +95,11 @@ public sealed class ClusterAccessTests : IAsyncLifetime
         const int Changes = 100;
         var token = await Administration.AddAsync("user", "a/", "c");
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        var succeeded = new ConcurrentDictionary<string, bool>();
         Task<int>[] writers = [.. Names.Select(name => WriteAsync(name, "a/")), .. Names.Select(name => WriteAsync(name, "b/"))];
-        for (var i = 0; i < Changes; i++)
+
+        // On a busy machine, the changes can be over before the first request of a writer is.
+        for (var i = 0; i < Changes || (succeeded.Count < writers.Length && !writers.Any(static writer => writer.IsCompleted)); i++)
         {
             await Administration.GrantAsync("user", $"x/{i}", "");
         }
@@ -114,6 +118,7 @@ public sealed class ClusterAccessTests : IAsyncLifetime
                     await client.PutAsync($"{prefix}{name}");
                     await client.RangeAsync($"{prefix}{name}");
                     written++;
+                    succeeded[$"{prefix}{name}"] = true;
                 }
                 catch (RpcException late) when (late.Status.Detail == "etcdserver: request timed out")
                 {

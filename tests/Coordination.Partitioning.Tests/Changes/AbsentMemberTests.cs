@@ -1,6 +1,5 @@
 using Coordination.EmbeddedNodes;
 using Coordination.Partitioning.Members;
-using Grpc.Core;
 
 namespace Coordination.Partitioning.Tests.Changes;
 
@@ -21,13 +20,14 @@ public sealed class AbsentMemberTests
         await client.PutAsync("b/1");
 
         await cluster.StopAsync(holders[0]);
-        await RemoveAsync(cluster, holders[1], asked: holders[2]);
+        await BusyCluster.BeginAsync(() => cluster.RemoveAsync(holders[1], asked: holders[2]));
+        await cluster[holders[1]].Failed.WaitAsync(TimeSpan.FromSeconds(60), Token);
 
-        await client.PutAsync("b/2");
+        await BusyCluster.RepeatAsync(() => client.PutAsync("b/2"));
         Assert.Equal("b/1 b/2", await client.KeysAsync("b/", "b0"));
         Assert.IsType<MemberRemovedException>(await cluster[holders[1]].Failed.WaitAsync(TimeSpan.FromSeconds(60), Token));
         await cluster.StartAsync(holders[0]);
-        await client.PutAsync("b/3");
+        await BusyCluster.RepeatAsync(() => client.PutAsync("b/3"));
     }
 
     [Fact]
@@ -52,19 +52,5 @@ public sealed class AbsentMemberTests
         Assert.Equal(4, everywhere.Replicas.Count);
         Assert.NotEqual(id, everywhere.PreferredLeaderId);
         await client.PutAsync("f/1");
-    }
-
-    private static async Task RemoveAsync(EmbeddedCluster cluster, string removed, string asked)
-    {
-        try
-        {
-            await cluster.RemoveAsync(removed, asked);
-        }
-        catch (RpcException later) when (later.Status.Detail.EndsWith("and continues", StringComparison.Ordinal))
-        {
-            // The member leaves in the background.
-        }
-
-        await cluster[removed].Failed.WaitAsync(TimeSpan.FromSeconds(60), Token);
     }
 }

@@ -20,15 +20,19 @@ public sealed class LostPartitionTests
         await using var cluster = await EmbeddedCluster.StartAsync(members: 5);
         (var last, var lost) = await LoseMajorityAsync(cluster);
         var client = new PartitionClient(cluster.Channel(last));
-        var lease = await client.GrantAsync(1000);
         var asked = new PartitionClient(cluster.Channel(cluster.Names.First(name => name != last && !lost.Contains(name))));
 
-        // Its log has this write, but nobody knows whether a majority had it.
+        // Its log has this write, but nobody knows whether a majority had it. If the other members took seconds to stop, the leader
+        // has stepped down before the write.
+        var replica = await cluster.ReplicaAsync(last, 1);
+        var end = await replica.FindLogEndAsync();
         await Assert.ThrowsAsync<RpcException>(() => client.PutAsync("b/last"));
+        var logged = await replica.FindLogEndAsync() == end ? "" : " b/last";
+        var lease = await client.GrantAsync(1000);
         var repaired = await asked.RepairAsync(1);
 
         Assert.Equal(2u, repaired.Id);
-        Assert.Equal("b/1 b/2 b/last b/leased", await asked.KeysAsync("b/", "b0"));
+        Assert.Equal($"b/1 b/2{logged} b/leased", await asked.KeysAsync("b/", "b0"));
         Assert.Equal("value", (await client.RangeAsync("b/1")).Kvs[0].Value.ToStringUtf8());
         Assert.True((await client.PutAsync("b/3", lease: lease)).Header.Revision > 1_000_000_000);
         Assert.Null(cluster[last].Foundation.Store.Find(1));
@@ -37,21 +41,21 @@ public sealed class LostPartitionTests
         await Task.WhenAll(lost.Select(cluster.StartAsync));
         foreach (var name in lost)
         {
-            Assert.Equal("b/1 b/2 b/3 b/last b/leased", await new PartitionClient(cluster.Channel(name)).KeysAsync("b/", "b0"));
+            Assert.Equal($"b/1 b/2 b/3{logged} b/leased", await new PartitionClient(cluster.Channel(name)).KeysAsync("b/", "b0"));
         }
 
         foreach (var name in lost)
         {
-            await new PartitionClient(cluster.Channel(name)).PutAsync("b/by-" + name);
+            await BusyCluster.RepeatAsync(() => new PartitionClient(cluster.Channel(name)).PutAsync("b/by-" + name));
             await UntilAsync(() => Task.FromResult(cluster[name].Foundation.Store.Find(1) is null));
         }
 
         await client.RevokeAsync(lease);
-        Assert.Equal("b/1 b/2 b/by-" + string.Join(" b/by-", lost.Order()) + " b/last b/leased", await asked.KeysAsync("b/", "b0"));
+        Assert.Equal("b/1 b/2 b/by-" + string.Join(" b/by-", lost.Order()) + $"{logged} b/leased", await asked.KeysAsync("b/", "b0"));
         await UntilAsync(() => Task.FromResult(
             cluster[last].Foundation.Partitions.Current.Find(2) is { Replicas.Count: 3, IsChanging: false }));
         await client.DeleteAsync("b/", "b0");
-        await client.DropAsync(2);
+        await BusyCluster.DropAsync(client, 2);
         await client.TxnAsync(Put("a"), Put("b/1"));
     }
 
@@ -112,7 +116,7 @@ public sealed class LostPartitionTests
         (var last, var lost) = await LoseMajorityAsync(cluster);
         var client = new PartitionClient(cluster.Channel(last));
 
-        await client.DropAsync(1, force: true);
+        await BusyCluster.DropAsync(client, 1, force: true);
         await client.TxnAsync(Put("a"), Put("b/new"));
         await Task.WhenAll(lost.Select(cluster.StartAsync));
 

@@ -112,11 +112,14 @@ public sealed class MovingKeysTests : IAsyncLifetime
     public async Task A_lease_that_expires_takes_its_keys_in_all_partitions_along()
     {
         await Client.CreateAsync("b/");
-        var lease = await Client.GrantAsync(3);
+        var lease = await Client.GrantAsync(1000);
         await Client.PutAsync("a", lease: lease);
         await Client.PutAsync("b/1", lease: lease);
         await Client.PutAsync("b/c/1", lease: lease);
         await Client.PutAsync("stays");
+
+        // Its last three seconds begin only now, so that it cannot expire before it has its keys.
+        Node.Node.ShortenLease(lease, TimeSpan.FromSeconds(997));
         await Client.CreateAsync("b/c/");
         await UntilAsync(async () => await Client.KeysAsync("\0", "\0") == "stays");
     }

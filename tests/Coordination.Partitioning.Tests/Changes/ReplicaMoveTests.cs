@@ -72,7 +72,7 @@ public sealed class ReplicaMoveTests
 
         await UntilAsync(async () => await FindAsync(client, created.Id) is { LeavingMemberIds.Count: 0 } partition
             && partition.Replicas.All(replica => replica.MemberId != member && replica.Role is Role.Leader or Role.Follower));
-        await client.PutAsync("b/2", "after");
+        await BusyCluster.RepeatAsync(() => client.PutAsync("b/2", "after"));
         await cluster.StartAsync(lost);
         await UntilAsync(() => Task.FromResult(cluster[lost].Foundation.Store.Find(created.Id) is null));
         Assert.Equal("b/1 b/2", await new PartitionClient(cluster.Channel(lost)).KeysAsync("b/", "b0"));

@@ -97,10 +97,11 @@ public sealed class CorruptionChecksTests
 
     private static async Task PutAndCompactAsync(EmbeddedCluster cluster, int number)
     {
-        var put = await PutAsync(cluster, number);
+        var revision = 0L;
+        await BusyCluster.RepeatAsync(async () => revision = (await PutAsync(cluster, number)).Header.Revision);
         if (number % 100 == 99)
         {
-            var compaction = new CompactionRequest { Revision = put.Header.Revision - 10 };
+            var compaction = new CompactionRequest { Revision = revision - 10 };
             await new KV.KVClient(cluster.Channel("n1")).CompactAsync(compaction, cancellationToken: Token);
         }
     }

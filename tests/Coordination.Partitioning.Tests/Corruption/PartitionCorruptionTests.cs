@@ -115,16 +115,16 @@ public sealed class PartitionCorruptionTests
         var moved = await client.CreateAsync("b/", 2);
         ulong[] members = [.. moved.Replicas.Select(static replica => replica.MemberId)];
         var free = cluster.Nodes.Select(static node => node.MemberId).Except(members).Single();
-        await client.MoveReplicaAsync(moved.Id, members[0], free);
+        await BusyCluster.BeginAsync(() => client.MoveReplicaAsync(moved.Id, members[0], free));
         var left = cluster.Nodes.Single(node => node.MemberId == members[0]);
         await Polling.UntilAsync(() => Task.FromResult(left.Foundation.Store.Find(moved.Id) is null), Token);
-        await client.DropAsync((await client.CreateAsync("c/")).Id);
+        await BusyCluster.DropAsync(client, (await client.CreateAsync("c/")).Id);
     }
 
     private static async Task PutAndCompactAsync(EmbeddedCluster cluster, PartitionClient client, int number)
     {
         var folder = (number % 3) switch { 0 => "a/", 1 => "b/", _ => string.Empty };
-        await client.PutAsync($"{folder}{number % 20}", $"v{number}");
+        await BusyCluster.RepeatAsync(() => client.PutAsync($"{folder}{number % 20}", $"v{number}"));
         if (number % 30 == 29)
         {
             foreach (var leader in cluster.Nodes.SelectMany(static node => node.Foundation.Store.Partitions)

@@ -89,7 +89,7 @@ public sealed class MembershipTests
         {
             var removed = cluster.Names.Where(name => name != asked).MaxBy(name => cluster[name].Foundation.Store.Default.IsLeader)!;
             served = cluster.Names.First(name => name != removed);
-            await cluster.RemoveAsync(removed, asked: served);
+            await BusyCluster.BeginAsync(() => cluster.RemoveAsync(removed, asked: served));
             Assert.IsType<MemberRemovedException>(await cluster[removed].Failed.WaitAsync(TimeSpan.FromSeconds(60), Token));
             await cluster.ForgetAsync(removed);
         }
@@ -144,7 +144,8 @@ public sealed class MembershipTests
     {
         key ??= Key;
         var written = 0;
-        while (!ending.IsCancellationRequested)
+        var isKnown = true;
+        while (!ending.IsCancellationRequested || !isKnown)
         {
             var next = new TxnRequest
             {
@@ -159,11 +160,13 @@ public sealed class MembershipTests
             {
                 var response = await client().TxnAsync(next, deadline: DateTime.UtcNow.AddSeconds(10), cancellationToken: Token);
                 written = response.Succeeded ? written + 1 : (int)response.Responses[0].ResponseRange.Kvs[0].Version;
+                isKnown = true;
             }
             catch (RpcException failure) when (
                 failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Cancelled)
             {
                 // The leader or the member has changed. The condition shows whether the write was applied.
+                isKnown = false;
             }
         }
 

@@ -39,8 +39,8 @@ public sealed class WitnessTests
         var leader = cluster["n1"].Foundation.Store.Default.IsLeader ? "n1" : "n2";
         var rest = leader == "n1" ? "n2" : "n1";
         await cluster.StopAsync(leader);
-        await PutAsync(cluster, rest, "b");
-        await PutAsync(cluster, rest, "p/b");
+        await BusyCluster.RepeatAsync(() => PutAsync(cluster, rest, "b"));
+        await BusyCluster.RepeatAsync(() => PutAsync(cluster, rest, "p/b"));
     }
 
     [Fact]
@@ -57,8 +57,8 @@ public sealed class WitnessTests
         await Polling.UntilAsync(
             () => Task.FromResult(cluster["n1"].Foundation.Partitions.Current.Find(partition.Id) is { IsChanging: false }), Token);
         await cluster.StopAsync("n2");
-        await PutAsync(cluster, "n1", "a");
-        await PutAsync(cluster, "n1", "p/a");
+        await BusyCluster.RepeatAsync(() => PutAsync(cluster, "n1", "a"));
+        await BusyCluster.RepeatAsync(() => PutAsync(cluster, "n1", "p/a"));
         var members = new Protocol.Etcd.Cluster.ClusterClient(cluster.Channel("n1"));
         var list = await members.MemberListAsync(new MemberListRequest(), cancellationToken: Token);
         var lost = list.Members.Single(static member => member.Name == "n2").ID;
@@ -66,7 +66,7 @@ public sealed class WitnessTests
         var last = await Assert.ThrowsAsync<RpcException>(() => members.MemberRemoveAsync(
             new MemberRemoveRequest { ID = cluster["n1"].MemberId }, cancellationToken: Token).ResponseAsync);
         Assert.Contains("the witness has none", last.Status.Detail, StringComparison.Ordinal);
-        await PutAsync(cluster, "n1", "b");
+        await BusyCluster.RepeatAsync(() => PutAsync(cluster, "n1", "b"));
     }
 
     [Fact]

@@ -38,7 +38,7 @@ public sealed class ClusterPartitionsTests
             StatusCode.FailedPrecondition, "coordination: partition 1 is not empty: it has 3 keys",
             () => Client(cluster, names[1]).DropAsync(1));
         await Client(cluster, names[1]).DeleteAsync("b/", "b0");
-        await Client(cluster, names[1]).DropAsync(1);
+        await BusyCluster.DropAsync(Client(cluster, names[1]), 1);
         await Client(cluster, names[2]).TxnAsync(Put("a"), Put("b/1"));
     }
 
@@ -69,7 +69,10 @@ public sealed class ClusterPartitionsTests
         var first = (await Client(cluster, names[0]).ListAsync())[1];
         var target = first.Replicas.First(replica => replica.MemberId != first.PreferredLeaderId).MemberId;
         await Client(cluster, names[0]).MoveLeaderAsync(1, target);
-        var moved = (await Client(cluster, names[1]).ListAsync())[1];
+
+        // A member lists its own copy of the map, which can be behind.
+        await UntilAsync(async () => (await Client(cluster, names[1]).ListAsync())[1].PreferredLeaderId == target);
+        var moved = await FindLedAsync(cluster, names[1]);
         Assert.Equal(target, moved.PreferredLeaderId);
         Assert.Equal(target, Assert.Single(moved.Replicas, static replica => replica.Role == Role.Leader).MemberId);
     }
@@ -88,7 +91,7 @@ public sealed class ClusterPartitionsTests
         {
             var leader = cluster[names[target]].MemberId;
             await Client(cluster, names[asked]).MoveLeaderAsync(1, leader);
-            var moved = (await Client(cluster, names[asked]).ListAsync())[1];
+            var moved = await FindLedAsync(cluster, names[asked]);
             Assert.Equal(leader, Assert.Single(moved.Replicas, static replica => replica.Role == Role.Leader).MemberId);
         }
 
@@ -131,6 +134,18 @@ public sealed class ClusterPartitionsTests
     }
 
     private static PartitionClient Client(EmbeddedCluster cluster, string name) => new(cluster.Channel(name));
+
+    /// <summary>Returns partition 1 with its leader. A list lacks the role of a member that has stalled for a second.</summary>
+    private static async Task<Partition> FindLedAsync(EmbeddedCluster cluster, string asked)
+    {
+        Partition? partition = null;
+        await UntilAsync(async () =>
+        {
+            partition = (await Client(cluster, asked).ListAsync())[1];
+            return partition.Replicas.Any(static replica => replica.Role == Role.Leader);
+        });
+        return partition!;
+    }
 
     private static async Task<bool> AreSpreadAsync(EmbeddedCluster cluster, string asked)
     {
