@@ -48,6 +48,10 @@ internal sealed class TestMember : IAsyncDisposable
         Cluster = new ClusterId(0xC1),
         Member = new MemberId(id),
         AcceptsDirectConnections = true,
+
+        // With the default timeouts, a stall of the test program breaks connections, and messages are lost.
+        PingTimeout = Patience.Limit,
+        HandshakeTimeout = Patience.Limit,
     };
 
     public static Task<TestMember> StartAsync(ulong id) => StartAsync(Options(id));

@@ -26,7 +26,8 @@ public sealed class ForwardTests
     [InlineData(true, true)]
     public async Task Requests_take_gRPC_if_the_peer_or_a_proxy_accepts_no_other_connection(bool isAnnounced, bool onlyHttp)
     {
-        await using var a = await TestMember.StartAsync(1);
+        // A port that only serves HTTP does not answer the greeting, so the direct connection ends by the timeout.
+        await using var a = await TestMember.StartAsync(TestMember.Options(1) with { HandshakeTimeout = TimeSpan.FromSeconds(2) });
         await using var b = await TestMember.StartAsync(TestMember.Options(2) with { AcceptsDirectConnections = isAnnounced });
         b.OnlyHttp = onlyHttp;
         await a.ConnectAsync(b.Id, b.Url);

@@ -36,7 +36,8 @@ public sealed class PeerLinkTests
     [InlineData(true, true)]
     public async Task Messages_take_gRPC_if_the_peer_or_a_proxy_accepts_no_other_connection(bool isAnnounced, bool onlyHttp)
     {
-        await using var a = await TestMember.StartAsync(1);
+        // A port that only serves HTTP does not answer the greeting, so the direct connection ends by the timeout.
+        await using var a = await TestMember.StartAsync(TestMember.Options(1) with { HandshakeTimeout = TimeSpan.FromSeconds(2) });
         await using var b = await TestMember.StartAsync(TestMember.Options(2) with { AcceptsDirectConnections = isAnnounced });
         b.OnlyHttp = onlyHttp;
         await a.ConnectAsync(b.Id, b.Url);
@@ -49,7 +50,7 @@ public sealed class PeerLinkTests
     [Fact]
     public async Task Waiting_messages_form_one_batch()
     {
-        await using var a = await TestMember.StartAsync(TestMember.Options(1) with { HandshakeTimeout = Patience.Limit });
+        await using var a = await TestMember.StartAsync(1);
         await using var b = await TestMember.StartAsync(2);
         await using var relay = new Relay(b.Url);
         relay.Freeze();
@@ -62,19 +63,16 @@ public sealed class PeerLinkTests
         relay.Thaw();
         await b.Receiver.NextAsync(message => message == Given.Numbered(1000));
 
-        // A batch is counted after its write, which may end after it has arrived. So send two batches, of which at least one is counted.
-        a.Network.Send(b.Id, Partition, Given.Numbered(1001));
-        await b.Receiver.NextAsync(message => message == Given.Numbered(1001));
+        // A batch is counted after its write, which may end after it has arrived.
+        await Patience.UntilAsync(() => a.StatusOf(b.Id) is { MessagesSent: >= 1000, BatchesSent: > 0 });
         var status = a.StatusOf(b.Id);
-        Assert.Equal(status.BatchesSent == 1 ? 1000 : 1001, status.MessagesSent);
-        Assert.InRange(status.BatchesSent, 1, 2);
+        Assert.Equal((1000, 1), (status.MessagesSent, status.BatchesSent));
     }
 
     [Fact]
     public async Task A_batch_ends_soon_after_its_limit()
     {
-        await using var a = await TestMember.StartAsync(
-            TestMember.Options(1) with { HandshakeTimeout = Patience.Limit, BatchBytesMax = 10_000 });
+        await using var a = await TestMember.StartAsync(TestMember.Options(1) with { BatchBytesMax = 10_000 });
         await using var b = await TestMember.StartAsync(2);
         await using var relay = new Relay(b.Url);
         relay.Freeze();
@@ -223,13 +221,17 @@ public sealed class PeerLinkTests
 
         Assert.Contains($"at {nowhere.Url}", line, StringComparison.Ordinal);
         Assert.DoesNotContain("subchannel", line, StringComparison.Ordinal);
+
+        // The failure is counted after it is logged, and before it is reported.
+        await a.Receiver.NextUnreachableAsync();
         Assert.True(a.StatusOf(b).SendFailures > 0);
     }
 
     [Fact]
     public async Task Unresponsive_peer_is_detected()
     {
-        await using var a = await TestMember.StartAsync(1);
+        await using var a = await TestMember.StartAsync(
+            TestMember.Options(1) with { PingTimeout = TimeSpan.FromSeconds(1), HandshakeTimeout = TimeSpan.FromSeconds(2) });
         await using var b = await TestMember.StartAsync(2);
         await using var relay = new Relay(b.Url);
         await a.ConnectAsync(b.Id, relay.Url);

@@ -99,8 +99,17 @@ public sealed class HostileSnapshotTests
         new PeerTransport.PeerTransportClient(channel).SendSnapshot(
             Handshake.Greet(TestMember.Options(1), to), cancellationToken: TestContext.Current.CancellationToken);
 
-    private static Task WriteAsync(AsyncDuplexStreamingCall<SnapshotPart, SnapshotAnswer> call, SnapshotPart part) =>
-        call.RequestStream.WriteAsync(part, TestContext.Current.CancellationToken);
+    private static async Task WriteAsync(AsyncDuplexStreamingCall<SnapshotPart, SnapshotAnswer> call, SnapshotPart part)
+    {
+        try
+        {
+            await call.RequestStream.WriteAsync(part, TestContext.Current.CancellationToken);
+        }
+        catch (RpcException)
+        {
+            // The refusal arrived before the write had ended. The responses have it, too.
+        }
+    }
 
     private static async Task<Status> ReadToEndAsync(AsyncDuplexStreamingCall<SnapshotPart, SnapshotAnswer> call)
     {

@@ -7,6 +7,7 @@ namespace Coordination.Transport.Tests.Snapshots;
 internal sealed class MemorySnapshot(byte[] bytes) : ISnapshotSource
 {
     private readonly List<byte> _arrived = [];
+    private readonly Lock _gate = new();
 
     public byte[] Arrived => [.. _arrived];
 
@@ -25,18 +26,29 @@ internal sealed class MemorySnapshot(byte[] bytes) : ISnapshotSource
 
     public IIncomingSnapshot Open()
     {
-        Resumed.Enqueue(_arrived.Count);
-        return new Transfer(this, _arrived.Count);
+        lock (_gate)
+        {
+            Resumed.Enqueue(_arrived.Count);
+            return new Transfer(this, _arrived.Count, Resumed.Count);
+        }
     }
 
-    private sealed class Transfer(MemorySnapshot snapshot, long resumeAt) : IIncomingSnapshot
+    private sealed class Transfer(MemorySnapshot snapshot, long resumeAt, int number) : IIncomingSnapshot
     {
         public long ResumeAt => resumeAt;
 
         public ValueTask WriteAsync(ReadOnlyMemory<byte> chunk, CancellationToken cancellation)
         {
-            snapshot._arrived.AddRange(chunk.Span);
-            snapshot.LargestChunk = Math.Max(snapshot.LargestChunk, chunk.Length);
+            lock (snapshot._gate)
+            {
+                // A broken transfer can still deliver its last chunk after the next transfer has begun.
+                if (snapshot.Resumed.Count == number)
+                {
+                    snapshot._arrived.AddRange(chunk.Span);
+                    snapshot.LargestChunk = Math.Max(snapshot.LargestChunk, chunk.Length);
+                }
+            }
+
             return ValueTask.CompletedTask;
         }
 
