@@ -165,7 +165,7 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
                 var list = await partitions.ListPartitionsAsync(
                     new ListPartitionsRequest(), cancellationToken: patience.Token);
                 partition = list.Partitions.Single(listed => listed.Id == id);
-                var isAgreed = partition.Replicas.Select(static replica => replica.LeaderId).Distinct().Count() == 1;
+                var isAgreed = partition.Replicas.Select(static replica => replica.LeaderId).Distinct().ToArray() is [not 0];
                 return isAgreed && partition.Replicas.All(static replica => replica.Unreachable.Length == 0);
             },
             patience.Token);
