@@ -115,12 +115,12 @@ public sealed class AccessTests(ConsoleServer server)
         try
         {
             await using var page = await server.OpenAsync("key?name=authored", nodes[0].ClientUrl);
-            await PutAsync(nodes[1], null, "blue");
+            await ConsoleServer.ChangeAsync(nodes[1].ClientUrl, "/v3/kv/put", new { key = Encode("authored"), value = Encode("blue") });
             await page.PressAsync("Show the history");
             await page.WaitForTextAsync("td[data-label=User]", "no user");
             await page.WaitForTextAsync("td[data-label=Address]", "127.0.0.1:");
 
-            await PutAsync(nodes[2], null, "green");
+            await ConsoleServer.ChangeAsync(nodes[2].ClientUrl, "/v3/kv/put", new { key = Encode("authored"), value = Encode("green") });
             await page.WaitForTextAsync("Some authors are unknown, because the audit log of n3 could not be read.");
         }
         finally
@@ -172,7 +172,7 @@ public sealed class AccessTests(ConsoleServer server)
             Cancelled)));
     }
 
-    private static Task PutAsync(CoordinatorNode node, string? user, string value) =>
+    private static Task PutAsync(CoordinatorNode node, string user, string value) =>
         CallAsync(node, "kv/put", $$"""{"key":"{{Encode("authored")}}","value":"{{Encode(value)}}"}""", user);
 
     private static async Task CallAsync(CoordinatorNode node, string path, string body, string? user = null)

@@ -28,7 +28,7 @@ public sealed class AddressTests(ConsoleServer server)
         await WaitForFieldAsync(page, "Dear customer");
         await page.FillAsync("textarea", "Dear Ada");
         await page.PressAsync("Publish");
-        await page.WaitForTextAsync("A new version of mail-templates is in force.");
+        await page.WaitForMessageAsync("A new version of mail-templates is in force.");
         Assert.Equal("Dear Ada", (await templates.FindAsync(cancellationToken: Cancelled))?.Content.ToString());
     }
 
@@ -51,7 +51,7 @@ public sealed class AddressTests(ConsoleServer server)
         await WaitForFieldAsync(page, "1");
         await page.FillAsync("textarea", "4");
         await page.PressAsync("Save");
-        await page.WaitForTextAsync("Saved.");
+        await page.WaitForMessageAsync("Saved.");
         Assert.Equal(("4", "2"), (await ReadAsync("addressed/one"), await ReadAsync("addressed/two")));
     }
 
@@ -59,15 +59,15 @@ public sealed class AddressTests(ConsoleServer server)
     public async Task Question_of_one_page_is_not_answered_on_another()
     {
         var asked = new ConfigurationDocument(server.Client.Root, "config/asked");
-        var other = new ConfigurationDocument(server.Client.Root, "config/unasked");
+        var other = new ConfigurationDocument(server.Client.Root, "config/ignored");
         foreach (var document in new[] { asked, other })
         {
             await document.PublishAsync("first", Cancelled);
             await document.PublishAsync("second", Cancelled);
         }
 
-        await using var page = await server.OpenAsync("config/unasked");
-        await page.WaitForTextAsync("h1", "unasked");
+        await using var page = await server.OpenAsync("config/ignored");
+        await page.WaitForTextAsync("h1", "ignored");
         await page.FollowAsync("config/asked");
         await page.WaitForTextAsync("h1", "asked");
         await page.PressAsync("Roll back to it");
@@ -75,8 +75,8 @@ public sealed class AddressTests(ConsoleServer server)
 
         await page.Tab.EvaluateExpressionAsync("history.back()");
 
-        await page.WaitForTextAsync("h1", "unasked");
-        await page.Tab.WaitForFunctionAsync("() => document.querySelector('.mud-dialog') === null");
+        await page.WaitForTextAsync("h1", "ignored");
+        await page.WaitUntilAsync("document.querySelector('.mud-dialog') === null");
         await page.WaitForTextAsync("Version 2, in force");
         Assert.Equal(2, (await other.FindAsync(cancellationToken: Cancelled))?.Number);
     }
@@ -90,11 +90,11 @@ public sealed class AddressTests(ConsoleServer server)
         await page.FillAsync("#content input", "typed/");
         await page.WaitForTextAsync(".entry", "one");
 
-        await page.Tab.Keyboard.TypeAsync("tw");
+        await page.Tab.Keyboard.SendCharacterAsync("tw");
 
-        await page.Tab.WaitForFunctionAsync("() => location.search === '?prefix=typed%2Ftw'");
-        await page.Tab.WaitForFunctionAsync(
-            "() => [...document.querySelectorAll('.entry')].map(entry => entry.innerText.trim()).join() === 'two'");
+        await page.WaitUntilAsync("location.search === '?prefix=typed%2Ftw'");
+        await page.WaitUntilAsync(
+            "[...document.querySelectorAll('.entry')].map(entry => entry.innerText.trim()).join() === 'two'");
         Assert.Equal("typed/tw", await page.Tab.EvaluateExpressionAsync<string>("document.activeElement.value"));
     }
 

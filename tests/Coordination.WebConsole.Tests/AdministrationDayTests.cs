@@ -74,7 +74,7 @@ public sealed class AdministrationDayTests(ConsoleServer server)
     {
         await page.FollowAsync("users");
         await AnswerAsync(page, "Turn users on", "Turn on", "one", "two");
-        await page.WaitForTextAsync("The passwords differ. Nothing was changed.");
+        await page.WaitForMessageAsync("The passwords differ. Nothing was changed.");
         await AnswerAsync(page, "Turn users on", "Turn on", "one", "one");
         await page.WaitForTextAsync("button", "Sign out");
         await page.WaitForTextAsync("td[data-label=User]", "root");
@@ -91,7 +91,7 @@ public sealed class AdministrationDayTests(ConsoleServer server)
         await page.Tab.EvaluateExpressionAsync("document.querySelector('tbody tr .row-actions button').click()");
         await page.WaitForTextAsync(".mud-dialog", "Add a role to ada");
         await FillDialogAsync(page, "Add", "web");
-        await page.WaitForTextAsync("ada has the role web.");
+        await page.WaitForMessageAsync("ada has the role web.");
     }
 
     private static async Task AnswerAsync(ConsolePage page, string button, string action, params string[] texts)
@@ -102,21 +102,12 @@ public sealed class AdministrationDayTests(ConsoleServer server)
 
     private static async Task FillDialogAsync(ConsolePage page, string action, params string[] texts)
     {
-        await page.Tab.WaitForSelectorAsync("#fields input");
         for (var field = 0; field < texts.Length; field++)
         {
-            await page.Tab.EvaluateFunctionAsync(
-                """
-                (field, text) => {
-                    const input = document.querySelectorAll("#fields input")[field];
-                    input.value = text;
-                    input.dispatchEvent(new Event("input", { bubbles: true }));
-                }
-                """,
-                field, texts[field]);
+            await page.FillAsync($"#fields > :nth-child({field + 1}) input", texts[field]);
         }
 
         await page.PressAsync(action);
-        await page.Tab.WaitForFunctionAsync("() => document.querySelector('.mud-dialog') === null");
+        await page.WaitUntilAsync("document.querySelector('.mud-dialog') === null");
     }
 }

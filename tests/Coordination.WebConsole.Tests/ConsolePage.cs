@@ -1,5 +1,5 @@
+using System.Collections.Concurrent;
 using PuppeteerSharp;
-using PuppeteerSharp.Input;
 
 namespace Coordination.WebConsole.Tests;
 
@@ -13,9 +13,17 @@ public sealed class ConsolePage : IAsyncDisposable
 
     private const string NowhereTitle = "This page does not exist";
 
+    /// <summary>Begins a new list of the messages that the page shows. Messages disappear, so a slow test could miss them.</summary>
+    private const string NoteMessages = """
+        window.messages = new Set();
+        window.noting ??= new MutationObserver(() =>
+            document.querySelectorAll(".mud-snackbar").forEach(message => messages.add(message.textContent)));
+        noting.observe(document.body, { childList: true, subtree: true });
+        """;
+
     private readonly IBrowserContext _context;
     private readonly Action<ConsolePage>? _unused;
-    private readonly List<string> _errors = [];
+    private readonly ConcurrentQueue<string> _errors = new();
     private volatile TaskCompletionSource<DialogType>? _refused;
 
     /// <summary>Shows pages in a tab.</summary>
@@ -34,10 +42,10 @@ public sealed class ConsolePage : IAsyncDisposable
             // The browser also reports refused requests, such as that for an audit log that the server does not have.
             if (message.Message.Type == ConsoleType.Error && !message.Message.Text.StartsWith("Failed to load", StringComparison.Ordinal))
             {
-                _errors.Add(message.Message.Text);
+                _errors.Enqueue(message.Message.Text);
             }
         };
-        Tab.PageError += (_, failure) => _errors.Add(failure.Message);
+        Tab.PageError += (_, failure) => _errors.Enqueue(failure.Message);
         Tab.Dialog += (_, question) => _ = _refused is { } refused ? RefuseAsync(question.Dialog, refused) : question.Dialog.Accept();
     }
 
@@ -50,7 +58,7 @@ public sealed class ConsolePage : IAsyncDisposable
     public bool IsReusable { get; set; } = true;
 
     /// <summary>Gets the errors in the browser's console, such as violations of the content security policy.</summary>
-    public IReadOnlyList<string> Errors => _errors;
+    public IReadOnlyCollection<string> Errors => _errors;
 
     /// <summary>Opens a page, and waits until it has its title.</summary>
     public async Task GoToAsync(Uri address)
@@ -76,18 +84,28 @@ public sealed class ConsolePage : IAsyncDisposable
         "([selector, text]) => [...document.querySelectorAll(selector)].some(element => element.innerText.includes(text))",
         new[] { selector, text }, $"the text '{text}' in {selector}");
 
-    /// <summary>Presses the last button or link with a text. An open dialog comes last.</summary>
-    public async Task PressAsync(string text)
-    {
-        const string Find = """
-            text => [...document.querySelectorAll("button, a")].filter(element =>
-                element.offsetParent !== null && !element.disabled && element.innerText.trim().toLowerCase() === text.toLowerCase()).at(-1)
-            """;
-        await WaitAsync($"text => ({Find})(text) !== undefined", text, $"the button '{text}'");
+    /// <summary>Waits until a change in the history is shown. The page stops its search for older changes after some seconds.</summary>
+    public Task WaitForChangeAsync(string text) => WaitAsync(
+        """
+        text => {
+            [...document.querySelectorAll("button")].find(button => button.innerText.trim() === "Search older changes")?.click();
+            return [...document.querySelectorAll("td")].some(cell => cell.innerText.includes(text));
+        }
+        """,
+        text, $"the change '{text}'");
 
-        // Not with the mouse: dialogs move while they open.
-        await Tab.EvaluateFunctionAsync($"text => ({Find})(text).click()", text);
-    }
+    /// <summary>Waits until the page has shown a message since the last click.</summary>
+    public Task WaitForMessageAsync(string text) =>
+        WaitAsync("text => [...messages].some(message => message.includes(text))", text, $"the message '{text}'");
+
+    /// <summary>Waits until an expression of JavaScript is true.</summary>
+    public Task WaitUntilAsync(string condition) => WaitAsync($"() => {condition}", string.Empty, $"a state with {condition}");
+
+    /// <summary>Presses the last button or link with a text. An open dialog comes last.</summary>
+    public Task PressAsync(string text) => ClickAsync("button, a", text);
+
+    /// <summary>Clicks the first element that CSS selects, or the last one with a text.</summary>
+    public Task ClickAsync(string selector, string? text = null) => UseAsync(selector, text, $"{NoteMessages} element.click();");
 
     /// <summary>Runs a script, and answers the browser's question with no. Returns its kind. Other questions get a yes.</summary>
     public async Task<DialogType> RefuseAfterAsync(string script)
@@ -101,28 +119,18 @@ public sealed class ConsolePage : IAsyncDisposable
     public async Task ChooseAsync(string shown, string chosen)
     {
         await WaitForTextAsync(".mud-select", shown);
-        await Tab.ClickAsync(".mud-select .mud-input-control");
-        await WaitForTextAsync(".mud-list-item", chosen);
-        await Tab.EvaluateFunctionAsync(
-            "text => [...document.querySelectorAll('.mud-list-item')].find(item => item.innerText.trim() === text).click()", chosen);
+        await UseAsync(".mud-select .mud-input-control", null, "element.dispatchEvent(new MouseEvent('mousedown', { bubbles: true }));");
+        await ClickAsync(".mud-list-item", chosen);
     }
 
-    /// <summary>Replaces the text of a field that CSS selects.</summary>
-    public async Task FillAsync(string selector, string text)
-    {
-        await Tab.WaitForSelectorAsync(selector);
-        await Tab.ClickAsync(selector, new ClickOptions { Count = 3 });
-        await Tab.FocusAsync(selector);
-        await Tab.Keyboard.DownAsync("Control");
-        await Tab.Keyboard.PressAsync("a");
-        await Tab.Keyboard.UpAsync("Control");
-        await Tab.Keyboard.TypeAsync(text);
-    }
+    /// <summary>Replaces the text of a field that CSS selects. It is one input, since pages react to pauses between keys.</summary>
+    public Task FillAsync(string selector, string text) =>
+        UseAsync(selector, null, "element.focus(); element.select(); document.execCommand('insertText', false, value);", text);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        if (_unused is null || !IsReusable || _errors.Count > 0)
+        if (_unused is null || !IsReusable || !_errors.IsEmpty)
         {
             await _context.CloseAsync();
             return;
@@ -132,6 +140,24 @@ public sealed class ConsolePage : IAsyncDisposable
         await Tab.EvaluateFunctionAsync("path => Blazor.navigateTo(path)", Nowhere);
         await WaitForTextAsync("h1", NowhereTitle);
         _unused(this);
+    }
+
+    /// <summary>
+    /// Finds an element and runs a script with it in one step, since pages replace their elements. The mouse would miss dialogs, which move
+    /// while they open.
+    /// </summary>
+    private async Task UseAsync(string selector, string? text, string script, string value = "")
+    {
+        const string Find = """
+            ([selector, text]) => [...document.querySelectorAll(selector)].filter(element => element.offsetParent !== null
+                && !element.disabled && (!text || element.innerText.trim().toLowerCase() === text.toLowerCase())).at(text ? -1 : 0)
+            """;
+        string[] wanted = [selector, text ?? string.Empty];
+        var use = $"(wanted, value) => {{ const element = ({Find})(wanted); if (element) {{ {script} }} return Boolean(element); }}";
+        while (!await Tab.EvaluateFunctionAsync<bool>(use, wanted, value))
+        {
+            await WaitAsync($"wanted => ({Find})(wanted) !== undefined", wanted, $"{selector} {text}");
+        }
     }
 
     private async Task RefuseAsync(Dialog question, TaskCompletionSource<DialogType> refused)

@@ -9,6 +9,8 @@ namespace Coordination.WebConsole.Tests;
 /// <summary>One server and one browser for all tests. Each test uses other keys and names.</summary>
 public sealed class ConsoleServer : IAsyncLifetime
 {
+    private const int AttemptsMax = 10;
+
     private static readonly HttpClient Http = new();
 
     private readonly ConcurrentBag<ConsolePage> _unused = [];
@@ -86,10 +88,29 @@ public sealed class ConsoleServer : IAsyncLifetime
         return page;
     }
 
-    /// <summary>Calls the public HTTP API.</summary>
-    public async Task CallAsync(string verb, string path, object? body = null)
+    /// <summary>Calls the public HTTP API of the common server.</summary>
+    public Task CallAsync(string verb, string path, object? body = null) => CallAsync(Url, verb, path, body);
+
+    /// <summary>Makes a change through a member of a cluster, again if an election interrupts it, as on a busy machine.</summary>
+    public static async Task ChangeAsync(Uri member, string path, object body)
     {
-        using var request = new HttpRequestMessage(new HttpMethod(verb), new Uri(Url, path));
+        for (var attempt = 1; ; attempt++)
+        {
+            using var response = await Http.PostAsJsonAsync(new Uri(member, path), body, Cancelled);
+            if (response.IsSuccessStatusCode)
+            {
+                return;
+            }
+
+            var error = await response.Content.ReadAsStringAsync(Cancelled);
+            Assert.True((int)response.StatusCode >= 500 && attempt < AttemptsMax, $"{path}: {error}");
+        }
+    }
+
+    /// <summary>Calls the public HTTP API of a server.</summary>
+    public static async Task CallAsync(Uri server, string verb, string path, object? body = null)
+    {
+        using var request = new HttpRequestMessage(new HttpMethod(verb), new Uri(server, path));
         request.Content = body is null ? null : JsonContent.Create(body);
         using var response = await Http.SendAsync(request, Cancelled);
         Assert.True(response.IsSuccessStatusCode, $"{verb} {path}: {await response.Content.ReadAsStringAsync(Cancelled)}");

@@ -16,8 +16,7 @@ public sealed class DayTests(ConsoleServer server)
 
         await using var page = await server.OpenAsync(string.Empty, node.ClientUrl);
         await page.WaitForTextAsync("[data-concern=bad]", "Proxies rejected route gifts");
-        await page.Tab.WaitForFunctionAsync(
-            "() => { const link = document.querySelector('[data-concern=bad] a'); link?.click(); return link !== null; }");
+        await page.ClickAsync("[data-concern=bad] a[href='services/gifts']");
         await page.WaitForTextAsync("h1", "gifts");
         await page.WaitForTextAsync(
             "[data-concern=bad]", "gifts gets no requests from 1 of 1 proxy: its route was rejected: requests for /shop belong to the");

@@ -15,9 +15,9 @@ public sealed class KeyTests(ConsoleServer server)
 
         await page.FillAsync("#contains", "timeout");
 
-        await page.Tab.WaitForFunctionAsync("() => location.search === '?prefix=searched%2F&contains=timeout'");
-        await page.Tab.WaitForFunctionAsync(
-            "() => [...document.querySelectorAll('.entry')].map(entry => entry.innerText.trim()).join() === 'a/b/Read-Timeout'");
+        await page.WaitUntilAsync("location.search === '?prefix=searched%2F&contains=timeout'");
+        await page.WaitUntilAsync(
+            "[...document.querySelectorAll('.entry')].map(entry => entry.innerText.trim()).join() === 'a/b/Read-Timeout'");
         await page.Tab.WaitForSelectorAsync("td [aria-label='Copy the key']");
     }
 
@@ -32,7 +32,7 @@ public sealed class KeyTests(ConsoleServer server)
         await page.WaitForTextAsync("These are the first 16 KiB of 1015.6 KiB.");
         Assert.Equal(lines[..16_384], await page.Tab.EvaluateExpressionAsync<string>("document.querySelector('pre.value').textContent"));
         await page.PressAsync("Show all");
-        await page.Tab.WaitForFunctionAsync("() => document.querySelector('pre.value')?.textContent.endsWith('the end')");
+        await page.WaitUntilAsync("document.querySelector('pre.value')?.textContent.endsWith('the end')");
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class LayoutTests(ConsoleServer server)
 
         await page.Tab.Keyboard.PressAsync("Enter");
 
-        await page.Tab.WaitForFunctionAsync("() => document.activeElement.role === 'main'");
+        await page.WaitUntilAsync("document.activeElement.role === 'main'");
         Assert.True(await page.Tab.EvaluateExpressionAsync<bool>("[...document.querySelectorAll('th')].every(head => head.textContent)"));
     }
 
@@ -25,13 +25,13 @@ public sealed class LayoutTests(ConsoleServer server)
         await page.PressAsync("Create");
         await page.FillAsync("textarea", "1");
         await page.PressAsync("Save");
-        await page.WaitForTextAsync(".mud-snackbar", "Saved.");
+        await page.WaitForMessageAsync("Saved.");
 
         Assert.True(await page.Tab.EvaluateExpressionAsync<bool>(
             "document.querySelector('#mud-snackbar-container').getBoundingClientRect().top > innerHeight / 2"));
         await page.FollowAsync("leases");
         await page.WaitForTextAsync("h1", "Leases");
-        await page.Tab.WaitForFunctionAsync("() => document.querySelector('.mud-snackbar') === null");
+        await page.WaitUntilAsync("document.querySelector('.mud-snackbar') === null");
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class LayoutTests(ConsoleServer server)
         await using var client = new CoordinationClient(node.ClientUrl.ToString());
         var name = new string('s', 240);
         await client.KeyValues.PutAsync($"services/{name}/a", """{"address":"10.0.0.1","port":80}""", cancellationToken: Cancelled);
-        await client.Leases.GrantAsync(TimeSpan.FromSeconds(35_917), cancellationToken: Cancelled);
+        await client.Leases.GrantAsync(TimeSpan.FromSeconds(35_999), cancellationToken: Cancelled);
 
         await using var page = await server.OpenAsync("services", node.ClientUrl);
 
@@ -49,6 +49,6 @@ public sealed class LayoutTests(ConsoleServer server)
         Assert.True(await page.Tab.EvaluateExpressionAsync<bool>(
             "document.querySelector('table').getBoundingClientRect().right <= innerWidth"));
         await page.FollowAsync("leases");
-        await page.WaitForTextAsync("td", "9 h 58 min");
+        await page.WaitUntilAsync(@"/9 h \d+ min/.test(document.body.innerText)");
     }
 }

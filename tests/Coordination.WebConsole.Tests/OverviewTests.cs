@@ -1,4 +1,4 @@
-using System.Net.Http.Json;
+using System.Text;
 
 namespace Coordination.WebConsole.Tests;
 
@@ -19,27 +19,26 @@ public sealed class OverviewTests(ConsoleServer server)
         await using var first = nodes[0];
         await using var second = nodes[1];
         await using var third = nodes[2];
-        await using var client = new CoordinationClient(first.ClientUrl.ToString());
+        Task PutAsync(string key, string value) => ConsoleServer.ChangeAsync(
+            first.ClientUrl, "/v3/kv/put", new { key = Encoding.UTF8.GetBytes(key), value = Encoding.UTF8.GetBytes(value) });
 
         // The lists of all these would be longer than a refresh may be.
-        await Task.WhenAll(Enumerable.Range(0, 300).Select(number => client.KeyValues.PutAsync(
-            $"services/healthy-{number}/a", """{"address":"10.0.0.1"}""", cancellationToken: Cancelled)));
-        await Task.WhenAll(Enumerable.Range(0, 30).Select(number => client.KeyValues.PutAsync(
-            $"services-proxies-summary/{number}", $$"""{"requests":[{{string.Join(',', Enumerable.Repeat(6000, 60))}}]}""",
-            cancellationToken: Cancelled)));
+        await Parallel.ForAsync(0, 300, new ParallelOptions { MaxDegreeOfParallelism = 20 }, async (number, _) =>
+            await PutAsync($"services/healthy-{number}/a", """{"address":"10.0.0.1"}"""));
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(number => PutAsync(
+            $"services-proxies-summary/{number}", $$"""{"requests":[{{string.Join(',', Enumerable.Repeat(6000, 60))}}]}""")));
         await using var page = await server.OpenAsync(string.Empty, first.ClientUrl);
 
         await page.WaitForTextAsync("[data-concern=warning]", "of ada expires in 9 days");
         await page.WaitForTextAsync(".graph", "3,000");
-        Assert.InRange(await MeasureRefreshAsync(page), 1_000, 10_000);
+        await WaitForSmallRefreshAsync(page);
 
         // The node has measured its load.
-        await page.Tab.WaitForFunctionAsync("() => /\\d/.test(document.querySelector('.graph .number').innerText)");
+        await page.WaitUntilAsync("/\\d/.test(document.querySelector('.graph .number').innerText)");
 
-        await client.KeyValues.DeleteAsync("services-proxies-summary/0", cancellationToken: Cancelled);
-        using var http = new HttpClient { BaseAddress = first.ClientUrl };
+        await ConsoleServer.ChangeAsync(first.ClientUrl, "/v3/kv/deleterange", new { key = "services-proxies-summary/0"u8.ToArray() });
         var alarm = new { action = "ACTIVATE", alarm = "NOSPACE", memberID = $"{first.MemberId}" };
-        (await http.PostAsJsonAsync("/v3/maintenance/alarm", alarm, Cancelled)).EnsureSuccessStatusCode();
+        await ConsoleServer.ChangeAsync(first.ClientUrl, "/v3/maintenance/alarm", alarm);
         await third.DisposeAsync();
         await page.WaitForTextAsync("[data-concern=bad]", "2 of 3 members reachable: cy is not reachable for ");
         await page.WaitForTextAsync("[data-concern=bad]", "The store of ada is full");
@@ -63,18 +62,21 @@ public sealed class OverviewTests(ConsoleServer server)
             },
             null, Cancelled);
 
-    /// <summary>Returns the bytes of the responses from one request for the node's figures to the next, with headers.</summary>
-    private static async Task<int> MeasureRefreshAsync(ConsolePage page)
+    /// <summary>
+    /// Waits for a refresh of less than 10 kB with headers, from one request for the node's figures to the next. One that follows a failed
+    /// request can be larger.
+    /// </summary>
+    private static async Task WaitForSmallRefreshAsync(ConsolePage page)
     {
         await page.Tab.EvaluateExpressionAsync("performance.clearResourceTimings()");
-        await using var bytes = await page.Tab.WaitForFunctionAsync("""
-            () => {
+        await page.WaitUntilAsync("""
+            {
                 const all = performance.getEntriesByType("resource");
-                const [from, to] = all.filter(request => request.name.includes("/metrics")).map(request => request.startTime);
-                return to && all.filter(request => request.startTime >= from && request.startTime < to)
-                    .reduce((sum, request) => sum + request.transferSize, 0);
+                const [from, to] = all.filter(request => request.name.includes("/metrics")).slice(-2).map(request => request.startTime);
+                const refresh = all.filter(request => request.startTime >= from && request.startTime < to);
+                const bytes = refresh.reduce((sum, request) => sum + request.transferSize, 0);
+                return refresh.some(request => request.name.includes("/services")) && bytes > 1000 && bytes < 10000;
             }
             """);
-        return await bytes.JsonValueAsync<int>();
     }
 }

@@ -49,10 +49,11 @@ public sealed class PageTests(ConsoleServer server)
     [Fact]
     public async Task Pages_fit_a_phone_and_a_desk_without_errors()
     {
-        await FillAsync();
+        // Lists have pages, so the leases and keys of other tests could hide those of this one.
+        await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);
+        await FillAsync(node.ClientUrl);
         var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "../../../console")).FullName;
-        await using var page = await server.OpenAsync(string.Empty);
-        page.IsReusable = false;
+        await using var page = await server.OpenAsync(string.Empty, node.ClientUrl);
         var requests = new ConcurrentQueue<string>();
         page.Tab.Request += (_, request) => requests.Enqueue(request.Request.Url);
 
@@ -66,13 +67,12 @@ public sealed class PageTests(ConsoleServer server)
 
             await ShowAsync(page, "dark", 375, 740);
             await page.WaitForTextAsync(text);
+            await page.WaitUntilAsync("document.documentElement.scrollWidth <= 375");
             await page.Tab.ScreenshotAsync(Path.Combine(folder, $"{name}-phone.png"));
-            var width = await page.Tab.EvaluateExpressionAsync<int>("document.documentElement.scrollWidth");
-            Assert.True(width <= 375, $"{path} is {width} pixels wide on a phone.");
         }
 
         Assert.Empty(page.Errors);
-        Assert.DoesNotContain(requests, request => !request.StartsWith(server.Url.AbsoluteUri, StringComparison.Ordinal)
+        Assert.DoesNotContain(requests, request => !request.StartsWith(node.ClientUrl.AbsoluteUri, StringComparison.Ordinal)
             && !request.StartsWith("data:", StringComparison.Ordinal));
     }
 
@@ -84,14 +84,17 @@ public sealed class PageTests(ConsoleServer server)
     }
 
     /// <summary>Writes the data that the pages show.</summary>
-    private async Task FillAsync()
+    private static async Task FillAsync(Uri node)
     {
+        await using var client = new CoordinationClient(node.ToString());
+        Task CallAsync(string verb, string path, object body) => ConsoleServer.CallAsync(node, verb, path, body);
+
         foreach ((var id, var address, var status) in new[]
         {
             ("orders-1", "10.0.0.7", "passing"), ("orders-2", "10.0.0.8", "warning"), ("orders-3", "10.0.0.9", "critical"),
         })
         {
-            await server.CallAsync("PUT", $"/v1/services/orders/instances/{id}", new
+            await CallAsync("PUT", $"/v1/services/orders/instances/{id}", new
             {
                 address,
                 port = 8080,
@@ -104,11 +107,11 @@ public sealed class PageTests(ConsoleServer server)
             });
         }
 
-        await server.CallAsync("PUT", "/v1/services/billing/instances/billing-1", new { address = "10.0.1.4", port = 80, ttl = "600s" });
-        await server.CallAsync("PUT", "/v1/config/web", new { text = "color: blue\ntimeout: 5s\n" });
-        await server.CallAsync("PUT", "/v1/config/web", new { text = "color: green\ntimeout: 5s\n" });
-        await server.CallAsync("POST", "/v1/queues/mail/messages", new { text = "broken address" });
-        using (var queue = new DistributedQueue(server.Client.Root, "queues/mail"))
+        await CallAsync("PUT", "/v1/services/billing/instances/billing-1", new { address = "10.0.1.4", port = 80, ttl = "600s" });
+        await CallAsync("PUT", "/v1/config/web", new { text = "color: blue\ntimeout: 5s\n" });
+        await CallAsync("PUT", "/v1/config/web", new { text = "color: green\ntimeout: 5s\n" });
+        await CallAsync("POST", "/v1/queues/mail/messages", new { text = "broken address" });
+        using (var queue = new DistributedQueue(client.Root, "queues/mail"))
         {
             await using var consumer = queue.OpenConsumer();
             await using var delivery = await consumer.ReceiveAsync(Cancelled);
@@ -119,37 +122,37 @@ public sealed class PageTests(ConsoleServer server)
         {
             var started = new DateTimeOffset(2026, 1, day, 2, 0, 0, TimeSpan.Zero);
             var run = new { state, host = "web-1", process = "shop", pid = 4711, started, ended = started.AddSeconds(9), error };
-            await server.Client.KeyValues.PutAsync(
+            await client.KeyValues.PutAsync(
                 $"jobs/invoices/runs/{started:yyyy-MM-dd'T'HH:mm:ss'Z'}", JsonSerializer.Serialize(run), cancellationToken: Cancelled);
         }
 
-        await server.Client.KeyValues.PutAsync("coordination/backups", Backups, cancellationToken: Cancelled);
-        await server.CallAsync("POST", "/v1/queues/mail/messages", new { text = "to: ada" });
+        await client.KeyValues.PutAsync("coordination/backups", Backups, cancellationToken: Cancelled);
+        await CallAsync("POST", "/v1/queues/mail/messages", new { text = "to: ada" });
         foreach (var folder in new[] { "locks/nightly-report", "elections/scheduler" })
         {
             foreach (var host in new[] { "web-1", "web-2" })
             {
-                var lease = await server.Client.Leases.GrantAsync(TimeSpan.FromMinutes(10), cancellationToken: Cancelled);
+                var lease = await client.Leases.GrantAsync(TimeSpan.FromMinutes(10), cancellationToken: Cancelled);
                 DateTimeOffset? acquired = host == "web-1" ? DateTimeOffset.UtcNow.AddMinutes(-3) : null;
                 var process = JsonSerializer.Serialize(
                     new { host, process = "orders", pid = 4711, since = DateTimeOffset.UtcNow.AddMinutes(-9), acquired });
                 var options = new PutOptions { Lease = lease.Id };
                 var isLock = folder.StartsWith("locks", StringComparison.Ordinal);
-                await server.Client.KeyValues.PutAsync($"{folder}/{lease.Id.Value:x}", isLock ? process : host, options, Cancelled);
+                await client.KeyValues.PutAsync($"{folder}/{lease.Id.Value:x}", isLock ? process : host, options, Cancelled);
                 if (!isLock)
                 {
-                    await server.Client.KeyValues.PutAsync($"{folder}.holders/{lease.Id.Value:x}", process, options, Cancelled);
+                    await client.KeyValues.PutAsync($"{folder}.holders/{lease.Id.Value:x}", process, options, Cancelled);
                 }
             }
         }
 
-        await server.CallAsync("PUT", "/v1/config/proxy", new { text = Split });
-        await server.Client.KeyValues.PutAsync("services-proxies/web-1-5d2c9a17", ProxyState, cancellationToken: Cancelled);
-        await server.Client.KeyValues.PutAsync("shop/settings", """{"currency":"EUR","vat":0.19}""", cancellationToken: Cancelled);
-        await server.Client.KeyValues.PutAsync("shop/settings", """{"currency":"EUR","vat":0.2}""", cancellationToken: Cancelled);
+        await CallAsync("PUT", "/v1/config/proxy", new { text = Split });
+        await client.KeyValues.PutAsync("services-proxies/web-1-5d2c9a17", ProxyState, cancellationToken: Cancelled);
+        await client.KeyValues.PutAsync("shop/settings", """{"currency":"EUR","vat":0.19}""", cancellationToken: Cancelled);
+        await client.KeyValues.PutAsync("shop/settings", """{"currency":"EUR","vat":0.2}""", cancellationToken: Cancelled);
         foreach (var product in new[] { "shop/products/chair", "shop/products/table", "shop/open" })
         {
-            await server.Client.KeyValues.PutAsync(product, "1", cancellationToken: Cancelled);
+            await client.KeyValues.PutAsync(product, "1", cancellationToken: Cancelled);
         }
     }
 }

@@ -35,7 +35,7 @@ public sealed class ProxyTests(ConsoleServer server)
         await page.FillAsync(".mud-dialog input", "50");
         await shop.Document.PublishAsync(changed.Replace("75", "99", StringComparison.Ordinal), Cancelled);
         await page.PressAsync("Change");
-        await page.WaitForTextAsync("Nothing was changed: another client has published a new version");
+        await page.WaitForMessageAsync("Nothing was changed: another client has published a new version");
         Assert.Contains("\"weight\": 99 ", await ReadAsync(shop), StringComparison.Ordinal);
 
         // The proxy measures its requests only since the page was opened.

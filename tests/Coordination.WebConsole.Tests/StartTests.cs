@@ -15,11 +15,14 @@ public sealed class StartTests(ConsoleServer server)
         page.IsReusable = false;
         var requests = new ConcurrentQueue<string>();
         var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await page.Tab.SetRequestInterceptionAsync(true);
         page.Tab.Request += (_, sent) => _ = ContinueAsync(sent.Request);
 
         var opening = page.GoToAsync(new Uri(server.Url, "/ui/leases"));
 
+        // The earlier page must be gone before the test looks at the tab.
+        await Task.WhenAny(held.Task, opening);
         await page.WaitForTextAsync(".starting", "1 member. The leader is ");
         await page.WaitForTextAsync(".starting .bad", "at-start (1)");
         released.SetResult();
@@ -31,7 +34,12 @@ public sealed class StartTests(ConsoleServer server)
         async Task ContinueAsync(PuppeteerSharp.IRequest request)
         {
             requests.Enqueue(request.Url);
-            await (request.Url.Contains("/_framework/", StringComparison.Ordinal) ? released.Task : Task.CompletedTask);
+            if (request.Url.Contains("/_framework/", StringComparison.Ordinal))
+            {
+                held.TrySetResult();
+                await released.Task;
+            }
+
             await request.ContinueAsync();
         }
     }

@@ -36,8 +36,8 @@ public sealed class TrafficTests(ConsoleServer server)
         await page.WaitForTextAsync("a[href='services/mailer']", "Service mailer: 0 of 1 accept work.");
         await page.WaitForTextAsync("a[href='services/coupons']", "Proxies rejected route coupons");
         await page.WaitForTextAsync("a[href='queues/mail']", "Queue mail has 1 dead letter.");
-        await page.Tab.WaitForFunctionAsync(
-            "() => [...document.querySelectorAll('.graph polyline')].map(line => line.points.length).join() === '360,360,360,360,60,60'");
+        await page.WaitUntilAsync(
+            "[...document.querySelectorAll('.graph polyline')].map(line => line.points.length).join() === '360,360,360,360,60,60'");
         await SaveAsync(page, "overview", height: 790);
     }
 
@@ -77,7 +77,7 @@ public sealed class TrafficTests(ConsoleServer server)
         await page.WaitForTextAsync(".fact", "392");
         await page.FillAsync("input[aria-label^=Filter]", "10.0.18.");
         await WaitForServicesAsync(page, "search");
-        await page.Tab.WaitForFunctionAsync("() => location.search === '?sort=instances&proxy=edge-west&filter=10.0.18.'");
+        await page.WaitUntilAsync("location.search === '?sort=instances&proxy=edge-west&filter=10.0.18.'");
     }
 
     private static Task<IJSHandle> WaitForServicesAsync(ConsolePage page, string names) => page.Tab.WaitForFunctionAsync(
