@@ -27,5 +27,9 @@ builder.Services.AddMudServices(static options =>
 {
     options.SnackbarConfiguration.PositionClass = Defaults.Classes.Position.BottomLeft;
     options.SnackbarConfiguration.ClearAfterNavigation = true;
+
+    // The page would show through their text.
+    options.SnackbarConfiguration.MaximumOpacity = 100;
+    options.SnackbarConfiguration.ShowTransitionDuration = options.SnackbarConfiguration.HideTransitionDuration = 100;
 });
 await builder.Build().RunAsync();

@@ -15,7 +15,7 @@ public sealed class ConsoleTests(ConsoleServer server)
     [Fact]
     public async Task Instance_turns_red_when_its_lease_ends()
     {
-        var lease = await server.Client.Leases.GrantAsync(TimeSpan.FromSeconds(60), cancellationToken: Cancelled);
+        var lease = await server.Client.Leases.GrantAsync(TimeSpan.FromMinutes(10), cancellationToken: Cancelled);
         await server.CallAsync("PUT", "/v1/services/dying/instances/a", new { address = "10.0.0.7", port = 80, lease_id = lease.Id.Value });
         await using var page = await server.OpenAsync("services/dying");
         await page.WaitForTextAsync("[data-state=good]", "passing");
@@ -40,7 +40,7 @@ public sealed class ConsoleTests(ConsoleServer server)
 
         await page.PressAsync("Register");
 
-        await page.WaitForTextAsync("a is registered.");
+        await page.WaitForMessageAsync("a is registered.");
         var value = await ReadAsync("services/legacy/a");
         Assert.Contains("\"port\":5432", value, StringComparison.Ordinal);
         Assert.Contains("\"metadata\":{\"check\":\"tcp\"}", value, StringComparison.Ordinal);
@@ -74,7 +74,7 @@ public sealed class ConsoleTests(ConsoleServer server)
         await server.Client.KeyValues.PutAsync("edited/key", "old", cancellationToken: Cancelled);
         await using var page = await server.OpenAsync("key?name=edited/key");
         await page.PressAsync("Edit");
-        await page.Tab.WaitForFunctionAsync("() => document.activeElement.tagName === 'TEXTAREA'");
+        await page.WaitUntilAsync("document.activeElement.tagName === 'TEXTAREA'");
         await page.FillAsync("textarea", "mine");
 
         await server.Client.KeyValues.PutAsync("edited/key", "theirs", cancellationToken: Cancelled);
@@ -83,7 +83,7 @@ public sealed class ConsoleTests(ConsoleServer server)
         Assert.Equal("theirs", await ReadAsync("edited/key"));
         await page.PressAsync("Replace the newer value");
         await page.PressAsync("Save");
-        await page.WaitForTextAsync("Saved.");
+        await page.WaitForMessageAsync("Saved.");
         Assert.Equal("mine", await ReadAsync("edited/key"));
     }
 
@@ -104,6 +104,7 @@ public sealed class ConsoleTests(ConsoleServer server)
         await using var page = await server.OpenAsync("locks");
         await page.FillAsync("#content input", "held/");
         await page.WaitForTextAsync("h2", "held/new");
+        await page.WaitUntilAsync("location.search === '?prefix=held%2F'");
 
         var times = await page.Tab.EvaluateExpressionAsync<string[]>(
             "[...document.querySelectorAll('td[data-label=\"In this state for\"]')].map(cell => cell.innerText)");
@@ -121,13 +122,12 @@ public sealed class ConsoleTests(ConsoleServer server)
             server.Client.KeyValues.PutAsync($"later/{number}", "1", cancellationToken: Cancelled)));
 
         await using var page = await server.OpenAsync("events?prefix=past/");
-        await page.WaitForTextAsync("td", "past/changed");
+        await page.WaitForChangeAsync("created");
+        await page.WaitForChangeAsync("deleted");
         await page.Tab.EvaluateExpressionAsync(
             "[...document.querySelectorAll('tr')].find(row => row.innerText.includes('changed\\t')).querySelector('button').click()");
 
-        await page.WaitForTextAsync("red");
-        await page.WaitForTextAsync("td", "deleted");
-        await page.WaitForTextAsync("td", "created");
+        await page.WaitForTextAsync(".diff .removed", "red");
     }
 
     [Fact]

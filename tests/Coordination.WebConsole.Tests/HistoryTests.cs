@@ -41,7 +41,7 @@ public sealed class HistoryTests(ConsoleServer server)
         await page.PressAsync("first");
         await page.PressAsync("Restore this value");
         await page.PressAsync("Restore");
-        await page.WaitForTextAsync("The value was restored.");
+        await page.WaitForMessageAsync("The value was restored.");
         Assert.Equal("1", (await client.KeyValues.GetAsync("orders/first", cancellationToken: Cancelled)).KeyValue?.Value.ToString());
 
         await page.FollowAsync("keys?time=2020-01-01T00:00:00Z");
@@ -57,13 +57,15 @@ public sealed class HistoryTests(ConsoleServer server)
         await Task.WhenAll(Enumerable.Range(0, 250).Select(_ =>
             server.Client.KeyValues.PutAsync(State, "not a state", cancellationToken: Cancelled)));
         await server.Client.KeyValues.DeleteAsync(State, cancellationToken: Cancelled);
+        await server.Client.KeyValues.PutAsync("services-proxies-summary-viewed", "", cancellationToken: Cancelled);
 
         await using var page = await server.OpenAsync("events?prefix=services-");
 
         await page.WaitForTextAsync("td", "services-quiet");
-        Assert.DoesNotContain(State, await page.Tab.EvaluateExpressionAsync<string>("document.body.innerText"), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "services-proxies", await page.Tab.EvaluateExpressionAsync<string>("document.body.innerText"), StringComparison.Ordinal);
         await page.PressAsync("states that proxies publish");
-        await page.WaitForTextAsync("td", "services-proxies/");
+        await page.WaitForChangeAsync(State);
     }
 
     [Fact]
@@ -90,6 +92,7 @@ public sealed class HistoryTests(ConsoleServer server)
         await using var page = await server.OpenAsync("key?name=restored/key");
 
         await page.PressAsync("Show the history");
+        await page.WaitForChangeAsync("created");
         await page.PressAsync("Restore this value");
         await page.PressAsync("Restore");
 

@@ -22,7 +22,7 @@ public sealed class ServiceTests(ConsoleServer server)
         await page.PressAsync("Services");
         await page.WaitForTextAsync("h1", "Services");
         await page.FillAsync(".filter input", "9.8.58:81");
-        await page.Tab.WaitForFunctionAsync("() => document.querySelector('td a[href$=\"9.8.58%3A81\"]') !== null");
+        await page.WaitUntilAsync("document.querySelector('td a[href$=\"9.8.58%3A81\"]') !== null");
         Assert.EndsWith("services?filter=9.8.58%3A81", await page.Tab.EvaluateExpressionAsync<string>("location.href"));
         await page.PressAsync("1 instance matches");
         await page.WaitForTextAsync(".fact", "1 of 1 accept work");
@@ -34,9 +34,26 @@ public sealed class ServiceTests(ConsoleServer server)
             Object.defineProperty(navigator, "clipboard", { value: undefined });
             document.addEventListener("copy", copy => window.copied = copy.target.value);
             """);
-        await page.Tab.EvaluateExpressionAsync("document.querySelector('td .copy').click()");
-        await page.WaitForTextAsync(".mud-snackbar", "Copied.");
+        await page.ClickAsync("td .copy");
+        await page.WaitForMessageAsync("Copied.");
         Assert.Equal("10.9.8.58:81", await page.Tab.EvaluateExpressionAsync<string>("window.copied"));
+    }
+
+    [Fact]
+    public async Task Unhealthy_instance_that_proxies_still_use_is_not_green()
+    {
+        const string State = """
+            {"seconds":15,"services":[{"name":"last","total":1,"used":1,"instances":[
+              {"id":"a","used":true,"reasons":["Its health check fails: It responds with 503."]}]}]}
+            """;
+        await server.Client.KeyValues.PutAsync("services/last/a", """{"address":"10.0.0.7","port":80}""", cancellationToken: Cancelled);
+        await server.Client.KeyValues.PutAsync("services-proxies/of-last", State, cancellationToken: Cancelled);
+
+        await using var page = await server.OpenAsync("services/last");
+
+        await page.WaitForTextAsync("[data-concern=warning]", "a of last gets requests despite a problem. Its health check returns 503.");
+        await page.WaitForTextAsync(".instances [data-state=warning]", "unhealthy");
+        await page.WaitForTextAsync("[data-box=warning]", "1 of 1 in rotation");
     }
 
     [Fact]
@@ -50,11 +67,11 @@ public sealed class ServiceTests(ConsoleServer server)
         await page.WaitForTextAsync("[data-state=good]", "passing");
         foreach (var (weight, result) in new[] { ("-5", "A weight is a whole number from 0"), ("25", "a has the weight 25.") })
         {
-            await page.Tab.WaitForFunctionAsync("() => document.querySelector('.mud-dialog') === null");
+            await page.WaitUntilAsync("document.querySelector('.mud-dialog') === null");
             await page.PressAsync("100");
             await page.FillAsync("#fields input", weight);
             await page.PressAsync("Change");
-            await page.WaitForTextAsync(".mud-snackbar", result);
+            await page.WaitForMessageAsync(result);
         }
 
         var instance = await new ServiceRegistry(server.Client.Root).FindInstanceAsync("weighed", "a", Cancelled);

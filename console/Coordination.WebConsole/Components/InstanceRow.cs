@@ -15,12 +15,14 @@ internal sealed record InstanceRow(Instance Instance, string State, string Kind,
     /// <summary>Returns the row of a registered instance.</summary>
     /// <param name="instance">The instance.</param>
     /// <param name="leftOut">The kind and the reason if proxies send it no requests; otherwise null.</param>
-    public static InstanceRow Present(Instance instance, (string Kind, string Reason)? leftOut) => instance switch
+    /// <param name="fault">The problem that proxies see although they send it requests; otherwise null.</param>
+    public static InstanceRow Present(Instance instance, (string Kind, string Reason)? leftOut, string? fault) => instance switch
     {
         { Status: "critical" } => new InstanceRow(instance, "critical", "bad", instance.Note, true),
         { Draining: true } => new InstanceRow(instance, "draining", "warning", instance.Note, true),
         _ when leftOut is var (kind, reason) => new InstanceRow(
             instance, ProxiedInstance.NoRequests, kind, $"No requests {reason}. {instance.Note}".TrimEnd(), true),
+        _ when fault is not null => new InstanceRow(instance, "unhealthy", "warning", $"{fault} {instance.Note}".TrimEnd(), true),
         _ => new InstanceRow(instance, instance.Status, instance.Status == "warning" ? "warning" : "good", instance.Note, true),
     };
 

@@ -36,8 +36,8 @@ internal static class LineDifference
     /// <summary>Returns the lines of both texts in order, with those that were removed and added.</summary>
     private static List<(LineChange Change, string Line)> Find(string before, string after)
     {
-        var old = before.Split('\n');
-        var current = after.Split('\n');
+        var old = before.Length == 0 ? [] : before.Split('\n');
+        var current = after.Length == 0 ? [] : after.Split('\n');
         var start = 0;
         while (start < old.Length && start < current.Length && old[start] == current[start])
         {

@@ -12,7 +12,7 @@ internal sealed record PartitionedChanges(IReadOnlyList<RecentChanges> Parts, by
 
     private const int PartsMax = 40;
 
-    private static readonly KeyRange Proxies = new(KeyText.Read(ProxiesPrefix + "-viewed"), KeyRange.Prefix(ProxiesPrefix + "/").End);
+    private static readonly KeyRange Proxies = new(KeyText.Read(ProxiesPrefix + "-summary"), KeyRange.Prefix(ProxiesPrefix + "/").End);
 
     /// <summary>Returns whether the changes of a prefix leave out the states of the proxies.</summary>
     public static bool HidesProxies(string prefix) =>

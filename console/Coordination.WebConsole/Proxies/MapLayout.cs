@@ -65,7 +65,7 @@ internal sealed class MapLayout
             var version = instance.Version.Length > 0 ? $"version {instance.Version}, " : string.Empty;
 
             // A box has room for the cause, but not for the number of proxies before it.
-            var detail = instance.Kind == "good" ? version + Describe(instance.Traffic)
+            var detail = instance.Kind == "good" || instance.HasFault ? version + Describe(instance.Traffic)
                 : string.Join(": ", instance.Reason.Split(": ").Skip(1).Prepend(instance.State));
             var box = Add(new MapBox(
                 2, row++, instance.Id, detail, instance.Traffic.IsFailing ? "bad" : instance.Kind,

@@ -17,13 +17,16 @@ public sealed record ProxiedInstance(
     /// <summary>Gets a value that indicates whether some proxies prefer other instances of the service.</summary>
     public bool IsLeftOut => State == NoRequests;
 
+    /// <summary>Gets a value that indicates whether it gets requests despite a problem, for example because no instance is healthy.</summary>
+    public bool HasFault => !IsLeftOut && Kind == "warning";
+
     public static ProxiedInstance Merge(
         ProxiedService service, int proxies, IReadOnlyList<(ProxyStatus Proxy, ProxyInstance Instance)> seen)
     {
         var unused = seen.Count(static entry => !entry.Instance.Used);
         var reasons = string.Join(' ', seen.SelectMany(static entry => entry.Instance.Reasons).Distinct(StringComparer.Ordinal));
         var (state, kind, reason) = unused > 0 ? (NoRequests, unused == proxies ? "bad" : "warning", Explain(unused, proxies, reasons))
-            : service.IsRouted ? ("in rotation", "good", reasons)
+            : service.IsRouted ? ("in rotation", reasons.Length > 0 ? "warning" : "good", Shorten(reasons))
             : ("no route", string.Empty, reasons);
         var first = seen[0].Instance;
         var address = first.Address?.Replace("http://", string.Empty, StringComparison.Ordinal).TrimEnd('/');
@@ -34,11 +37,14 @@ public sealed record ProxiedInstance(
     /// <summary>Makes the sentences of a proxy continue "no requests": "from 2 of 2 proxies: its health check returns 503".</summary>
     public static string Explain(int some, int all, string reasons)
     {
-        var words = reasons.Replace("check fails: It responds with", "check returns", StringComparison.Ordinal).TrimEnd('.');
+        var words = Shorten(reasons).TrimEnd('.');
         return $"from {some} of {all} {(all == 1 ? "proxy" : "proxies")}"
             + (words.Length == 0 ? string.Empty : $": {char.ToLowerInvariant(words[0])}{words[1..]}");
     }
 
     public bool Contains(string part) =>
         Id.Contains(part, StringComparison.OrdinalIgnoreCase) || Address.Contains(part, StringComparison.OrdinalIgnoreCase);
+
+    private static string Shorten(string reasons) =>
+        reasons.Replace("check fails: It responds with", "check returns", StringComparison.Ordinal);
 }

@@ -30,7 +30,10 @@ public sealed class ProxiedService
     public string State => IsRouted ? $"{Used} of {Total} in rotation" : IsRejected ? "route rejected" : "no route";
 
     /// <summary>Gets the kind of a state chip. A service can have no route on purpose.</summary>
-    public string Kind => !IsRouted ? (IsRejected ? "bad" : string.Empty) : Used == 0 ? "bad" : Used < Total ? "warning" : "good";
+    public string Kind => !IsRouted ? (IsRejected ? "bad" : string.Empty)
+        : Used == 0 ? "bad"
+        : Used < Total || HasFaults ? "warning"
+        : "good";
 
     /// <summary>Gets the instances. Those without requests come first.</summary>
     public IReadOnlyList<ProxiedInstance> Instances => field ??=
@@ -50,6 +53,9 @@ public sealed class ProxiedService
             .OrderBy(static version => SortKeyOf(version.Key), StringComparer.Ordinal)
             .Select(static version => (version.Key, Traffic.Of(version))),
     ];
+
+    private bool HasFaults =>
+        _seen.Any(static entry => entry.Service.Instances.Any(static instance => instance is { Used: true, Reasons.Length: > 0 }));
 
     private bool IsRejected => Refusals.Any();
 
@@ -84,7 +90,7 @@ public sealed class ProxiedService
     public Traffic TrafficOf(TrafficShare share) => Traffic.Of(_seen.SelectMany(entry => entry.Service.Shares
         .Where(group => SplitText.Name(group.Version, group.Tag) == share.Name).Take(1).Select(group => (entry.Proxy, group))));
 
-    /// <summary>Says why the service gets no requests, which of its routes were rejected, and which of its versions fail.</summary>
+    /// <summary>Says why the service gets no requests, which routes were rejected, and which instances and versions fail.</summary>
     public IEnumerable<Concern> FindConcerns()
     {
         var silent = _seen.Select(static entry => entry.Service).Where(static one => one.Unrouted is not null || one.Used == 0).ToList();
@@ -93,6 +99,11 @@ public sealed class ProxiedService
             var kind = silent[0].Unrouted is not null && !IsRejected ? string.Empty : silent.Count == _seen.Count ? "bad" : "warning";
             var cause = ProxiedInstance.Explain(silent.Count, _seen.Count, ReasonOf(silent[0]));
             yield return new Concern(kind, $"Service {Name} gets no requests {cause}.");
+        }
+
+        if (HasFaults && Instances.FirstOrDefault(static instance => instance.HasFault) is { } faulty)
+        {
+            yield return new Concern("warning", $"Instance {faulty.Id} of {Name} gets requests despite a problem. {faulty.Reason}");
         }
 
         foreach (var refusal in Refusals.Where(_ => IsRouted))

@@ -14,13 +14,16 @@
   const count = (number, name) => `${number} ${name}${number === 1 ? "" : "s"}`;
   const list = names => names.slice(0, 10).join(", ") + (names.length > 10 ? ", …" : "");
 
-  read("/v3/maintenance/status", status => {
+  // All requests begin at once, since the start of the program blocks the browser.
+  const memberList = read("/v3/cluster/member/list", body => body.members);
+  read("/v3/maintenance/status", async status => {
     const size = `The store has ${(Number(status.dbSize ?? 0) / 2 ** 20).toFixed(1)} MiB, at revision ${status.header.revision}.`;
     show("store", [size, ...status.errors ?? []].join(" "), Boolean(status.errors?.length));
-    read("/v3/cluster/member/list", ({ members }) => {
+    const members = await memberList;
+    if (members) {
       const leader = members.find(member => member.ID === status.leader);
       show("members", `${count(members.length, "member")}. ${leader ? `The leader is ${leader.name}.` : "There is no leader."}`, !leader);
-    });
+    }
   });
   read("/v1/services?health=true", ({ services }) => {
     const names = services.filter(service => Number(service.unhealthy) >= Number(service.instances)).map(service => service.name);
