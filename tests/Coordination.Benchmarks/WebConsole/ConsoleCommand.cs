@@ -29,6 +29,7 @@ internal static class ConsoleCommand
     private static readonly (string Path, string Text)[] Pages =
     [
         ("", "Writes per second"), ("services", "service-07"), ("services/service-00", "instance-00002"), ("proxy", "instance-00001"),
+        ("map", "Wider lines"),
         ("locks", "waits, number 1"), ("elections", "leads"), ("queues", "queue-07"), ("queues/queue-07", "Dead letters"),
         ("config", "document-07"), ("config/document-07", "in force"), ("keys", "data/"), ("keys?prefix=data/", "0007/"),
         ("keys?prefix=data/0007/", "0007007"), ("key?name=data/0007/0007007", "Changed at revision"), ("events", "busy/"),
