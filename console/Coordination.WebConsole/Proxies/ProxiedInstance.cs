@@ -17,7 +17,7 @@ public sealed record ProxiedInstance(
     /// <summary>Gets a value that indicates whether some proxies prefer other instances of the service.</summary>
     public bool IsLeftOut => State == NoRequests;
 
-    /// <summary>Gets a value that indicates whether it gets requests despite a problem, for example because no instance is healthy.</summary>
+    /// <summary>Gets a value that indicates whether it gets requests despite a problem, for example as the last instance.</summary>
     public bool HasFault => !IsLeftOut && Kind == "warning";
 
     public static ProxiedInstance Merge(
