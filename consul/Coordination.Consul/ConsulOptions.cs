@@ -23,6 +23,9 @@ internal sealed record ConsulOptions
 
     public string NodeName { get; init; } = Environment.MachineName;
 
+    /// <summary>Gets the name of this machine. All of its agents share the ids of its services.</summary>
+    public string Machine { get; init; } = Dns.GetHostName();
+
     public string Datacenter { get; init; } = DatacenterDefault;
 
     public string RegistryPrefix { get; init; } = ServiceRegistry.PrefixDefault;

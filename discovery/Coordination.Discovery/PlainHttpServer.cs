@@ -28,7 +28,7 @@ internal sealed class PlainHttpServer : IAsyncDisposable
     /// <summary>Starts a server.</summary>
     /// <param name="name">The name of the interface in an error.</param>
     /// <param name="endPoints">The addresses to listen on.</param>
-    /// <param name="respond">Handles the requests.</param>
+    /// <param name="respond">Handles the requests. It must not block its thread.</param>
     /// <param name="setLimits">Sets the limits of connections and requests.</param>
     /// <param name="loggers">The factory of the server's loggers.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
@@ -39,7 +39,10 @@ internal sealed class PlainHttpServer : IAsyncDisposable
     {
         var (options, ports) = Configure(endPoints);
         setLimits(options.Limits);
-        var transport = new SocketTransportFactory(Options.Create(new SocketTransportOptions()), loggers);
+
+        // The handlers never block, and to wake a further thread for each request and response costs more than most of them.
+        var sockets = new SocketTransportOptions { UnsafePreferInlineScheduling = true };
+        var transport = new SocketTransportFactory(Options.Create(sockets), loggers);
         var server = new KestrelServer(Options.Create(options), transport, loggers);
         try
         {

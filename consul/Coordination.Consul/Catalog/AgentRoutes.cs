@@ -1,6 +1,6 @@
 namespace Coordination.Consul;
 
-/// <summary>The routes that read the services of an agent. Every agent shows all, except those of catalog/register.</summary>
+/// <summary>The routes that read the services of an agent: all but those of other machines, and those of catalog/register.</summary>
 internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json)
 {
     public Route[] All =>
@@ -18,7 +18,7 @@ internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json)
     {
         var filter = Filter.Read(request);
         return catalog.QueryAllAsync(
-            request, all => Reply.Of(CatalogJson.ById(all.Where(IsLocal).SelectMany(entries).Where(entry => filter(entry.Json)))));
+            request, all => Reply.Of(CatalogJson.ById(OfAgent(request, all).SelectMany(entries).Where(entry => filter(entry.Json)))));
     }
 
     private async Task<Reply> GetByIdAsync(ConsulRequest request, Func<Registration, Reply> create)
@@ -31,11 +31,12 @@ internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json)
 
     private Task<Reply> GetHealthByNameAsync(ConsulRequest request) => catalog.QueryServiceAsync(
         request, request.RequireName("service name"),
-        all => all.Where(IsLocal).ToList() is { Count: > 0 } found
+        all => OfAgent(request, all).ToList() is { Count: > 0 } found
             ? HealthReply(request, found.Max(static one => one.Status), Json.List(found.Select(Health)))
             : throw ConsulException.NotFound($"ServiceName {request.Name} Not Found"));
 
-    private static bool IsLocal(Registration registration) => registration.Section?.Node is null;
+    private static IEnumerable<Registration> OfAgent(ConsulRequest request, IEnumerable<Registration> all) =>
+        all.Where(one => one.Section?.Node is null && request.Origin.CanSee(one));
 
     private JsonObject Health(Registration registration) => new()
     {

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Index = System.Collections.Immutable.ImmutableDictionary<
-    string, System.Collections.Immutable.ImmutableSortedSet<Coordination.Client.Key>>;
+    (string? Machine, string Id), System.Collections.Immutable.ImmutableSortedSet<Coordination.Client.Key>>;
 
 namespace Coordination.Consul;
 
@@ -10,6 +10,8 @@ internal sealed class CatalogContent
     private readonly CacheSnapshot _snapshot;
     private readonly ImmutableDictionary<Key, Registration> _instances = ImmutableDictionary<Key, Registration>.Empty;
     private readonly ImmutableHashSet<Key> _failing = [];
+
+    // Each id is listed without a machine, and also with its own, because thousands of machines can have the same id.
     private Index _services = Index.Empty;
     private Index _checks = Index.Empty;
 
@@ -48,10 +50,14 @@ internal sealed class CatalogContent
     public IEnumerable<Registration> GetRange(KeyRange range) =>
         _snapshot.GetRange(range).Select(key => _instances.GetValueOrDefault(key.Key)).OfType<Registration>();
 
-    /// <summary>Returns the instance with an id. If there are several, those of this API come first, and then the name decides.</summary>
-    public Registration? FindService(string id) => Find(_services, id);
+    /// <summary>Returns the instance that a caller means by an id.</summary>
+    public Registration? FindService(string id, Origin origin) => Find(_services, id, origin);
 
-    public Registration? FindByCheck(string id) => Find(_checks, id);
+    public Registration? FindByCheck(string id, Origin origin) => Find(_checks, id, origin);
+
+    /// <summary>Returns the earlier registration that a new one replaces. It can have another name.</summary>
+    public Registration? FindReplaced(RegistrationDraft draft, Origin origin) => List(_services, null, draft.Section.Id)
+        .Where(old => old.Section is not null && origin.Replaces(old, draft.Instance)).MinBy(old => old.Machine != origin.Machine);
 
     /// <summary>Returns the key of the instance that a key belongs to: the part before a second slash.</summary>
     private static Key InstanceOf(Key prefix, Key key)
@@ -60,8 +66,11 @@ internal sealed class CatalogContent
         return key.Bytes.Span[start..].IndexOf((byte)'/') is >= 0 and var length ? key.Bytes[..(start + length)] : key;
     }
 
-    private Registration? Find(Index index, string id) =>
-        index.GetValueOrDefault(id)?.Select(key => _instances[key]).MinBy(static registration => registration.Section is null);
+    private Registration? Find(Index index, string id, Origin origin) =>
+        (origin.Machine is null ? null : List(index, origin.Machine, id).FirstOrDefault()) ?? origin.Choose(List(index, null, id));
+
+    private IEnumerable<Registration> List(Index index, string? machine, string id) =>
+        index.GetValueOrDefault((machine, id), []).Select(key => _instances[key]);
 
     private void UpdateIndexes(Registration registration, Func<ImmutableSortedSet<Key>, ImmutableSortedSet<Key>> change)
     {
@@ -72,7 +81,9 @@ internal sealed class CatalogContent
             _checks = (registration.Section?.Checks ?? []).Select(static check => check.Id).Aggregate(_checks, Update);
         }
 
-        Index Update(Index index, string id) =>
-            change(index.GetValueOrDefault(id, [])) is { IsEmpty: false } keys ? index.SetItem(id, keys) : index.Remove(id);
+        Index Update(Index index, string id) => UpdateEntry(UpdateEntry(index, (null, id)), (registration.Machine, id));
+
+        Index UpdateEntry(Index index, (string?, string) name) =>
+            change(index.GetValueOrDefault(name, [])) is { IsEmpty: false } keys ? index.SetItem(name, keys) : index.Remove(name);
     }
 }

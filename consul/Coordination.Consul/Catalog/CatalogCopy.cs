@@ -22,12 +22,12 @@ internal sealed class CatalogCopy(CoordinationClient client, string prefix)
     /// <summary>Returns the instance with the id in a request's path. The caller has to check the permission.</summary>
     /// <exception cref="ConsulException">It does not exist.</exception>
     public async Task<Registration> GetServiceAsync(ConsulRequest request, string id) =>
-        await FindAsync(request, content => content.FindService(id)) ?? throw UnknownService(id);
+        await FindAsync(request, content => content.FindService(id, request.Origin)) ?? throw UnknownService(id);
 
     /// <summary>Returns the instance that has a check. The caller has to check the permission.</summary>
     /// <exception cref="ConsulException">It does not exist.</exception>
     public async Task<Registration> GetByCheckAsync(ConsulRequest request, string id) =>
-        await FindAsync(request, content => content.FindByCheck(id)) ?? throw UnknownCheck(id);
+        await FindAsync(request, content => content.FindByCheck(id, request.Origin)) ?? throw UnknownCheck(id);
 
     /// <summary>Waits until the copy has a write, so that stale reads at this agent show it, too.</summary>
     public async Task<Reply> ConfirmAsync(ConsulRequest request, long revision)

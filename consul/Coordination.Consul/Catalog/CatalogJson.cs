@@ -78,14 +78,17 @@ internal sealed class CatalogJson(string datacenter)
     }
 
     /// <summary>
-    /// Returns an object with values by their ids. The registry allows one id in several services; the later ones get <c>NAME/ID</c>.
+    /// Returns an object with values by their ids. Several services and machines can have one id; the later ones get
+    /// <c>NAME/ID</c>, or <c>NAME/ID@MACHINE</c>.
     /// </summary>
     public static JsonObject ById(IEnumerable<(Registration Registration, string Id, JsonObject Value)> values)
     {
         var map = new JsonObject();
-        foreach (var (registration, id, value) in values.OrderBy(static item => item.Registration.Section is null))
+        var sorted = values.OrderBy(static item => item.Registration.Machine is not null ? 0 : item.Registration.Section is null ? 2 : 1);
+        foreach (var (registration, id, value) in sorted)
         {
-            map.TryAdd(map.ContainsKey(id) ? $"{registration.Instance.Service}/{id}" : id, value);
+            var suffix = registration.Machine is { } machine ? $"@{machine}" : "";
+            map.TryAdd(map.ContainsKey(id) ? $"{registration.Instance.Service}/{id}{suffix}" : id, value);
         }
 
         return map;

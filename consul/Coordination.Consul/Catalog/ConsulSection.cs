@@ -10,10 +10,11 @@ namespace Coordination.Consul;
 /// <param name="WarningWeight">The weight while a check has a warning; null for 1.</param>
 /// <param name="EnableTagOverride">Returned as it was given.</param>
 /// <param name="ImportedFrom">The datacenter that the instance was imported from; null if it was registered here.</param>
+/// <param name="Machine">The machine that the id counts for; null for the whole cluster. See <see cref="Origin"/>.</param>
 internal sealed record ConsulSection(
     string Id, IReadOnlyList<Check> Checks, string? Maintenance = null, ConsulSection.GivenNode? Node = null,
     Dictionary<string, ConsulSection.TaggedAddress>? TaggedAddresses = null, string? CheckMeta = null, int? WarningWeight = null,
-    bool EnableTagOverride = false, string? ImportedFrom = null)
+    bool EnableTagOverride = false, string? ImportedFrom = null, string? Machine = null)
 {
     public const int ChecksMax = 32;
 

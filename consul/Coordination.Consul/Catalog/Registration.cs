@@ -38,6 +38,9 @@ internal sealed class Registration
 
     public string Id => Section?.Id ?? Instance.Id;
 
+    /// <summary>Gets the machine that the id counts for; null for the whole cluster.</summary>
+    public string? Machine => Section?.Machine;
+
     /// <summary>Gets the name of the node. It is the address by default, because some clients connect to it.</summary>
     public string Node => Section?.Node?.Name ?? Instance.Address;
 

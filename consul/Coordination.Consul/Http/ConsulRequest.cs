@@ -6,7 +6,8 @@ namespace Coordination.Consul;
 /// <param name="http">The request.</param>
 /// <param name="name">The decoded path after that of the route, such as a key or the id of a service.</param>
 /// <param name="client">The client with the permissions of the user.</param>
-internal sealed class ConsulRequest(HttpContext http, string name, CoordinationClient client)
+/// <param name="origin">Where it comes from.</param>
+internal sealed class ConsulRequest(HttpContext http, string name, CoordinationClient client, Origin origin)
 {
     /// <summary>The limit of a JSON body. The largest value of a key fits in base64.</summary>
     public const int JsonBytesMax = 1024 * 1024;
@@ -18,6 +19,8 @@ internal sealed class ConsulRequest(HttpContext http, string name, CoordinationC
     public string Name => name;
 
     public CoordinationClient Client => client;
+
+    public Origin Origin => origin;
 
     public CancellationToken Aborted => http.RequestAborted;
 

@@ -47,13 +47,14 @@ internal sealed partial class Router(Route[] routes, ConsulOptions options, ILog
         var full = target.StartsWith('/') ? Uri.UnescapeDataString(target.Split('?', 2)[0]) : http.Request.Path.Value ?? string.Empty;
         var path = full.StartsWith(Root, StringComparison.Ordinal) ? full[Root.Length..] : string.Empty;
         var methods = Array.Find(_paths, methods => methods[0].Matches(path)) ?? throw LeftOutRoutes.Refuse(path);
-        if (Array.Find(methods, route => route.Method == http.Request.Method) is not { } found)
+        if (Array.Find(methods, route => route.Accepts(http.Request)) is not { } found)
         {
             http.Response.Headers.Allow = string.Join(',', methods.Select(static route => route.Method));
             return Reply.Text(StatusCodes.Status405MethodNotAllowed, $"method {http.Request.Method} not allowed");
         }
 
-        var request = new ConsulRequest(http, path[found.Path.Length..], await options.SignIn(http, Credentials.Read(http.Request)));
+        var client = await options.SignIn(http, Credentials.Read(http.Request));
+        var request = new ConsulRequest(http, path[found.Path.Length..], client, Origin.Of(http, options.Machine));
         CheckParameters(request);
         return await found.Handle(request);
     }

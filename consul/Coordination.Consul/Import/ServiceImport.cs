@@ -55,13 +55,21 @@ internal sealed class ServiceImport(ConsulSource source, CoordinationClient clie
         try
         {
             var draft = Read(entry, datacenter, isIdUnique);
-            var (key, isOwn) = (_registrar.KeyOf(draft.Instance), false);
+            var key = _registrar.KeyOf(draft.Instance);
+            Registration? own = null;
             _found.Add(key);
             await _registrar.ChangeAsync(
-                client, key, current => (isOwn = current is not null && current.Section?.ImportedFrom != datacenter) ? null : draft,
+                client, key, current => (own = current?.Section?.ImportedFrom == datacenter ? null : current) is null ? draft : null,
                 cancellationToken);
-            _imported += isOwn ? 0 : 1;
-            return isOwn ? "It is registered here already." : null;
+            if (isIdUnique && own?.Machine is { } machine && machine != entry.Object("Node").Text("Node")
+                && own.Instance.Address != draft.Instance.Address)
+            {
+                // Another machine with this id has moved already.
+                return await CopyAsync(entry, datacenter, isIdUnique: false, cancellationToken);
+            }
+
+            _imported += own is null ? 1 : 0;
+            return own is null ? null : "It is registered here already.";
         }
         catch (ConsulException invalid)
         {
@@ -69,7 +77,7 @@ internal sealed class ServiceImport(ConsulSource source, CoordinationClient clie
         }
     }
 
-    private RegistrationDraft Read(Fields entry, string datacenter, bool isIdUnique)
+    private static RegistrationDraft Read(Fields entry, string datacenter, bool isIdUnique)
     {
         var (node, service) = (entry.Object("Node"), entry.Object("Service"));
         if (service.Text("Service") == "consul")
@@ -84,13 +92,7 @@ internal sealed class ServiceImport(ConsulSource source, CoordinationClient clie
         var draft = new RegistrationDraft(weighted, section with { ImportedFrom = datacenter }).WithChecks(
             entry.Objects("Checks").Select(static check => new Check(
                 check.Text("CheckID"), check.Text("Name"), Check.ParseStatus(check.Text("Status")), Notes: check.FindText("Notes"))));
-        if (isIdUnique)
-        {
-            return draft;
-        }
-
-        report($"Several nodes have the ID {section.Id}. Give each instance its own ID before it registers here.");
-        return draft.OnNode(new ConsulSection.GivenNode(node.Text("Node"), node.Text("Address"), node.Map("Meta")));
+        return isIdUnique ? draft : draft.OnNode(new ConsulSection.GivenNode(node.Text("Node"), node.Text("Address"), node.Map("Meta")));
     }
 
     private async Task<int> RemoveOthersAsync(string datacenter, IReadOnlyList<string> only, CancellationToken cancellationToken)

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Coordination.Consul;
 
 /// <summary>
@@ -10,43 +8,61 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, ConsulOptions options)
 {
     private const string ReasonDefault = "Maintenance mode is enabled for this service, but no reason was provided.";
 
+    /// <summary>The wait for a batch must be a tiny part of the TTL.</summary>
+    private const int BatchedTtlSecondsMin = 10;
+
+    private readonly HeartbeatBatches _batches = new(TimeProvider.System);
+
     public Route[] All =>
     [
-        Route.Put("agent/service/register", RegisterAsync), Route.Put("agent/service/deregister/", DeregisterAsync),
+        Route.Put("agent/service/register", RegisterAsync), Route.PutOrOldGet("agent/service/deregister/", DeregisterAsync),
         Route.Put("agent/service/maintenance/", SetMaintenanceAsync), Route.Put("agent/check/register", RegisterCheckAsync),
-        Route.Put("agent/check/deregister/", DeregisterCheckAsync), Route.Put("agent/check/update/", UpdateAsync),
-        Route.Put("agent/check/pass/", request => ReportAsync(request, InstanceHealth.Passing, request.Find("note"))),
-        Route.Put("agent/check/warn/", request => ReportAsync(request, InstanceHealth.Warning, request.Find("note"))),
-        Route.Put("agent/check/fail/", request => ReportAsync(request, InstanceHealth.Critical, request.Find("note"))),
+        Route.PutOrOldGet("agent/check/deregister/", DeregisterCheckAsync), Route.Put("agent/check/update/", UpdateAsync),
+        Route.PutOrOldGet("agent/check/pass/", request => ReportAsync(request, InstanceHealth.Passing, request.Find("note"))),
+        Route.PutOrOldGet("agent/check/warn/", request => ReportAsync(request, InstanceHealth.Warning, request.Find("note"))),
+        Route.PutOrOldGet("agent/check/fail/", request => ReportAsync(request, InstanceHealth.Critical, request.Find("note"))),
     ];
 
     private async Task<Reply> RegisterAsync(ConsulRequest request)
     {
         var body = await request.ReadFieldsAsync();
-        var draft = RegistrationReader.Read(body, "Name", body.FindText("Address") ?? await GetAddressAsync(request));
+        var origin = request.Origin;
+        var draft = RegistrationReader.Read(
+            body, "Name", body.FindText("Address") ?? origin.Address ?? await options.GetAddress(request.Aborted));
         var (id, name, given) = (draft.Section.Id, $"Service '{draft.Instance.Service}' check", CheckReader.List(body));
         Check[] checks =
             [.. given.Select((check, i) => CheckReader.Read(check, given.Length == 1 ? $"service:{id}" : $"service:{id}:{i + 1}", name))];
         var replacesChecks = request.FindSwitch("replace-existing-checks") ?? false;
-        var key = catalog.Registrar.KeyOf(draft.Instance);
-        var other = catalog.Copy.Current?.FindService(id);
+        var earlier = (catalog.Copy.Current ?? await catalog.Copy.ReadLatestAsync(request.Aborted)).FindReplaced(draft, origin);
+        var key = earlier?.Instance.Service == draft.Instance.Service ? earlier.Stored.Key : catalog.Registrar.KeyOf(draft.Instance);
+        var isTaken = false;
         var revision = await catalog.Registrar.ChangeAsync(
             request.Client, key,
-            current =>
-            {
-                var before = current?.Section ?? new ConsulSection(id, []);
-                var kept = replacesChecks || before.ImportedFrom is not null ? [] : before.Checks;
-                var section = draft.Section with { Checks = kept, Maintenance = before.Maintenance };
-                return Add(draft with { Section = section }, before, checks);
-            },
+            current => (isTaken = current is not null && !origin.Replaces(current, draft.Instance)) ? null : Merge(current),
             request.Aborted);
-        if (other is { Section: not null } && other.Stored.Key != key)
+        if (isTaken)
+        {
+            // Another machine has a service with the same name and id.
+            key = catalog.Registrar.KeyOf(draft.WithKeyOf(origin.Machine ?? draft.Instance.Address).Instance);
+            revision = await catalog.Registrar.ChangeAsync(request.Client, key, Merge, request.Aborted);
+        }
+
+        if (earlier is not null && earlier.Stored.Key != key)
         {
             // The id had another name before.
-            revision = Math.Max(revision, await Registrar.DeleteAsync(request.Client, other, onlyIfUnchanged: false, request.Aborted));
+            revision = Math.Max(revision, await Registrar.DeleteAsync(request.Client, earlier, onlyIfUnchanged: false, request.Aborted));
         }
 
         return await catalog.ConfirmAsync(request, revision);
+
+        RegistrationDraft Merge(Registration? current)
+        {
+            var before = current?.Section ?? new ConsulSection(id, []);
+            var kept = replacesChecks || before.ImportedFrom is not null ? [] : before.Checks;
+            var machine = origin.Machine ?? before.Machine;
+            var section = draft.Section with { Checks = kept, Maintenance = before.Maintenance, Machine = machine };
+            return Add(draft with { Section = section }, before, checks);
+        }
     }
 
     /// <summary>Adds checks, which keep an earlier status. A new probe replaces the old one.</summary>
@@ -60,13 +76,6 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, ConsulOptions options)
                 : check),
         ]);
     }
-
-    /// <summary>Returns the address of the machine that a request comes from.</summary>
-    private async Task<string> GetAddressAsync(ConsulRequest request) =>
-        request.Http.Connection.RemoteIpAddress is { } remote && (remote.IsIPv4MappedToIPv6 ? remote.MapToIPv4() : remote) is var address
-        && !IPAddress.IsLoopback(address)
-            ? address.ToString()
-            : await options.GetAddress(request.Aborted);
 
     private async Task<Reply> DeregisterAsync(ConsulRequest request)
     {
@@ -124,7 +133,8 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, ConsulOptions options)
         {
             try
             {
-                await request.Client.Leases.RenewAsync(timer.Lease, request.Aborted);
+                Func<Task> renew = () => request.Client.Leases.RenewAsync(timer.Lease, request.Aborted);
+                await (same.TtlSeconds < BatchedTtlSecondsMin ? renew() : _batches.RunAsync(request.Http, renew));
                 return Reply.Empty;
             }
             catch (LeaseNotFoundException)

@@ -32,13 +32,20 @@ internal sealed class Registrar(string prefix)
                 return 0;
             }
 
-            // The instance is also written when only a timer changes, so that one condition covers both.
-            var written = await client.KeyValues.When(Condition.ModRevision(key, Comparison.Equal, stored?.ModRevision ?? 0))
-                .Then([Operation.Put(key, value), .. timerChanges]).CommitAsync(cancellationToken);
-            if (written.Succeeded)
+            try
             {
-                await RevokeAsync(client, ended, cancellationToken);
-                return written.Revision;
+                // The instance is also written when only a timer changes, so that one condition covers both.
+                var written = await client.KeyValues.When(Condition.ModRevision(key, Comparison.Equal, stored?.ModRevision ?? 0))
+                    .Then([Operation.Put(key, value), .. timerChanges]).CommitAsync(cancellationToken);
+                if (written.Succeeded)
+                {
+                    await RevokeAsync(client, ended, cancellationToken);
+                    return written.Revision;
+                }
+            }
+            catch (LeaseNotFoundException)
+            {
+                // A short timer has expired before the write. The next round has a new one.
             }
         }
     }

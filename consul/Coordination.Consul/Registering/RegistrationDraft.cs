@@ -24,7 +24,11 @@ internal sealed record RegistrationDraft(ServiceInstance Instance, ConsulSection
 
     /// <summary>Returns the draft for a node of the catalogue. Several nodes can have a service with the same id.</summary>
     public RegistrationDraft OnNode(ConsulSection.GivenNode node) =>
-        new(Instance with { Id = $"{Instance.Id}@{RegistrationReader.Escape(node.Name)}" }, Section with { Node = node });
+        WithKeyOf(node.Name) with { Section = Section with { Node = node } };
+
+    /// <summary>Returns the draft with a key that no other machine uses.</summary>
+    public RegistrationDraft WithKeyOf(string machine) =>
+        this with { Instance = Instance with { Id = $"{Instance.Id}@{RegistrationReader.Escape(machine)}" } };
 
     /// <summary>
     /// Returns the value in the registry, whose status DNS, proxies and other clients follow. The members overwrite that status with the

@@ -120,7 +120,7 @@ internal sealed class ChangeTracker
             await subscription.Changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return false;
+        return Volatile.Read(ref _revision) >= revision;
     }
 
     private void ForgetLocked(long revision)

@@ -10,6 +10,9 @@ namespace Coordination.Consul;
 internal sealed class RangeCopy<T>(CoordinationClient client, Key prefix, Func<T?, CacheSnapshot, IReadOnlyList<Key>, T> apply)
     where T : class
 {
+    /// <summary>A pause of this process is no lag of the copy, so a read also waits this many times before it fails.</summary>
+    private const int WaitsMin = 15;
+
     private static readonly TimeSpan LagMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(200);
     private static readonly RangeOptions AnyKey = new() { Limit = 1, Read = new ReadOptions { KeysOnly = true, AllowStale = true } };
@@ -74,6 +77,7 @@ internal sealed class RangeCopy<T>(CoordinationClient client, Key prefix, Func<T
         CoordinationClient caller, KeyRange range, bool allowsStale, CancellationToken cancellationToken)
     {
         var began = Stopwatch.GetTimestamp();
+        var waits = 0;
         RangeResult? store = null;
         do
         {
@@ -99,7 +103,7 @@ internal sealed class RangeCopy<T>(CoordinationClient client, Key prefix, Func<T
             // Changes that undo each other may never reach the copy. Otherwise the answer stays, so that new changes do not delay the read.
             store = subscription.Changed.IsCompleted ? store : null;
         }
-        while (Stopwatch.GetElapsedTime(began) < LagMax);
+        while (++waits < WaitsMin || Stopwatch.GetElapsedTime(began) < LagMax);
 
         throw ChangeTracker.NotFollowing();
     }

@@ -22,16 +22,21 @@ internal sealed class BrowserAccess(NodeOptions options)
             return next(http);
         }
 
-        if (!_hasAnyName && !options.AllowedHosts.Contains(http.Request.Host.Host, StringComparer.OrdinalIgnoreCase))
+        if (FindHostRefusal(http.Request) is { } refusal)
         {
             http.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
-            return PlainText.WriteAsync(
-                http, $"There is no host {http.Request.Host.Host} here. --host-whitelist says under which names this node is asked.\n");
+            return PlainText.WriteAsync(http, refusal);
         }
 
         Allow(http);
         return HttpMethods.IsOptions(http.Request.Method) ? Task.CompletedTask : next(http);
     }
+
+    /// <summary>Returns why the host name of a request is not allowed; null if it is.</summary>
+    public string? FindHostRefusal(HttpRequest request) =>
+        _hasAnyName || options.AllowedHosts.Contains(request.Host.Host, StringComparer.OrdinalIgnoreCase)
+            ? null
+            : $"There is no host {request.Host.Host} here. --host-whitelist says under which names this node is asked.\n";
 
     private void Allow(HttpContext http)
     {

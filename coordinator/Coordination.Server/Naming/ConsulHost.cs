@@ -3,6 +3,7 @@ using Coordination.Api.Calls;
 using Coordination.Api.Local;
 using Coordination.Client;
 using Coordination.Consul;
+using Coordination.Server.Http;
 using Grpc.Core;
 
 namespace Coordination.Server.Naming;
@@ -12,6 +13,8 @@ internal sealed class ConsulHost(
     NodeOptions options, LocalClients clients, BasicSignIn signIn, CallerIdentification callers, UserLimits limits, LeaderMonitor leaders,
     ILoggerFactory loggers)
 {
+    private readonly BrowserAccess _browsers = new(options);
+
     public ConsulServer CreateServer() => new(
         new ConsulOptions
         {
@@ -29,6 +32,11 @@ internal sealed class ConsulHost(
     /// <summary>Finds the user in the same way as for the member's own HTTP API.</summary>
     private async ValueTask<CoordinationClient> SignInAsync(HttpContext http, Credentials credentials)
     {
+        if (_browsers.FindHostRefusal(http.Request) is { } wrongHost)
+        {
+            throw new ConsulException(StatusCodes.Status421MisdirectedRequest, wrongHost);
+        }
+
         http.Request.Headers.Authorization = credentials.Authorization;
         try
         {

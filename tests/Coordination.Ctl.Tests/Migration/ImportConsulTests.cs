@@ -37,8 +37,6 @@ public sealed class ImportConsulTests
             Service 2 of 3: web, instances: 3
             Left out the instance w3 of web: It is registered here already.
             Service 3 of 3: db, instances: 2
-            Several nodes have the ID db. Give each instance its own ID before it registers here.
-            Several nodes have the ID db. Give each instance its own ID before it registers here.
             Instances: 4 imported, 2 left out, 0 removed.
             Left out the key leader: a session holds it, and sessions are not imported.
             Keys: 1 imported, 1 left out.
@@ -53,6 +51,13 @@ public sealed class ImportConsulTests
         Assert.Contains("1 removed", await CtlProgram.Run(target.Url, [.. command, "--services=web"]), StringComparison.Ordinal);
         Assert.Equal(["n2.example 100", "moved 100"], await ListAsync("web"));
         Assert.Equal(2, (await ListAsync("db")).Length);
+
+        // The first machine has moved, and its id is now unique in Consul.
+        await client.KeyValues.PutAsync(
+            "services/db/db", """{"address":"n1.example","port":80,"consul":{"id":"db","checks":[],"machine":"n1"}}""", null, Cancelled);
+        responses["/v1/health/service/db"] = $"[{Entry("n2", "db", "db")}]";
+        await CtlProgram.Run(target.Url, [.. command, "--services=db"]);
+        Assert.Equal(["n1.example 100", "n2.example 100"], await ListAsync("db"));
 
         var refused = await CtlProgram.Try(CtlProgram.Path, target.Url, [.. command[..^1], "--from-token=wrong"]);
         Assert.Equal(1, refused.ExitCode);
