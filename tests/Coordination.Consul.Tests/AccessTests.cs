@@ -17,6 +17,7 @@ public sealed class AccessTests
         var token = (string)(await cluster.PostAsync("auth/authenticate", $$"""{"name":"ada","password":"{{Password}}"}"""))["token"]!;
         await using var remote = await RemoteAgent.StartAsync(cluster, user: "root");
         var agent = isRemote ? remote.Agent : cluster.Agents[0];
+        await agent.WithToken($"root:{Password}").FollowsAsync();
         var ada = agent.WithToken($"ada:{Password}");
 
         await ada.PutAsync("agent/service/register", """{"Name":"shop","Check":{"TTL":"1h","Status":"passing"}}""");
@@ -56,6 +57,14 @@ public sealed class AccessTests
         await ExpectAsync(200, cluster.Agents[0].WithToken(Guid.NewGuid().ToString()), "PUT kv/a?dc=west");
         await ExpectAsync(200, remote.Agent.WithToken(Guid.NewGuid().ToString()), "GET kv/a");
         await ExpectAsync(200, remote.Agent.WithToken("ada:secret"), "GET kv/a");
+    }
+
+    [Fact]
+    public async Task A_member_refuses_host_names_that_are_not_allowed()
+    {
+        await using var cluster = await ConsulCluster.StartAsync(size: 1, "--host-whitelist=127.0.0.1");
+
+        await ExpectAsync(421, cluster.Agents[0] with { Header = ("Host", "other.example") }, "GET kv/?keys", "PUT kv/a");
     }
 
     private static async Task ExpectAsync(int status, Agent agent, params string[] calls)

@@ -43,6 +43,15 @@ public sealed record Agent(int Port)
 
     public async Task<string> CreateSessionAsync(string body) => (string)(await PutAsync("session/create", body)).Json["ID"]!;
 
+    /// <summary>Waits until the agent follows the registry, the keys and the sessions.</summary>
+    public async Task FollowsAsync()
+    {
+        foreach (var path in (string[])["catalog/services", "kv/?keys", "session/list"])
+        {
+            await UntilAsync(async () => (await GetAsync(path)).Status == 200);
+        }
+    }
+
     /// <summary>Returns the status of each check of a service.</summary>
     public async Task<string> GetStatusAsync(string service) =>
         string.Join(' ', (await GetAsync($"health/checks/{service}")).Json.AsArray().Select(static check => check!["Status"]));
@@ -51,7 +60,8 @@ public sealed record Agent(int Port)
 /// <summary>A response.</summary>
 public sealed record Answer(int Status, string Text, IReadOnlyDictionary<string, string> Headers)
 {
-    public JsonNode Json => JsonNode.Parse(Text)!;
+    /// <summary>Gets the body. A failure of the cluster throws the exception after which <see cref="UntilAsync"/> asks again.</summary>
+    public JsonNode Json => Status == 500 ? throw new HttpRequestException(ToString()) : JsonNode.Parse(Text)!;
 
     public long Index => long.Parse(Headers["X-Consul-Index"], CultureInfo.InvariantCulture);
 

@@ -5,7 +5,9 @@ namespace Coordination.Consul.Tests;
 /// <summary>
 /// Plays the files in <c>Calls</c>. A line <c>METHOD PATH BODY</c> goes to the next member, or after <c>+</c> to the same one. The lines
 /// <c>= STATUS BODY</c> and <c>: HEADER VALUE</c> describe the response. Its objects can have more fields, and its text can be longer.
-/// <c>"$name"</c> in a response defines a variable, and <c>$index</c> is the last index.
+/// The body <c>*</c> is any. <c>"$name"</c> in a response, or <c>$name</c> as a header, defines a variable, and <c>$index</c> is the last
+/// index. The line <c>&gt; HEADER VALUE</c> gives the further requests that header. The files <c>recorded-*</c> have the requests of real
+/// clients (<see cref="Clients.CallRecorder"/>), without repetitions, and with longer TTLs and their own names.
 /// </summary>
 public sealed class CallTests(SharedCluster shared)
 {
@@ -19,6 +21,7 @@ public sealed class CallTests(SharedCluster shared)
     public async Task Members_respond_as_Consul_does(string file)
     {
         var (member, call, answer) = (0, "", (Answer?)null);
+        (string, string)? sent = null;
         foreach (var written in await File.ReadAllLinesAsync(Path.Combine(Folder, file), Cancelled))
         {
             var line = _variables.Aggregate(written, static (text, pair) => text.Replace(pair.Key, pair.Value, StringComparison.Ordinal));
@@ -31,12 +34,18 @@ public sealed class CallTests(SharedCluster shared)
                         answer!.Status == int.Parse(status, CultureInfo.InvariantCulture) && Matches(body.FirstOrDefault(), answer),
                         $"{call}\nexpected {line}\nbut got {answer.Status} {answer.Text}");
                     break;
+                case [">", var header, var value]:
+                    sent = (header, value);
+                    break;
+                case [":", var header, ['$', ..] name]:
+                    _variables.Add(name, answer!.Headers[header]);
+                    break;
                 case [":", var header, var value]:
                     Assert.Equal($"{call}: {value}", $"{call}: {answer!.Headers.GetValueOrDefault(header)}");
                     break;
                 case [var method, var path, .. var body]:
                     (call, member) = (line, line.StartsWith('+') ? member : (member + 1) % shared.Cluster.Agents.Count);
-                    answer = await shared.Cluster.Agents[member].SendAsync(method, path, body.FirstOrDefault() ?? "");
+                    answer = await (shared.Cluster.Agents[member] with { Header = sent }).SendAsync(method, path, body.FirstOrDefault(""));
                     _variables["$index"] = answer.Headers.GetValueOrDefault("X-Consul-Index") ?? _variables.GetValueOrDefault("$index", "");
                     break;
             }
@@ -47,6 +56,7 @@ public sealed class CallTests(SharedCluster shared)
 
     private bool Matches(string? expected, Answer answer) =>
         expected is null ? answer.Text.Length == 0
+        : expected == "*" ? answer.Text.Length > 0
         : answer.Headers.GetValueOrDefault("Content-Type") == "application/json" ? Matches(JsonNode.Parse(expected), answer.Json)
         : answer.Text.StartsWith(expected, StringComparison.Ordinal);
 

@@ -5,12 +5,12 @@ namespace Coordination.Consul.Tests;
 /// <summary>Members in their own processes that offer Consul's API, and check instances on this machine.</summary>
 public sealed class ConsulCluster : IAsyncDisposable
 {
-    private ConsulCluster(int size, string[] flags)
+    private ConsulCluster(int size, Func<int, string[]> flags)
     {
         Agents = [.. Enumerable.Range(0, size).Select(static _ => new Agent(LoopbackPorts.Find().Client))];
         Servers = new ServerCluster(ServerCommand.Coordinator, size)
         {
-            FlagsOf = member => [$"--consul-listen=127.0.0.1:{Agents[member].Port}", "--check-networks=127.0.0.0/8", .. flags],
+            FlagsOf = member => [$"--consul-listen=127.0.0.1:{Agents[member].Port}", "--check-networks=127.0.0.0/8", .. flags(member)],
         };
         Client = new CoordinationClient(Servers.Urls);
     }
@@ -23,20 +23,24 @@ public sealed class ConsulCluster : IAsyncDisposable
 
     public ServiceRegistry Registry => new(Client.Root);
 
-    public static async Task<ConsulCluster> StartAsync(int size, params string[] flags)
+    public static Task<ConsulCluster> StartAsync(int size, params string[] flags) =>
+        new ConsulCluster(size, _ => flags).StartAsync(static servers => servers.StartAll(Cancelled));
+
+    /// <summary>
+    /// Starts three members that keep their leader during a stall of the machine, since an election fails the writes that are under way.
+    /// A killed leader is still replaced quickly. Leases last at least 15 seconds.
+    /// </summary>
+    public static Task<ConsulCluster> StartSteadyAsync()
     {
-        var cluster = new ConsulCluster(size, flags);
-        try
+        // The first election would wait for the long timeout, so one member gets it only with a restart.
+        var hasLeader = false;
+        return new ConsulCluster(size: 3, member => member > 0 || hasLeader ? ["--election-timeout=10000"] : []).StartAsync(async servers =>
         {
-            await cluster.Servers.StartAll(Cancelled);
-            await cluster.ServesAsync(cluster.Agents);
-            return cluster;
-        }
-        catch
-        {
-            await cluster.DisposeAsync();
-            throw;
-        }
+            await servers.StartAll(Cancelled);
+            hasLeader = true;
+            await servers.Stop(0, Cancelled);
+            await servers.Restart(0, Cancelled);
+        });
     }
 
     /// <summary>Kills the leader, and returns its number when the remaining members serve again.</summary>
@@ -77,8 +81,30 @@ public sealed class ConsulCluster : IAsyncDisposable
     {
         foreach (var agent in agents)
         {
-            await UntilAsync(async () => (await agent.SendAsync("PUT", $"kv/started/{Servers.Size}")).Status == 200
-                && (await agent.GetAsync("catalog/services")).Status == 200);
+            await UntilAsync(async () => (await agent.SendAsync("PUT", $"kv/started/{Servers.Size}")).Status == 200);
+            await agent.FollowsAsync();
+        }
+    }
+
+    private async Task<ConsulCluster> StartAsync(Func<ServerCluster, Task> start)
+    {
+        try
+        {
+            await start(Servers);
+            await ServesAsync(Agents);
+
+            // Each member publishes its address on its own.
+            foreach (var agent in Agents)
+            {
+                await UntilAsync(async () => (await agent.GetAsync("status/peers")).Json.AsArray().Count == Agents.Count);
+            }
+
+            return this;
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
         }
     }
 }

@@ -33,15 +33,17 @@ public sealed class RegistryTests(SharedCluster shared)
     [Fact]
     public async Task An_expired_TTL_makes_an_instance_critical_for_all_clients()
     {
-        await _agent.PutAsync("agent/service/register", """{"Name":"expiring","Check":{"TTL":"2s","Status":"passing"}}""");
-        await UntilAsync(async () => (await FindAsync("expiring"))!.Note == "TTL expired");
+        await using var cluster = await ConsulCluster.StartAsync(size: 1);
+        var (agent, registry) = (cluster.Agents[0], cluster.Registry);
+        await agent.PutAsync("agent/service/register", """{"Name":"expiring","Check":{"TTL":"2s","Status":"passing"}}""");
+        await UntilAsync(async () => await registry.FindInstanceAsync("expiring", "expiring", Cancelled)
+            is { Health: InstanceHealth.Critical, Note: "TTL expired" });
 
-        Assert.Equal(InstanceHealth.Critical, (await FindAsync("expiring"))!.Health);
-        Assert.Equal("critical", await _agent.GetStatusAsync("expiring"));
+        Assert.Equal("critical", await agent.GetStatusAsync("expiring"));
 
-        await _agent.PutAsync("agent/service/register", """{"Name":"expiring","Check":{"TTL":"1h"}}""");
-        await _cluster.Agents[0].PutAsync("agent/check/pass/service:expiring");
-        Assert.Single(await _cluster.Registry.GetInstancesAsync("expiring", null, Cancelled));
+        await agent.PutAsync("agent/service/register", """{"Name":"expiring","Check":{"TTL":"1h"}}""");
+        await agent.PutAsync("agent/check/pass/service:expiring");
+        Assert.Single(await registry.GetInstancesAsync("expiring", null, Cancelled));
     }
 
     [Fact]
@@ -95,6 +97,7 @@ public sealed class RegistryTests(SharedCluster shared)
         service.Response = LoopbackService.RespondWith("429 Too Many Requests", "");
         await _agent.PutAsync("agent/service/maintenance/probed?enable=false");
         await UntilAsync(async () => await _agent.GetStatusAsync("probed") == "warning");
+        await _agent.PutAsync("agent/service/deregister/probed");
     }
 
     [Fact]
@@ -117,6 +120,27 @@ public sealed class RegistryTests(SharedCluster shared)
             {"Name":"tcp","Address":"127.0.0.2","Check":{"TCP":":{{{other.EndPoint.Port}}}","Interval":"1s"}}
             """);
         await UntilAsync(async () => await _agent.GetStatusAsync("tcp") == "passing");
+
+        // Another test can get the ports, and must not be probed.
+        await _agent.PutAsync("agent/service/deregister/tcp");
+        await _agent.PutAsync("agent/service/deregister/grpc");
+    }
+
+    [Fact]
+    public async Task A_gRPC_check_passes_while_the_server_knows_the_service()
+    {
+        // A member offers gRPC's health protocol, only for the server as a whole.
+        var server = new Uri(_cluster.Servers.Url).Authority;
+        await RegisterAsync(server);
+        await UntilAsync(async () => await _agent.GetStatusAsync("serving") == "passing");
+        Assert.Equal("gRPC SERVING", (await FindAsync("serving"))!.Note);
+
+        await RegisterAsync($"{server}/unknown");
+        await UntilAsync(async () => (await FindAsync("serving")) is { Health: InstanceHealth.Critical, Note: "gRPC NotFound" });
+        await _agent.PutAsync("agent/service/deregister/serving");
+
+        Task RegisterAsync(string target) => _agent.PutAsync(
+            "agent/service/register", $$$"""{"Name":"serving","Check":{"GRPC":"{{{target}}}","Interval":"1s","Timeout":"1m"}}""");
     }
 
     [Theory]

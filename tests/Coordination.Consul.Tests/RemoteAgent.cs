@@ -10,7 +10,7 @@ internal sealed class RemoteAgent : IAsyncDisposable
     private readonly RemoteUsers _users;
     private readonly ConsulServer _server;
 
-    private RemoteAgent(IReadOnlyList<string> urls, TimeProvider time, string? user)
+    private RemoteAgent(IReadOnlyList<string> urls, TimeProvider time, string? user, string machine)
     {
         _client = new CoordinationClient(CreateOptions());
         _users = new RemoteUsers(CreateOptions);
@@ -22,12 +22,14 @@ internal sealed class RemoteAgent : IAsyncDisposable
                 SignIn = (_, credentials) => _users.GetAsync(credentials),
                 GetAddress = static _ => Task.FromResult("127.0.0.1"),
                 Time = time,
+                Machine = machine,
             },
             NullLoggerFactory.Instance);
 
         CoordinationClientOptions CreateOptions()
         {
             var options = new CoordinationClientOptions { UserName = user, Password = user is null ? null : AccessTests.Password };
+            (options.RequestTimeout, options.AttemptTimeout, options.KeepAlivePingTimeout) = (Patience, Patience / 3, Patience);
             urls.Select(static url => new Uri(url)).ToList().ForEach(options.Endpoints.Add);
             return options;
         }
@@ -35,10 +37,13 @@ internal sealed class RemoteAgent : IAsyncDisposable
 
     public Agent Agent => new(_server.EndPoints[0].Port);
 
-    public static async Task<RemoteAgent> StartAsync(ConsulCluster cluster, TimeProvider? time = null, string? user = null)
+    /// <summary>Starts an agent. It follows the store when this returns.</summary>
+    public static async Task<RemoteAgent> StartAsync(
+        ConsulCluster cluster, TimeProvider? time = null, string? user = null, string? machine = null)
     {
-        var agent = new RemoteAgent(cluster.Servers.Urls, time ?? TimeProvider.System, user);
+        var agent = new RemoteAgent(cluster.Servers.Urls, time ?? TimeProvider.System, user, machine ?? Dns.GetHostName());
         await agent._server.StartAsync(Cancelled);
+        await (user is null ? agent.Agent : agent.Agent.WithToken($"{user}:{AccessTests.Password}")).FollowsAsync();
         return agent;
     }
 

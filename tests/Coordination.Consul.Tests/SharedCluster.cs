@@ -7,7 +7,7 @@ public sealed class SharedCluster : IAsyncLifetime
 {
     public ConsulCluster Cluster { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Cluster = await ConsulCluster.StartAsync(size: 3);
+    public async ValueTask InitializeAsync() => Cluster = await ConsulCluster.StartSteadyAsync();
 
     public ValueTask DisposeAsync() => Cluster.DisposeAsync();
 }

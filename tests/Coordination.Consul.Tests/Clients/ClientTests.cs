@@ -16,7 +16,7 @@ public sealed class ClientTests(SharedCluster shared)
     [Fact]
     public async Task Scripts_continue_at_another_member_after_a_kill()
     {
-        await using var cluster = await ConsulCluster.StartAsync(size: 3);
+        await using var cluster = await ConsulCluster.StartSteadyAsync();
         await Scripts.RunPythonAsync(cluster.Agents[0], "before");
         await Scripts.RunNodeAsync(cluster.Agents[1], "before");
 
@@ -29,10 +29,12 @@ public sealed class ClientTests(SharedCluster shared)
     [Fact]
     public async Task Programs_continue_at_their_agent_after_a_kill()
     {
-        await using var cluster = await ConsulCluster.StartAsync(size: 3);
+        await using var cluster = await ConsulCluster.StartSteadyAsync();
         await using var remote = await RemoteAgent.StartAsync(cluster);
-        using var client = new ConsulClient(options => options.Address = remote.Agent.Url);
-        await using var application = CreateSteeltoe(remote.Agent);
+        await using var ofClient = await CallRecorder.StartAsync(remote.Agent, "nuget-lock");
+        await using var ofSteeltoe = await CallRecorder.StartAsync(remote.Agent, "steeltoe");
+        using var client = new ConsulClient(options => options.Address = ofClient.Agent.Url);
+        await using var application = CreateSteeltoe(ofSteeltoe.Agent);
         var steeltoe = application.GetRequiredService<IDiscoveryClient>();
         await UntilAsync(async () => (await steeltoe.GetInstancesAsync("steeltoe", Cancelled)).Count == 1);
         var holder = await client.AcquireLock(
@@ -63,7 +65,8 @@ public sealed class ClientTests(SharedCluster shared)
     [Fact]
     public async Task The_NuGet_client_reads_all_kinds_of_responses()
     {
-        using var client = new ConsulClient(options => options.Address = shared.Cluster.Agents[0].Url);
+        await using var recorder = await CallRecorder.StartAsync(shared.Cluster.Agents[0], "nuget");
+        using var client = new ConsulClient(options => options.Address = recorder.Agent.Url);
         await client.Agent.ServiceRegister(
             new() { Name = "nuget", Address = "10.4.0.1", Check = new() { TTL = TimeSpan.FromHours(1) } }, Cancelled);
         await client.Agent.UpdateTTL("service:nuget", "fine", TTLStatus.Pass, Cancelled);

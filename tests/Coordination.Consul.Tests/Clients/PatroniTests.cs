@@ -16,8 +16,9 @@ public sealed class PatroniTests
         var patroni = await Scripts.RequirePatroniAsync();
         await using var cluster = await ConsulCluster.StartAsync(size: 3);
         await using var remote = await RemoteAgent.StartAsync(cluster);
+        await using var recorder = await CallRecorder.StartAsync(remote.Agent, "patroni");
         using var files = new ResolverProgram();
-        Node[] nodes = [.. Enumerable.Range(0, 3).Select(number => new Node($"n{number}", patroni, files, remote.Agent))];
+        Node[] nodes = [.. Enumerable.Range(0, 3).Select(number => new Node($"n{number}", patroni, files, recorder.Agent))];
         await ProgramRun.Expect("chown", ["-R", "postgres", files.PathOf("")], Patience, Cancelled);
         try
         {

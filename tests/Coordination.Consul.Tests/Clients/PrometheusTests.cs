@@ -11,6 +11,7 @@ public sealed class PrometheusTests
     {
         await using var cluster = await ConsulCluster.StartAsync(size: 3);
         await using var remote = await RemoteAgent.StartAsync(cluster);
+        await using var recorder = await CallRecorder.StartAsync(remote.Agent, "prometheus");
         using var target = new LoopbackService();
         var port = target.EndPoint.Port;
         await remote.Agent.PutAsync("agent/service/register", $$"""{"Name":"first","Port":{{port}},"Tags":["scraped"]}""");
@@ -20,7 +21,7 @@ public sealed class PrometheusTests
             scrape_configs:
               - job_name: services
                 consul_sd_configs:
-                  - server: 127.0.0.1:{remote.Agent.Port}
+                  - server: 127.0.0.1:{recorder.Agent.Port}
                     tags: [scraped]
                     refresh_interval: 1s
             """);

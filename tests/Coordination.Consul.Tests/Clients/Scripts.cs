@@ -10,13 +10,13 @@ internal static class Scripts
     public static async Task RunPythonAsync(Agent agent, string step)
     {
         await RequirePythonClientAsync();
-        await RunAsync(Python, "session.py", $"{agent.Port}", step);
+        await RunAsync(Python, "session.py", agent, step);
     }
 
     public static async Task RunPatroniAsync(Agent agent)
     {
         await RequirePatroniAsync();
-        await RunAsync(Python, "patroni_store.py", $"{agent.Port}");
+        await RunAsync(Python, "patroni_store.py", agent);
     }
 
     public static async Task RunNodeAsync(Agent agent, string step)
@@ -30,7 +30,7 @@ internal static class Scripts
             await ProgramRun.Expect(npm, ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], Patience, Cancelled, Folder);
         }
 
-        await RunAsync(node, "session.js", $"{agent.Port}", step);
+        await RunAsync(node, "session.js", agent, step);
     }
 
     /// <summary>Returns the path of Patroni, which can use Consul.</summary>
@@ -45,6 +45,10 @@ internal static class Scripts
     private static async Task<bool> HasModuleAsync(string module) =>
         File.Exists(Python) && (await ProgramRun.Of(Python, ["-c", $"import {module}"], Patience, Cancelled)).ExitCode == 0;
 
-    private static async Task RunAsync(string program, params string[] arguments) => Assert.EndsWith(
-        "done\n", (await ProgramRun.Expect(program, arguments, Patience, Cancelled, Folder)).Output, StringComparison.Ordinal);
+    private static async Task RunAsync(string program, string script, Agent agent, params string[] arguments)
+    {
+        await using var recorder = await CallRecorder.StartAsync(agent, script);
+        var run = await ProgramRun.Expect(program, [script, $"{recorder.Agent.Port}", .. arguments], Patience, Cancelled, Folder);
+        Assert.EndsWith("done\n", run.Output, StringComparison.Ordinal);
+    }
 }

@@ -25,6 +25,10 @@ def keys_before(client):
 
 def services_after(client):
     assert client.agent.check.ttl_pass("service:python/1")
+    assert client.agent.check.register("queue", consul.Check.ttl("10m"), service_id="python/1")
+    assert client.agent.check.ttl_warn("queue") and client.agent.check.ttl_fail("queue", "full")
+    assert client.agent.checks()["queue"]["Output"] == "full"
+    assert client.agent.check.deregister("queue")
     assert client.catalog.services()[1]["python"] == ["blue"]
     assert client.catalog.service("python")[1][0]["ServiceID"] == "python/1"
     assert client.agent.service.maintenance("python/1", "true", "upgrade")
@@ -42,7 +46,6 @@ def keys_after(client):
     assert client.kv.get("python/lock", index=index)[1] is None
 
 
-# python-consul 0.7 sends heartbeats with GET, which Consul refuses, too.
-for part in ["keys"] if consul.__version__.startswith("0.7.") else ["services", "keys"]:
+for part in ["services", "keys"]:
     globals()[f"{part}_{sys.argv[2]}"](consul.Consul(host="127.0.0.1", port=int(sys.argv[1])))
 print("done")
