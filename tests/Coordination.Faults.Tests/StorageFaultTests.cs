@@ -90,6 +90,7 @@ public sealed class StorageFaultTests
             }
 
             await victim.Kill();
+            Fill(ballast, leftBytes: 0);
             victim.Start();
             using var limit = new CancellationTokenSource(DiskNoticedMax);
             Assert.Equal(1, await victim.Exit(limit.Token));
@@ -153,13 +154,17 @@ public sealed class StorageFaultTests
         }
     }
 
-    /// <summary>Fills the remaining disk space.</summary>
-    private static void Fill(string path)
+    /// <summary>
+    /// Fills a disk. By default, it leaves less than the reserve below which a member stores nothing new, but enough for a write of the
+    /// state that has begun. The member would exit if that failed.
+    /// </summary>
+    private static void Fill(string path, long leftBytes = 2 << 20)
     {
-        using var file = File.Create(path, bufferSize: 1);
+        var disk = new DriveInfo(Path.GetDirectoryName(path)!);
+        using var file = new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.None, bufferSize: 1);
         try
         {
-            for (var zeros = new byte[4096]; ;)
+            for (var zeros = new byte[4096]; disk.AvailableFreeSpace > leftBytes;)
             {
                 file.Write(zeros);
             }
