@@ -32,7 +32,7 @@ return args switch
     ["partitions", .. var rest] => await PartitionsCommand.RunAsync(rest),
     ["recipes", .. var rest] => await RecipesCommand.RunAsync(rest),
     ["proxies", .. var rest] => await ProxiesCommand.RunAsync(rest),
-    [PlainYarp.Role, var listen, var services] => await PlainYarp.RunAsync(listen, services),
+    [PlainYarp.Role, var services, .. var settings] => await PlainYarp.RunAsync(services, settings),
     ["silos", .. var rest] => await SilosCommand.RunAsync(rest),
     ["web", .. var rest] => await WebCommand.RunAsync(rest),
     ["site", var coordinator] => await SiteCommand.RunAsync(coordinator),

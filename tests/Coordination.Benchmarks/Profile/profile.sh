@@ -15,6 +15,7 @@ work="$root/artifacts/profile"
 workload=${1:?"usage: profile.sh WORKLOAD [COORDINATOR]"}
 coordinator=${2:-}
 seconds=10
+components=(-f "$here/node.awk" -f "$here/components.awk")
 command -v perf > /dev/null || { echo "error: perf is missing; on Debian: apt-get install linux-perf" >&2; exit 2; }
 rm -rf "$work/data"
 mkdir -p "$work"
@@ -52,10 +53,10 @@ before=$(calls) cpu_before=$(metric process_cpu_seconds_total) bytes_before=$(me
 perf record -q -o "$work/perf.data" -F 999 -g -p $node -- sleep $((seconds - 1)) > /dev/null 2>&1
 after=$(calls) cpu_after=$(metric process_cpu_seconds_total) bytes_after=$(metric dotnet_gc_heap_total_allocated_total)
 wait $loading
-perf script -i "$work/perf.data" -F comm,ip,sym,dso 2> /dev/null | awk -f "$here/components.awk" > "$work/time.tsv"
+perf script -i "$work/perf.data" -F comm,ip,sym,dso 2> /dev/null | awk "${components[@]}" > "$work/time.tsv"
 load 1 $((seconds + 2)) & loading=$!
 sleep 2
-"$benchmarks" allocations $node $((seconds - 2)) | awk -f "$here/components.awk" > "$work/bytes.tsv"
+"$benchmarks" allocations $node $((seconds - 2)) | awk "${components[@]}" > "$work/bytes.tsv"
 wait $loading
 
 awk -F '\t' -v name="$workload" -v calls="$before $after" -v cpu="$cpu_before $cpu_after" -v bytes="$bytes_before $bytes_after" '

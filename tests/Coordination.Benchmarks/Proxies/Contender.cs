@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Security;
 using Coordination.Benchmarks.Load;
 using Coordination.Benchmarks.Load.Measuring;
 using Coordination.Processes;
@@ -10,17 +11,21 @@ namespace Coordination.Benchmarks.Proxies;
 internal sealed class Contender : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(5);
 
-    private readonly ServerProcess _process;
+    private readonly Func<ServerProcess> _start;
     private readonly DirectoryInfo _folder;
+    private ServerProcess _process;
 
-    private Contender(string name, Uri url, ServerProcess process, DirectoryInfo folder) =>
-        (Name, Url, _process, _folder) = (name, url, process, folder);
+    private Contender(string name, Uri url, Func<ServerProcess> start, DirectoryInfo folder) =>
+        (Name, Url, _start, _process, _folder) = (name, url, start, start(), folder);
 
     public string Name { get; }
 
     public Uri Url { get; }
+
+    /// <summary>Gets or sets what its clients trust, if it has TLS.</summary>
+    public SslClientAuthenticationOptions? Tls { get; set; }
 
     /// <summary>Starts a program in its own folder.</summary>
     /// <param name="name">The name in the result tables.</param>
@@ -30,7 +35,8 @@ internal sealed class Contender : IAsyncDisposable
     public static Contender Start(string name, Uri url, ServerCommand program, Func<DirectoryInfo, IEnumerable<string>> arguments)
     {
         var folder = Directory.CreateTempSubdirectory($"{name}-");
-        return new Contender(name, url, ServerProcess.Start(program, folder, arguments(folder)), folder);
+        string[] all = [.. arguments(folder)];
+        return new Contender(name, url, () => ServerProcess.Start(program, folder, all), folder);
     }
 
     /// <summary>Returns the resource usage so far, including that of child processes.</summary>
@@ -40,14 +46,16 @@ internal sealed class Contender : IAsyncDisposable
     /// <summary>Waits until a request for the path returns status 200. Returns the time that this took.</summary>
     public async Task<TimeSpan> UntilAnsweredAsync(string path, CancellationToken cancellation)
     {
-        using var client = new HttpClient { BaseAddress = Url };
+        using var client = new HttpClient(new SocketsHttpHandler { SslOptions = Tls }) { BaseAddress = Url };
         using var again = new PeriodicTimer(AskAgainAfter);
         var began = Stopwatch.GetTimestamp();
         while (true)
         {
             try
             {
-                using var response = await client.GetAsync(new Uri(path, UriKind.Relative), cancellation);
+                var isCall = path.EndsWith(H2load.Method, StringComparison.Ordinal);
+                using var request = isCall ? H2load.CreateCall(path) : new(HttpMethod.Get, path);
+                using var response = await client.SendAsync(request, cancellation);
                 if (response.StatusCode == HttpStatusCode.OK)
                 {
                     return Stopwatch.GetElapsedTime(began);
@@ -67,11 +75,25 @@ internal sealed class Contender : IAsyncDisposable
         }
     }
 
+    /// <summary>Stops the program and starts it again with the same files. Returns the time from the start to its first answer.</summary>
+    public async Task<TimeSpan> RestartAsync(string path, CancellationToken cancellation)
+    {
+        await StopAsync();
+        _process = _start();
+        return await UntilAnsweredAsync(path, cancellation);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _folder.Delete(recursive: true);
+    }
+
     /// <summary>
     /// Sends SIGTERM first: a program with several processes then ends its child processes, which would survive if only the parent were
     /// killed.
     /// </summary>
-    public async ValueTask DisposeAsync()
+    private async Task StopAsync()
     {
         if (_process.FindId() is { } id)
         {
@@ -80,6 +102,5 @@ internal sealed class Contender : IAsyncDisposable
         }
 
         await _process.DisposeAsync();
-        _folder.Delete(recursive: true);
     }
 }

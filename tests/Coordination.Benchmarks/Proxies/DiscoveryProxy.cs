@@ -12,6 +12,7 @@ namespace Coordination.Benchmarks.Proxies;
 internal sealed class DiscoveryProxy : IAsyncDisposable
 {
     private const int PutsAtATime = 64;
+    private const string Http2 = """, "metadata":{"proxy.http":"2"}""";
 
     private readonly Contender _coordinator;
     private readonly CoordinationClient _client;
@@ -22,7 +23,7 @@ internal sealed class DiscoveryProxy : IAsyncDisposable
     public Contender Contender { get; }
 
     public static async Task<DiscoveryProxy> StartAsync(
-        string proxy, string coordinator, IPEndPoint listen, IReadOnlyList<ProxiedService> services, CancellationToken cancellation)
+        string proxy, string coordinator, ProxyPort port, IReadOnlyList<ProxiedService> services, CancellationToken cancellation)
     {
         var store = StartCoordinator(coordinator);
         var client = new CoordinationClient(store.Url.ToString());
@@ -32,14 +33,15 @@ internal sealed class DiscoveryProxy : IAsyncDisposable
             await Parallel.ForEachAsync(
                 services.SelectMany(static service => service.Instances.Select((instance, number) => (service.Name, instance, number))),
                 new ParallelOptions { MaxDegreeOfParallelism = PutsAtATime, CancellationToken = cancellation },
-                async (one, stop) => await RegisterAsync(client, one.Name, one.number, one.instance, stop));
-            var ports = LoopbackPorts.Find();
-            var url = new Uri($"http://{listen}");
+                async (one, stop) => await RegisterAsync(client, one.Name, one.number, one.instance, port.IsGrpc, stop));
+            var admin = $"http://127.0.0.1:{ReservedPorts.Next()}";
+            string[] listen = port.IsGrpc ? ["--listen=", $"--listen-http2={port.Url}"] : [$"--listen={port.Url}"];
+            string[] tls = port.Certificate is { } files ? ["--tls-cert", files.CertificateFile, "--tls-key", files.KeyFile] : [];
             return new DiscoveryProxy(store, client, Contender.Start(
-                "coordination-proxy", url, new ServerCommand(proxy),
+                "coordination-proxy", port.Url, new ServerCommand(proxy),
                 folder =>
                 [
-                    "--coordinators", store.Url.ToString(), "--listen", $"http://{listen}", "--admin", $"http://127.0.0.1:{ports.Client}",
+                    "--coordinators", store.Url.ToString(), .. listen, .. tls, "--admin", admin,
                     "--state-file", Path.Combine(folder.FullName, "state"),
                 ]));
         }
@@ -53,7 +55,7 @@ internal sealed class DiscoveryProxy : IAsyncDisposable
 
     /// <summary>Registers an instance of a service.</summary>
     public Task RegisterAsync(string service, int number, IPEndPoint instance, CancellationToken cancellation) =>
-        RegisterAsync(_client, service, number, instance, cancellation);
+        RegisterAsync(_client, service, number, instance, isGrpc: false, cancellation);
 
     public async ValueTask DisposeAsync()
     {
@@ -62,7 +64,7 @@ internal sealed class DiscoveryProxy : IAsyncDisposable
         await _coordinator.DisposeAsync();
     }
 
-    private static Contender StartCoordinator(string program)
+    public static Contender StartCoordinator(string program)
     {
         var ports = LoopbackPorts.Find();
         var clients = ports.ClientUrl.GetLeftPart(UriPartial.Authority);
@@ -75,9 +77,11 @@ internal sealed class DiscoveryProxy : IAsyncDisposable
     }
 
     private static async Task RegisterAsync(
-        CoordinationClient client, string service, int number, IPEndPoint instance, CancellationToken cancellation) =>
+        CoordinationClient client, string service, int number, IPEndPoint instance, bool isGrpc, CancellationToken cancellation) =>
         await client.KeyValues.PutAsync(
             string.Create(CultureInfo.InvariantCulture, $"services/{service}/i{number}"),
-            string.Create(CultureInfo.InvariantCulture, $$"""{"address":"{{instance.Address}}","port":{{instance.Port}}}"""),
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $$"""{"address":"{{instance.Address}}","port":{{instance.Port}}{{(isGrpc ? Http2 : "")}}}"""),
             cancellationToken: cancellation);
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using Coordination.Processes;
 
 namespace Coordination.Benchmarks.Proxies;
@@ -19,18 +18,31 @@ internal static class Haproxy
 
         """;
 
-    public static Contender StartProxy(string program, IPEndPoint listen, IReadOnlyList<ProxiedService> services) => Contender.Start(
-        "haproxy", new Uri($"http://{listen}"), new ServerCommand(program), folder =>
+    public static Contender StartProxy(string program, ProxyPort port, IReadOnlyList<ProxiedService> services) => Contender.Start(
+        "haproxy", port.Url, new ServerCommand(program), folder =>
         {
+            var protocol = port.IsGrpc ? " proto h2" : "";
             var file = Path.Combine(folder.FullName, "haproxy.cfg");
             File.WriteAllText(file, string.Concat(
                 Common,
-                $"frontend all\n    bind {listen}\n    use_backend %[path,field(2,/)]\n",
-                string.Concat(services.Select(Backend))));
+                $"frontend all\n    bind {port.Address}{protocol}{Secure(port, folder)}\n    use_backend %[path,field(2,/)]\n",
+                string.Concat(services.Select(service => Backend(service, protocol)))));
             return ["-W", "-db", "-f", file];
         });
 
-    private static string Backend(ProxiedService service) => string.Concat(
+    private static string Secure(ProxyPort port, DirectoryInfo folder)
+    {
+        if (port.Certificate is not { } tls)
+        {
+            return "";
+        }
+
+        var file = Path.Combine(folder.FullName, "both.pem");
+        File.WriteAllLines(file, [File.ReadAllText(tls.CertificateFile), File.ReadAllText(tls.KeyFile)]);
+        return $" ssl crt {file}";
+    }
+
+    private static string Backend(ProxiedService service, string protocol) => string.Concat(
         $"backend {service.Name}\n    http-request replace-path /[^/]*(/.*) \\1\n",
-        string.Concat(service.Instances.Select(static (instance, number) => $"    server i{number} {instance}\n")));
+        string.Concat(service.Instances.Select((instance, number) => $"    server i{number} {instance}{protocol}\n")));
 }

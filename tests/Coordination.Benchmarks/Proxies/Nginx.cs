@@ -39,24 +39,32 @@ internal static class Nginx
     public static Contender StartInstances(string program, IEnumerable<IPEndPoint> instances)
     {
         IPEndPoint[] all = [.. instances];
-        return Start("instances", program, all[0], 1, string.Concat(
+        return Start("instances", program, new Uri($"http://{all[0]}"), 1, string.Concat(
             "server {\n",
             string.Concat(all.Select(static instance => $"listen {instance};\n")),
             "location / { return 200 'hello world\\n'; }\nlocation = /large { root .; }\n}\n"));
     }
 
     /// <summary>Starts a proxy that forwards requests to the services.</summary>
-    public static Contender StartProxy(string program, IPEndPoint listen, IReadOnlyList<ProxiedService> services) =>
-        Start("nginx", program, listen, Environment.ProcessorCount, string.Concat(
+    public static Contender StartProxy(string program, ProxyPort port, IReadOnlyList<ProxiedService> services) =>
+        Start("nginx", program, port.Url, Environment.ProcessorCount, string.Concat(
             string.Concat(services.Select(static service =>
                 $"upstream {service.Name} {{\n{string.Concat(service.Instances.Select(static one => $"server {one};\n"))}keepalive 64;\n"
                 + "keepalive_requests 1000000000;\n}\n")),
-            $"server {{\nlisten {listen};\nproxy_http_version 1.1;\nproxy_set_header Connection '';\n",
-            string.Concat(services.Select(static service => $"location /{service.Name}/ {{ proxy_pass http://{service.Name}/; }}\n")),
+            $"server {{\n{Listen(port)}proxy_http_version 1.1;\nproxy_set_header Connection '';\n",
+            string.Concat(services.Select(service => $"location /{service.Name}/ {{ {Pass(port, service.Name)} }}\n")),
             "}\n"));
 
-    private static Contender Start(string name, string program, IPEndPoint listen, int workers, string http) => Contender.Start(
-        name, new Uri($"http://{listen}"), new ServerCommand(program), folder =>
+    private static string Listen(ProxyPort port) => port.Certificate is { } tls
+        ? $"listen {port.Address} ssl;\nssl_protocols TLSv1.3;\n"
+            + $"ssl_certificate {tls.CertificateFile};\nssl_certificate_key {tls.KeyFile};\n"
+        : $"listen {port.Address}{(port.IsGrpc ? " http2" : "")};\n";
+
+    private static string Pass(ProxyPort port, string service) =>
+        port.IsGrpc ? $"rewrite ^/[^/]*(/.*) $1 break; grpc_pass {service};" : $"proxy_pass http://{service}/;";
+
+    private static Contender Start(string name, string program, Uri url, int workers, string http) => Contender.Start(
+        name, url, new ServerCommand(program), folder =>
         {
             var file = Path.Combine(folder.FullName, "nginx.conf");
             File.WriteAllText(Path.Combine(folder.FullName, "large"), new string('x', LargeBytes));

@@ -16,29 +16,36 @@ namespace Coordination.Benchmarks.Proxies;
 internal static class PlainYarp
 {
     /// <summary>
-    /// The first argument that selects this role. The second is the address to listen on, and the third a file with the services.
+    /// The first argument that selects this role. The second is a file with the services, and the others are settings of Kestrel.
     /// </summary>
     public const string Role = "plain-yarp";
 
-    public static Contender StartProxy(IPEndPoint listen, IReadOnlyList<ProxiedService> services)
+    private const string Port = "Kestrel:Endpoints:Clients";
+
+    public static Contender StartProxy(ProxyPort port, IReadOnlyList<ProxiedService> services)
     {
         var self = Environment.ProcessPath ?? throw new LoadException("this process is of no file.");
         var program = new ServerCommand(self) { Runner = ["env", "DOTNET_gcServer=1"] };
-        return Contender.Start("yarp", new Uri($"http://{listen}"), program, folder =>
+        return Contender.Start("yarp", port.Url, program, folder =>
         {
             var file = Path.Combine(folder.FullName, "services");
             File.WriteAllLines(file, services.Select(static service => $"{service.Name} {string.Join(' ', service.Instances)}"));
-            return [Role, listen.ToString(), file];
+            string[] tls = port.Certificate is { } certificate
+                ? [$"{Port}:Certificate:Path={certificate.CertificateFile}", $"{Port}:Certificate:KeyPath={certificate.KeyFile}"]
+                : [];
+            return [Role, file, $"{Port}:Url={port.Url}", $"{Port}:Protocols={(port.IsGrpc ? "Http2" : "Http1")}", .. tls];
         });
     }
 
-    public static async Task<int> RunAsync(string listen, string file)
+    public static async Task<int> RunAsync(string file, string[] settings)
     {
-        var builder = WebApplication.CreateSlimBuilder();
+        var builder = WebApplication.CreateSlimBuilder(settings);
         builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls($"http://{listen}");
+        builder.WebHost.UseKestrelHttpsConfiguration();
+        var version = builder.Configuration[$"{Port}:Protocols"] == "Http2" ? HttpVersion.Version20 : HttpVersion.Version11;
         string[][] services = [.. (await File.ReadAllLinesAsync(file)).Select(static line => line.Split(' '))];
-        builder.Services.AddReverseProxy().LoadFromMemory([.. services.Select(RouteOf)], [.. services.Select(ClusterOf)]);
+        builder.Services.AddReverseProxy().LoadFromMemory(
+            [.. services.Select(RouteOf)], [.. services.Select(service => ClusterOf(service, version))]);
         await using var application = builder.Build();
         application.MapReverseProxy();
         await application.RunAsync();
@@ -53,8 +60,9 @@ internal static class PlainYarp
         Transforms = [new Dictionary<string, string> { ["PathRemovePrefix"] = $"/{service[0]}" }],
     };
 
-    private static ClusterConfig ClusterOf(string[] service) => new()
+    private static ClusterConfig ClusterOf(string[] service, Version version) => new()
     {
+        HttpRequest = new() { Version = version, VersionPolicy = HttpVersionPolicy.RequestVersionExact },
         ClusterId = service[0],
         Destinations = service.Skip(1).ToDictionary(
             static address => address, static address => new DestinationConfig { Address = $"http://{address}" }),

@@ -6,7 +6,7 @@ namespace Coordination.Benchmarks.Proxies;
 
 /// <summary>
 /// The "proxies" command: compares the discovery proxy with plain YARP, nginx and HAProxy in one run. All of them forward to the same
-/// instances, first with one service, then with a thousand.
+/// instances.
 /// </summary>
 internal static class ProxiesCommand
 {
@@ -17,12 +17,15 @@ internal static class ProxiesCommand
     {
         var seconds = SecondsDefault;
         var rounds = RoundsDefault;
-        if (arguments.Count is < 2 or > 4
+        var begin = arguments.ElementAtOrDefault(4) ?? "";
+        ProxyWorkload[] workloads = [.. ProxyWorkload.All.Where(each => each.Name.StartsWith(begin, StringComparison.OrdinalIgnoreCase))];
+        if (arguments.Count is < 2 or > 5 || workloads.Length == 0
             || (arguments.Count > 2 && (!int.TryParse(arguments[2], CultureInfo.InvariantCulture, out seconds) || seconds < 1))
             || (arguments.Count > 3 && (!int.TryParse(arguments[3], CultureInfo.InvariantCulture, out rounds) || rounds < 1)))
         {
             await Console.Error.WriteLineAsync(
-                "usage: proxies PROXY COORDINATOR [SECONDS [ROUNDS]]   (the published programs; 8 seconds and 5 rounds unless given)");
+                "usage: proxies PROXY COORDINATOR [SECONDS [ROUNDS [WORKLOAD]]]\n"
+                + "The published programs; 8 seconds and 5 rounds unless given. WORKLOAD is the beginning of a name, such as gRPC.");
             return 2;
         }
 
@@ -30,7 +33,7 @@ internal static class ProxiesCommand
         {
             var programs = await ProxyPrograms.FindAsync(arguments[0], arguments[1], cancellation);
             Console.WriteLine(MachineDescription.Read());
-            foreach (var workload in ProxyWorkload.All)
+            foreach (var workload in workloads)
             {
                 await new ProxyComparison(programs, workload, TimeSpan.FromSeconds(seconds), rounds).RunAsync(cancellation);
             }

@@ -13,45 +13,60 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
 {
     private const int Changes = 20;
 
-    /// <summary>The time after which the runtime has compiled the hot code.</summary>
+    /// <summary>The time after which .NET has compiled the hot code.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(15);
 
     public async Task RunAsync(CancellationToken cancellation)
     {
         var services = PlaceServices();
-        await using var instances = Nginx.StartInstances(programs.Nginx, services.SelectMany(static service => service.Instances));
-        await instances.UntilAnsweredAsync("/", cancellation);
-        await using var nginx = Nginx.StartProxy(programs.Nginx, FreePort(), services);
-        await using var haproxy = Haproxy.StartProxy(programs.Haproxy, FreePort(), services);
-        await using var yarp = PlainYarp.StartProxy(FreePort(), services);
-        await using var discovery =
-            await DiscoveryProxy.StartAsync(programs.Proxy, programs.Coordinator, FreePort(), services, cancellation);
+        await using var instances = workload.IsGrpc
+            ? DiscoveryProxy.StartCoordinator(programs.Coordinator)
+            : Nginx.StartInstances(programs.Nginx, services.SelectMany(static service => service.Instances));
+        await instances.UntilAnsweredAsync("/readyz", cancellation);
+        services = workload.IsGrpc ? [services[0] with { Instances = [IPEndPoint.Parse(instances.Url.Authority)] }] : services;
+
+        using var authority = new TestCertificateAuthority();
+        var certificate = workload.HasTls ? authority.IssueServer() : null;
+        ProxyPort Port() => new(certificate, workload.IsGrpc);
+        await using var nginx = Nginx.StartProxy(programs.Nginx, Port(), services);
+        await using var haproxy = Haproxy.StartProxy(programs.Haproxy, Port(), services);
+        await using var yarp = PlainYarp.StartProxy(Port(), services);
+        await using var discovery = await DiscoveryProxy.StartAsync(programs.Proxy, programs.Coordinator, Port(), services, cancellation);
         Contender[] proxies = [nginx, haproxy, yarp, discovery.Contender];
         string[] paths = [.. services.Select(service => $"/{service.Name}{workload.Path}")];
         foreach (var proxy in proxies)
         {
-            await Console.Error.WriteLineAsync($"{workload.Name}: {proxy.Name}");
+            proxy.Tls = authority.ClientOptions();
             await proxy.UntilAnsweredAsync(paths[^1], cancellation);
-            await WrkRun.OfAsync(programs.Wrk, proxy, paths, workload.Connections, WarmUp, cancellation);
         }
 
-        var runs = proxies.ToDictionary(static proxy => proxy, static _ => new List<WrkRun>());
+        List<ProxyFigures> figures = [];
+        foreach (var proxy in proxies)
+        {
+            await Console.Error.WriteLineAsync($"{workload.Name}: {proxy.Name}");
+            figures.Add(new ProxyFigures(proxy.Name, await proxy.RestartAsync(paths[^1], cancellation), proxy.ReadUsage().ResidentBytes));
+            await LoadAsync(proxy, paths, proxy == nginx || proxy == haproxy ? time : WarmUp, cancellation);
+        }
+
         for (var round = 0; round < rounds; round++)
         {
-            foreach (var proxy in proxies)
+            foreach (var (proxy, own) in proxies.Zip(figures))
             {
-                runs[proxy].Add(await WrkRun.OfAsync(programs.Wrk, proxy, paths, workload.Connections, time, cancellation));
+                var before = proxy.ReadUsage();
+                own.Add(await LoadAsync(proxy, paths, time, cancellation), before, proxy.ReadUsage());
             }
         }
 
-        Write(runs, runs[yarp]);
+        ProxyFigures.Write(workload.Name, figures);
         if (services.Length > 1)
         {
             await MeasureChangesAsync(discovery, services[0].Instances[0], cancellation);
         }
     }
 
-    private static IPEndPoint FreePort() => new(IPAddress.Loopback, ReservedPorts.Next());
+    private Task<LoadRun> LoadAsync(Contender proxy, string[] paths, TimeSpan duration, CancellationToken cancellation) => workload.IsGrpc
+        ? H2load.RunAsync(programs.H2load, new Uri(proxy.Url, paths[0]), workload.Connections, duration, cancellation)
+        : Wrk.RunAsync(programs.Wrk, proxy.Url, paths, workload, duration, cancellation);
 
     /// <summary>
     /// Assigns a unique address and port to every instance, from a part of the loopback network that no other program uses.
@@ -81,30 +96,5 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
             CultureInfo.InvariantCulture,
             $"\nFrom the answer to a registration to the first answer of the new service: {RecipeFigure.Percentile(durations, 0.5):0} ms, "
             + $"at most {RecipeFigure.Percentile(durations, 1):0} ms of {Changes}."));
-    }
-
-    private void Write(IReadOnlyDictionary<Contender, List<WrkRun>> runs, List<WrkRun> reference)
-    {
-        Console.WriteLine($"\n{workload.Name}\n");
-        Console.WriteLine("| Proxy | Requests/s | of YARP's | p50 | p99 | of YARP's | Processor time a request | Memory |");
-        Console.WriteLine("|---|--:|--:|--:|--:|--:|--:|--:|");
-        foreach (var (proxy, own) in runs)
-        {
-            var perSecond = Median(own, static run => run.PerSecond);
-            var percentile99 = Median(own, static run => run.Percentile99);
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"| {proxy.Name} | {perSecond:#,0} | {perSecond / Median(reference, static run => run.PerSecond):0.00} "
-                + $"| {Median(own, static run => run.Median):#,0} µs | {percentile99:#,0} µs "
-                + $"| {percentile99 / Median(reference, static run => run.Percentile99):0.00} "
-                + $"| {Median(own, static run => run.CpuMicroseconds):0.0} µs "
-                + $"| {Median(own, static run => run.ResidentBytes) / (1 << 20):0} MiB |"));
-        }
-    }
-
-    private static double Median(IEnumerable<WrkRun> runs, Func<WrkRun, double> figure)
-    {
-        double[] sorted = [.. runs.Select(figure).Order()];
-        return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }
 }

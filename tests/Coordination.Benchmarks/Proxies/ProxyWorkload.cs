@@ -14,5 +14,14 @@ internal sealed record ProxyWorkload(string Name, int Services, int InstancesOfE
         new("one client, 12 bytes", 1, 4, 1, "/"),
         new("64 clients, 64 KiB", 1, 4, 64, "/large"),
         new("1,000 services with 10 instances each, 64 clients, 12 bytes", 1_000, 10, 64, "/"),
+        new("TLS, 64 clients, 12 bytes", 1, 4, 64, "/") { HasTls = true },
+        new("TLS with a new connection for each request, 64 clients, 12 bytes", 1, 4, 64, "/") { HasTls = true, Reconnects = true },
+        new("gRPC, 64 clients on 4 connections", 1, 1, 64, H2load.Method),
     ];
+
+    public bool HasTls { get; private init; }
+
+    public bool Reconnects { get; private init; }
+
+    public bool IsGrpc => Path == H2load.Method;
 }
