@@ -146,11 +146,11 @@ wait "$installer" || true
 install_modules Conformance Clients/Node
 install_modules Ctl Backups/Places/S3Server
 
-# All tests together start the server and coordctl so often that compiling them natively saves a third of the time. Meanwhile, tests run
+# All tests together start the programs so often that compiling them natively saves a third of the time. Meanwhile, tests run
 # that do not need them.
 compiled=$PWD/artifacts/test-programs
 compile_programs() {
-    rm -f "$compiled/coordinator" "$compiled/coordctl"
+    rm -f "$compiled/coordinator" "$compiled/coordctl" "$compiled/coordination-proxy"
     has_compiler && env --default-signal=INT,HUP \
         dotnet publish tests/CompiledPrograms --configuration Release --property:Native=true --nologo --verbosity quiet
 }
@@ -196,6 +196,7 @@ choose_servers() {
         wait "$compiler" || true
         if "$compiled/coordinator" --version > /dev/null && "$compiled/coordctl" version > /dev/null; then
             export COORDINATOR_EXECUTABLE=$compiled/coordinator COORDCTL_EXECUTABLE=$compiled/coordctl
+            export PROXY_EXECUTABLE=$compiled/coordination-proxy
         else
             echo "warning: the server was not compiled natively, so the tests take longer"
         fi

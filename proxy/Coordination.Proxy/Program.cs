@@ -2,7 +2,7 @@ namespace Coordination.Proxy;
 
 internal static class Program
 {
-    private static async Task<int> Main(string[] arguments)
+    internal static async Task<int> Main(string[] arguments)
     {
         IgnoredSignals.Restore();
         return await EtcdProxyCommand.RunAsync(arguments) ?? await ProxyProcess.RunAsync(arguments);

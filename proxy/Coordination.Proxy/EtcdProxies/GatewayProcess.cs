@@ -44,7 +44,7 @@ internal static partial class GatewayProcess
         logging.AddFilter(RequestObserver.AccessLog, LogLevel.None);
         logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
         logging.AddConsole(console => console.FormatterName = LineFormatter.FormatterName);
-        logging.AddConsoleFormatter<LineFormatter, ConsoleFormatterOptions>();
+        logging.Services.AddSingleton<ConsoleFormatter, LineFormatter>();
     }
 
     [LoggerMessage(EventId = 7122, Level = LogLevel.Information, Message = "ready to proxy client requests to {Endpoints}")]

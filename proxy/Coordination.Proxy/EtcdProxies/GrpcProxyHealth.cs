@@ -27,7 +27,7 @@ internal sealed class GrpcProxyHealth(EtcdUpstream upstream) : IDisposable
         http.Response.StatusCode = problem is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         await http.Response.WriteAsJsonAsync(
             new Dictionary<string, string> { ["health"] = problem is null ? "true" : "false", ["reason"] = problem ?? string.Empty },
-            http.RequestAborted);
+            EtcdProxyJson.Default.Texts, cancellationToken: http.RequestAborted);
     }
 
     /// <inheritdoc/>

@@ -18,7 +18,7 @@ internal sealed class HttpProxy(V2Members members, bool isReadOnly)
     {
         if (http.Request.Path == ConfigurationPath)
         {
-            await http.Response.WriteAsJsonAsync(new Dictionary<string, IReadOnlyList<string>> { ["endpoints"] = members.Available });
+            await http.Response.WriteAsJsonAsync(new() { ["endpoints"] = members.Available }, EtcdProxyJson.Default.Lists);
             return;
         }
 
@@ -56,7 +56,7 @@ internal sealed class HttpProxy(V2Members members, bool isReadOnly)
     {
         http.Response.StatusCode = status;
         http.Response.ContentType = "application/json";
-        var json = JsonSerializer.Serialize(new Dictionary<string, string> { ["message"] = message });
+        var json = JsonSerializer.Serialize(new() { ["message"] = message }, EtcdProxyJson.Default.Texts);
         return http.Response.WriteAsync(json, http.RequestAborted);
     }
 

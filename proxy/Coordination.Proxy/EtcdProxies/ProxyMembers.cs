@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
+
 using Member = Coordination.Protocol.Etcd.Member;
 
 namespace Coordination.Proxy;
@@ -96,14 +98,12 @@ internal sealed class ProxyMembers : BackgroundService
     }
 
     /// <summary>Describes this proxy as etcd does: the metadata is JSON in a text.</summary>
-    private byte[] Describe() => JsonSerializer.SerializeToUtf8Bytes(
-        new Dictionary<string, object>
-        {
-            ["Op"] = 0,
-            ["Addr"] = _advertised,
-            ["Metadata"] = JsonSerializer.Serialize(new Dictionary<string, string> { ["name"] = Environment.MachineName }, Readable),
-        },
-        Readable);
+    private string Describe() => new JsonObject
+    {
+        ["Op"] = 0,
+        ["Addr"] = _advertised,
+        ["Metadata"] = new JsonObject { ["name"] = Environment.MachineName }.ToJsonString(Readable),
+    }.ToJsonString(Readable);
 
     private async Task<IReadOnlyList<(string Name, string Address)>> FindAsync(CancellationToken cancellationToken)
     {

@@ -124,7 +124,7 @@ internal sealed partial class V2Members : BackgroundService
     {
         PrivateFile.CreateDirectory(_file.DirectoryName!);
         using var file = PrivateFile.Create(_file.FullName);
-        JsonSerializer.Serialize(file, new Dictionary<string, string[]> { ["PeerURLs"] = _peers });
+        JsonSerializer.Serialize(file, new() { ["PeerURLs"] = _peers }, EtcdProxyJson.Default.Lists);
     }
 
     [LoggerMessage(EventId = 7125, Level = LogLevel.Warning, Message = "proxy: cannot read the members from {Peer}: {Reason}")]

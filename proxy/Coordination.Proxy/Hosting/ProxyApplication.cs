@@ -66,7 +66,7 @@ internal static class ProxyApplication
         // The program prints start errors itself, as one sentence.
         logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
         logging.AddConsole(console => console.FormatterName = LineFormatter.FormatterName);
-        logging.AddConsoleFormatter<LineFormatter, ConsoleFormatterOptions>();
+        logging.Services.AddSingleton<ConsoleFormatter, LineFormatter>();
     }
 
     private static void Configure(KestrelServerOptions kestrel, ProxySettings settings, ServerTls tls)

@@ -187,7 +187,7 @@ internal static class ReferenceTable
         ["Coordination.Linearizability"] = new("tests", [], []),
 
         // The server and coordctl as native programs.
-        ["CompiledPrograms"] = new("tests", ["Coordination.Ctl", "Coordination.Server"], []),
+        ["CompiledPrograms"] = new("tests", ["Coordination.Ctl", "Coordination.Proxy", "Coordination.Server"], []),
 
         // Starts real servers in separate processes, and works with any kind of server.
         ["Coordination.Processes"] = new("tests", [], ["xunit.v3.extensibility.core", .. Grpc]),

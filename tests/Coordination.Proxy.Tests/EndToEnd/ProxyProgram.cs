@@ -21,6 +21,11 @@ internal sealed class ProxyProgram : IAsyncDisposable
         ];
     }
 
+    /// <summary>Gets the program that PROXY_EXECUTABLE names, or the one of this build.</summary>
+    public static ServerCommand Command { get; } = new(Environment.GetEnvironmentVariable("PROXY_EXECUTABLE") is { Length: > 0 } named
+        ? named
+        : Path.Combine(AppContext.BaseDirectory, "coordination-proxy"));
+
     /// <summary>Gets additional environment variables, as <c>NAME=VALUE</c>.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];
 
@@ -44,9 +49,7 @@ internal sealed class ProxyProgram : IAsyncDisposable
             await _process.DisposeAsync();
         }
 
-        _process = ServerProcess.Start(
-            new ServerCommand(Path.Combine(AppContext.BaseDirectory, "coordination-proxy")) { Runner = ["env", .. Variables, .. Runner] },
-            _folder, _arguments);
+        _process = ServerProcess.Start(Command with { Runner = ["env", .. Variables, .. Runner] }, _folder, _arguments);
         using var client = new HttpClient { BaseAddress = Url };
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         while (await timer.WaitForNextTickAsync(Token))

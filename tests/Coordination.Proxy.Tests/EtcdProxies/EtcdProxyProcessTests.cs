@@ -116,7 +116,7 @@ public sealed class EtcdProxyProcessTests(TestStore store) : IClassFixture<TestS
             },
             null, Token);
         await using var proxy = ServerProcess.Start(
-            new ServerCommand(Path.Combine(AppContext.BaseDirectory, "coordination-proxy")), folder,
+            ProxyProgram.Command, folder,
             [
                 "--proxy=on", $"--data-dir={folder.FullName}", $"--listen-client-urls={ports.ClientUrl}",
                 $"--initial-cluster=node={ports.PeerUrl}", "--strict-reconfig-check",
@@ -157,7 +157,7 @@ public sealed class EtcdProxyProcessTests(TestStore store) : IClassFixture<TestS
     }
 
     private static ServerProcess Start(LoopbackPorts ports, string command, params IEnumerable<string> flags) => ServerProcess.Start(
-        new ServerCommand(Path.Combine(AppContext.BaseDirectory, "coordination-proxy")), new DirectoryInfo(Path.GetTempPath()),
+        ProxyProgram.Command, new DirectoryInfo(Path.GetTempPath()),
         [command, "start", $"--listen-addr=127.0.0.1:{ports.Client}", .. flags]);
 
     private static Task<string> Etcdctl(LoopbackPorts ports, params string[] arguments) => Etcdctl(ports, arguments, string.Empty);
