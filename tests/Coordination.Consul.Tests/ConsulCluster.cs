@@ -7,7 +7,7 @@ public sealed class ConsulCluster : IAsyncDisposable
 {
     private ConsulCluster(int size, Func<int, string[]> flags)
     {
-        Agents = [.. Enumerable.Range(0, size).Select(static _ => new Agent(LoopbackPorts.Find().Client))];
+        Agents = [.. Enumerable.Range(0, size).Select(static _ => new Agent(ReservedPorts.Next()))];
         Servers = new ServerCluster(ServerCommand.Coordinator, size)
         {
             FlagsOf = member => [$"--consul-listen=127.0.0.1:{Agents[member].Port}", "--check-networks=127.0.0.0/8", .. flags(member)],

@@ -16,7 +16,7 @@ public sealed class EmbeddedTests(ITestOutputHelper output)
     [Fact]
     public async Task Three_processes_keep_all_acknowledged_states_when_they_are_killed()
     {
-        string[] addresses = [.. Enumerable.Range(0, 3).Select(static _ => $"http://127.0.0.1:{LoopbackPorts.Find().Peer}")];
+        string[] addresses = [.. Enumerable.Range(0, 3).Select(static _ => $"http://127.0.0.1:{ReservedPorts.Next()}")];
         var members = $"--members={string.Join(',', addresses)}";
         List<SiloProcess> silos = [.. addresses.Select(address => new SiloProcess($"--address={address}", members))];
         try
@@ -42,7 +42,7 @@ public sealed class EmbeddedTests(ITestOutputHelper output)
 
             var lost = silos[2];
             await lost.KillAsync();
-            var added = $"http://127.0.0.1:{LoopbackPorts.Find().Peer}";
+            var added = $"http://127.0.0.1:{ReservedPorts.Next()}";
             using (var calls = new MemberCalls(silos[0].StoreSocket))
             {
                 await calls.ReplaceAsync(addresses[2], added);

@@ -17,7 +17,7 @@ public sealed class EndedSiloTests(Stores stores)
     [Fact]
     public async Task A_silo_whose_port_refuses_connections_is_declared_dead_unless_it_answers_in_the_store()
     {
-        var port = LoopbackPorts.Find().Peer;
+        var port = ReservedPorts.Next();
         using var host = stores.BuildSilo(ServerKind.Coordinator, "ended", configure: silo => silo
             .ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort: 0)
             .Configure<ClusterMembershipOptions>(static membership => membership.ProbeTimeout = TimeSpan.FromMinutes(1)));
@@ -59,7 +59,7 @@ public sealed class EndedSiloTests(Stores stores)
     {
         var entry = new MembershipEntry
         {
-            SiloAddress = SiloAddress.New(IPAddress.Loopback, LoopbackPorts.Find().Peer, generation: 1),
+            SiloAddress = SiloAddress.New(IPAddress.Loopback, ReservedPorts.Next(), generation: 1),
             Status = SiloStatus.Active,
             SiloName = "other",
             HostName = "localhost",

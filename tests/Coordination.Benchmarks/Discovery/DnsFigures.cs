@@ -22,7 +22,7 @@ internal static partial class DnsFigures
         var dnsperf = await DebianPackage.Require("dnsperf", "dnsperf", cancellation);
         var dnsmasq = await DebianPackage.Require("dnsmasq-base", "dnsmasq", cancellation);
         var ports = LoopbackPorts.Find();
-        var (own, cache) = (LoopbackPorts.Find().Client, LoopbackPorts.Find().Client);
+        var (own, cache) = (ReservedPorts.Next(), ReservedPorts.Next());
         var (clients, peers) = (ports.ClientUrl.GetLeftPart(UriPartial.Authority), ports.PeerUrl.GetLeftPart(UriPartial.Authority));
 
         // Replies stay in the cache for an hour.

@@ -59,7 +59,7 @@ internal sealed class SiloCluster : IAsyncDisposable
         }
 
         LoopbackPorts[] silos = [.. Enumerable.Range(0, Silos).Select(static _ => LoopbackPorts.Find())];
-        string[] addresses = [.. silos.Select(static _ => $"http://127.0.0.1:{LoopbackPorts.Find().Peer}")];
+        string[] addresses = [.. silos.Select(static _ => $"http://127.0.0.1:{ReservedPorts.Next()}")];
         var program = Path.Combine(AppContext.BaseDirectory, "Coordination.Orleans.SiloHost");
         ServerProcess[] started =
         [

@@ -25,7 +25,7 @@ public sealed class PrometheusTests
                     tags: [scraped]
                     refresh_interval: 1s
             """);
-        var address = $"127.0.0.1:{LoopbackPorts.Find().Client}";
+        var address = $"127.0.0.1:{ReservedPorts.Next()}";
         program.Start(
             Environment.GetEnvironmentVariable("PROMETHEUS_EXECUTABLE") ?? "prometheus", $"--config.file={configuration}",
             $"--storage.tsdb.path={program.PathOf("data")}", $"--web.listen-address={address}");

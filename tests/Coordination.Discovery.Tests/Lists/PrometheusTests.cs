@@ -41,7 +41,7 @@ public sealed class PrometheusTests
                   - source_labels: [__meta_coordination_draining]
                     target_label: draining
             """);
-        var address = $"127.0.0.1:{LoopbackPorts.Find().Client}";
+        var address = $"127.0.0.1:{ReservedPorts.Next()}";
         program.Start(
             prometheus, $"--config.file={configuration}", $"--storage.tsdb.path={program.PathOf("data")}",
             $"--web.listen-address={address}");
@@ -81,7 +81,7 @@ public sealed class PrometheusTests
                   - names: [_orders._tcp.service.coordination]
                     refresh_interval: 1s
             """);
-        var address = $"127.0.0.1:{LoopbackPorts.Find().Client}";
+        var address = $"127.0.0.1:{ReservedPorts.Next()}";
         program.Start(
             "unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /etc/resolv.conf && exec \"$@\"", resolvers, prometheus,
             $"--config.file={configuration}", $"--storage.tsdb.path={program.PathOf("data")}", $"--web.listen-address={address}");

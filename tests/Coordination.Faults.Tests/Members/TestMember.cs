@@ -32,7 +32,7 @@ public sealed class TestMember : IAsyncDisposable
         _clock = clock;
         _flags = flags;
         _ports = LoopbackPorts.Find();
-        AdvertisedPeerPort = LoopbackPorts.Find().Peer;
+        AdvertisedPeerPort = ReservedPorts.Next();
         _channel = _ports.OpenChannel();
         Calls = new MemberCalls(_channel);
     }

@@ -23,7 +23,7 @@ public sealed class RelayTests : IAsyncLifetime
     {
         _listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         _listener.Listen();
-        var port = LoopbackPorts.Find().Peer;
+        var port = ReservedPorts.Next();
         _relay = PeerRelay.Open(
             member: 1, port, ((IPEndPoint)_listener.LocalEndPoint!).Port, _links,
             dialer: from => ConnectionOwner.Find(from, port, [Environment.ProcessId]) is null ? null : 0);

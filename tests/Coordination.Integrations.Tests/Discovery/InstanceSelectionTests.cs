@@ -74,7 +74,7 @@ public sealed class InstanceSelectionTests : IAsyncLifetime
     [Fact]
     public async Task Only_instance_stays_in_use_and_its_failure_reaches_the_caller()
     {
-        await Register("a", LoopbackPorts.Find().Client);
+        await Register("a", ReservedPorts.Next());
         using var http = _application.CreateHttpClient();
 
         for (var request = 0; request < 2; request++)

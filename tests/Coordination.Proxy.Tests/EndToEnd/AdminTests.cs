@@ -12,7 +12,7 @@ public sealed class AdminTests(TestStore store) : IClassFixture<TestStore>
     public async Task The_report_has_the_routes_and_the_reason_why_an_instance_is_not_used()
     {
         await using var backend = await Backend.StartAsync("in");
-        var gone = LoopbackPorts.Find().Client;
+        var gone = ReservedPorts.Next();
         await store.Put("told", "in", $$"""{"address":"127.0.0.1","port":{{backend.Port}},"version":"2","zone":"west"}""");
         await store.Put("told", "leaving", """{"address":"127.0.0.1","port":1,"draining":true}""");
         await store.Put("told", "sick", """{"address":"127.0.0.1","port":1,"status":"critical","note":"disk full"}""");

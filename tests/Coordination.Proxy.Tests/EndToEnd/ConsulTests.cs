@@ -14,7 +14,7 @@ public sealed class ConsulTests
         await using var store = new TestStore();
         await store.InitializeAsync();
         await store.Put("orders", "a", """{"address":"10.0.0.1","port":80}""");
-        var address = new IPEndPoint(IPAddress.Loopback, LoopbackPorts.Find().Client);
+        var address = new IPEndPoint(IPAddress.Loopback, ReservedPorts.Next());
         var settings = new ProxySettings { Listen = [], Admin = [], LogLevel = LogLevel.Error };
         settings.Proxy.Coordinators.Add(store.Url);
         settings.Proxy.StateFile = null;

@@ -13,7 +13,7 @@ public sealed class FailureReportTests
     {
         await using var store = await StartStore();
         await Steady(store, 4);
-        var dead = LoopbackPorts.Find().Client;
+        var dead = ReservedPorts.Next();
         await store.Put("felt", "1", $$"""{"address":"127.0.0.1","port":{{dead}}}""");
         await using var first = await TestProxy.StartAsync(store.Url);
         await using var second = await TestProxy.StartAsync(store.Url);
@@ -35,7 +35,7 @@ public sealed class FailureReportTests
         await using var here = await StartStore();
         await using var far = await StartStore();
         await Steady(here, 4);
-        await far.Put("apart", "1", $$"""{"address":"127.0.0.1","port":{{LoopbackPorts.Find().Client}}}""");
+        await far.Put("apart", "1", $$"""{"address":"127.0.0.1","port":{{ReservedPorts.Next()}}}""");
         void Configure(ProxySettings settings)
         {
             Assert.Null(RegistryList.Parse($"far={far.Url}", out var registries));

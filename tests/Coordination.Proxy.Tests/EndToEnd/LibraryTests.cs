@@ -34,7 +34,7 @@ public sealed class LibraryTests(TestStore store) : IClassFixture<TestStore>
     {
         await using var backend = await Backend.StartAsync("headed-1");
         await store.Put("headed", "1", $$"""{"address":"127.0.0.1","port":{{backend.Port}}}""");
-        await store.Put("headed", "2", $$"""{"address":"127.0.0.1","port":{{LoopbackPorts.Find().Client}}}""");
+        await store.Put("headed", "2", $$"""{"address":"127.0.0.1","port":{{ReservedPorts.Next()}}}""");
         await using var application = Build(store.Url);
         application.Use((context, next) =>
         {

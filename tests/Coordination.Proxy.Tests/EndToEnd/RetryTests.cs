@@ -16,7 +16,7 @@ public sealed class RetryTests(TestStore store) : IClassFixture<TestStore>
     public async Task An_unreachable_instance_causes_no_failed_request_and_is_ejected()
     {
         await using var backend = await Backend.StartAsync("listens");
-        await store.Put("halved", "absent", $$"""{"address":"127.0.0.1","port":{{LoopbackPorts.Find().Client}}}""");
+        await store.Put("halved", "absent", $$"""{"address":"127.0.0.1","port":{{ReservedPorts.Next()}}}""");
         await store.Put("halved", "listens", $$"""{"address":"127.0.0.1","port":{{backend.Port}}}""");
         await using var proxy = await TestProxy.StartAsync(store.Url);
 
@@ -35,7 +35,7 @@ public sealed class RetryTests(TestStore store) : IClassFixture<TestStore>
         await store.Put("survived", "alive", $$"""{"address":"127.0.0.1","port":{{backend.Port}}}""");
         for (var i = 0; i < 8; i++)
         {
-            await store.Put("survived", $"dead-{i}", $$"""{"address":"127.0.0.1","port":{{LoopbackPorts.Find().Client}}}""");
+            await store.Put("survived", $"dead-{i}", $$"""{"address":"127.0.0.1","port":{{ReservedPorts.Next()}}}""");
         }
 
         await using var proxy = await TestProxy.StartAsync(store.Url);
@@ -162,7 +162,7 @@ public sealed class RetryTests(TestStore store) : IClassFixture<TestStore>
         await using var steady = await Backend.StartAsync("moves-1");
         await using var moved = await Backend.StartAsync("moves-2");
         await store.Put("moves", "1", $$"""{"address":"127.0.0.1","port":{{steady.Port}}}""");
-        await store.Put("moves", "2", $$"""{"address":"127.0.0.1","port":{{LoopbackPorts.Find().Client}}}""");
+        await store.Put("moves", "2", $$"""{"address":"127.0.0.1","port":{{ReservedPorts.Next()}}}""");
         await using var proxy = await TestProxy.StartAsync(store.Url);
         await proxy.UntilDestinations("moves", 2);
         while ((await proxy.Report()).Services.Single(service => service.Name == "moves").Instances.All(instance => instance.IsUsed))

@@ -26,7 +26,7 @@ public sealed class ErrorResponseTests(TestStore store) : IClassFixture<TestStor
             return Task.CompletedTask;
         });
         await using var registration = await Registry.RegisterAsync(backend.Of("answers"), cancellationToken: Token);
-        await store.Put("closed", "1", $$"""{"address":"127.0.0.1","port":{{LoopbackPorts.Find().Client}}}""");
+        await store.Put("closed", "1", $$"""{"address":"127.0.0.1","port":{{ReservedPorts.Next()}}}""");
         await using var proxy = await TestProxy.StartAsync(store.Url);
 
         Assert.Equal((404, "destination_not_found"), await Ask(proxy, "/nobody<script>"));

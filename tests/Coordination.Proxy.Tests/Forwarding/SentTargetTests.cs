@@ -64,7 +64,7 @@ public sealed class SentTargetTests(TestStore store) : IClassFixture<TestStore>
         await using var third = await Registry.RegisterAsync(
             quick.Of("retried", ("proxy.balancing", "round-robin")), cancellationToken: Token);
         await using var dead = await Registry.RegisterAsync(
-            quick.Of("retried", ("proxy.balancing", "round-robin")) with { Id = "dead", Port = LoopbackPorts.Find().Client },
+            quick.Of("retried", ("proxy.balancing", "round-robin")) with { Id = "dead", Port = ReservedPorts.Next() },
             cancellationToken: Token);
         await using var proxy = await TestProxy.StartAsync(store.Url);
         await proxy.UntilDestinations("again", 2);

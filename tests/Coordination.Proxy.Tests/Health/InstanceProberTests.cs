@@ -15,7 +15,7 @@ public sealed class InstanceProberTests : IDisposable
     public InstanceProberTests()
     {
         _destination = new DestinationState("1", new DestinationModel(
-            new DestinationConfig { Address = $"http://127.0.0.1:{LoopbackPorts.Find().Client}/" }));
+            new DestinationConfig { Address = $"http://127.0.0.1:{ReservedPorts.Next()}/" }));
         _cluster = new ClusterState("orders", new ClusterModel(new ClusterConfig { ClusterId = "orders" }, _client))
         {
             DestinationsState = new ClusterDestinationsState([_destination], [_destination]),

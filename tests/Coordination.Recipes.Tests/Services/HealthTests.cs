@@ -13,7 +13,7 @@ public sealed class HealthTests(SharedServers servers)
     public async Task Servers_are_checked_over_http_tcp_and_grpc(ServerKind kind)
     {
         var url = new Uri(servers[kind].Urls[0]);
-        var unused = LoopbackPorts.Find().Client;
+        var unused = ReservedPorts.Next();
 
         Assert.Equal(InstanceHealth.Passing, await Look(new HttpHealthCheck(new Uri(url, "health"))));
         Assert.Equal(InstanceHealth.Critical, await Look(new HttpHealthCheck(new Uri(url, "no-such-page"))));

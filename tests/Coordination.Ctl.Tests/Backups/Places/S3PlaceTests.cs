@@ -13,7 +13,7 @@ public sealed class S3PlaceTests
         var node = await DebianPackage.Require("nodejs", command: "node", Cancelled);
         var modules = await NodeModules.Install(Path.Combine(AppContext.BaseDirectory, "Backups", "Places", "S3Server"), Cancelled);
         await using var site = await BackupSite.Start();
-        var port = LoopbackPorts.Find().Client;
+        var port = ReservedPorts.Next();
         var stored = Directory.CreateDirectory(site.PathOf("s3")).FullName;
         await using var s3 = new RunningProgram(
             node, [$"{modules}/s3rver/bin/s3rver.js", "-d", stored, "-a", "127.0.0.1", "-p", $"{port}", "--configure-bucket", "backups"]);

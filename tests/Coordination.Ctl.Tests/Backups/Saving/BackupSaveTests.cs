@@ -115,7 +115,7 @@ public sealed class BackupSaveTests
     [InlineData("a prefix that is not empty", "restore-prefix", "unused", "")]
     public async Task Wrong_argument_is_explained(string explanation, params string[] arguments)
     {
-        var run = await CtlProgram.Try(CtlProgram.Path, $"127.0.0.1:{LoopbackPorts.Find().Client}", ["backup", .. arguments]);
+        var run = await CtlProgram.Try(CtlProgram.Path, $"127.0.0.1:{ReservedPorts.Next()}", ["backup", .. arguments]);
 
         Assert.NotEqual(0, run.ExitCode);
         Assert.Contains(explanation, run.Errors);

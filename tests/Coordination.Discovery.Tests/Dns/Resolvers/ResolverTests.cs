@@ -47,7 +47,7 @@ public sealed class ResolverTests : IDisposable
     {
         var unbound = await DebianPackage.Require("unbound", "unbound", Cancelled);
         using var program = new ResolverProgram();
-        var resolver = new IPEndPoint(IPAddress.Loopback, LoopbackPorts.Find().Client);
+        var resolver = new IPEndPoint(IPAddress.Loopback, ReservedPorts.Next());
 
         // The zone for all other names keeps the test from asking the servers of the Internet.
         var configuration = program.Write("unbound.conf", $"""
@@ -80,7 +80,7 @@ public sealed class ResolverTests : IDisposable
     {
         var dnsmasq = await DebianPackage.Require("dnsmasq-base", "dnsmasq", Cancelled);
         using var program = new ResolverProgram();
-        var resolver = new IPEndPoint(IPAddress.Loopback, LoopbackPorts.Find().Client);
+        var resolver = new IPEndPoint(IPAddress.Loopback, ReservedPorts.Next());
         program.Start(
             dnsmasq, "--keep-in-foreground", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--bind-interfaces", "--pid-file",
             "--listen-address=127.0.0.1", $"--port={resolver.Port}", $"--server=/coordination/127.0.0.1#{_server.EndPoint.Port}");
