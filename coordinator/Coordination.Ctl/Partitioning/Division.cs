@@ -19,7 +19,7 @@ internal sealed class Division(Connection connection, string parent, long bytesM
     private readonly ByteString _parent = ByteString.CopyFromUtf8(parent);
 
     /// <summary>Observes the writes for a time, and reads the keys of partitions that are too large.</summary>
-    /// <exception cref="CommandException">The partitions changed meanwhile.</exception>
+    /// <exception cref="CommandException">The partitions changed during the check.</exception>
     /// <exception cref="RpcException">The cluster refused a request, or did not respond.</exception>
     public async Task<List<Proposal>> ProposeAsync(TimeSpan observed, CancellationToken cancellationToken)
     {
@@ -118,7 +118,7 @@ internal sealed class Division(Connection connection, string parent, long bytesM
     /// <summary>What to do about a partition that exceeds a limit.</summary>
     /// <param name="Partition">The partition.</param>
     /// <param name="Load">Its size or its writes, for people.</param>
-    /// <param name="Remark">What the new partition takes, or why there is none.</param>
+    /// <param name="Remark">The load of the new partition, or the reason for not dividing.</param>
     /// <param name="Prefix">The prefix of a new partition; null for none.</param>
     internal sealed record Proposal(uint Partition, string Load, string Remark, ByteString? Prefix = null);
 

@@ -81,7 +81,7 @@ internal sealed class FolderLoad(ByteString parent)
                 continue;
             }
 
-            // A key that is the common beginning itself has no prefix of its own.
+            // Skip a key that equals the common prefix: no longer prefix matches it.
             var start = group[0].Prefix.Length == common ? 1 : 0;
             for (var end = start + 1; end <= group.Count; end++)
             {
