@@ -29,7 +29,7 @@ public sealed class ConsolePage : IAsyncDisposable
     /// <summary>Shows pages in a tab.</summary>
     /// <param name="context">The context of the tab.</param>
     /// <param name="tab">The tab.</param>
-    /// <param name="unused">Receives the page instead of closing it, so that another test can continue in its tab.</param>
+    /// <param name="unused">Receives the page instead of emptying it, so that another test can continue in its tab.</param>
     public ConsolePage(IBrowserContext context, IPage tab, Action<ConsolePage>? unused = null)
     {
         _context = context;
@@ -132,7 +132,12 @@ public sealed class ConsolePage : IAsyncDisposable
     {
         if (_unused is null || !IsReusable || !_errors.IsEmpty)
         {
-            await _context.CloseAsync();
+            // The contexts end with the browser. A test has lost its tab at the moment when another one closed its context.
+            foreach (var tab in await _context.PagesAsync())
+            {
+                await tab.GoToAsync("about:blank");
+            }
+
             return;
         }
 

@@ -14,6 +14,7 @@ public sealed class ConsoleServer : IAsyncLifetime
     private static readonly HttpClient Http = new();
 
     private readonly ConcurrentBag<ConsolePage> _unused = [];
+    private readonly SemaphoreSlim _creating = new(1);
     private CoordinatorNode? _node;
     private IBrowser? _browser;
 
@@ -69,6 +70,8 @@ public sealed class ConsoleServer : IAsyncLifetime
             await Client.DisposeAsync();
             await _node.DisposeAsync();
         }
+
+        _creating.Dispose();
     }
 
     /// <summary>Opens a page of the console. Pages of the common server can continue in the tab of an earlier test.</summary>
@@ -82,8 +85,7 @@ public sealed class ConsoleServer : IAsyncLifetime
             return open;
         }
 
-        var context = await Browser.CreateBrowserContextAsync();
-        var page = new ConsolePage(context, await context.NewPageAsync(), server is null ? _unused.Add : null);
+        var page = await CreateAsync(server is null ? _unused.Add : null);
         await page.GoToAsync(new Uri(server ?? Url, $"/ui/{path}"));
         return page;
     }
@@ -114,5 +116,20 @@ public sealed class ConsoleServer : IAsyncLifetime
         request.Content = body is null ? null : JsonContent.Create(body);
         using var response = await Http.SendAsync(request, Cancelled);
         Assert.True(response.IsSuccessStatusCode, $"{verb} {path}: {await response.Content.ReadAsStringAsync(Cancelled)}");
+    }
+
+    /// <summary>Opens a tab in a context of its own. One at a time, so that tests cannot disturb each other.</summary>
+    private async Task<ConsolePage> CreateAsync(Action<ConsolePage>? unused)
+    {
+        await _creating.WaitAsync(Cancelled);
+        try
+        {
+            var context = await Browser.CreateBrowserContextAsync();
+            return new ConsolePage(context, await context.NewPageAsync(), unused);
+        }
+        finally
+        {
+            _creating.Release();
+        }
     }
 }
