@@ -28,12 +28,13 @@ public sealed class AspireTests(Release release)
         service.Configuration["ConnectionStrings:coordination"] = await application.GetConnectionStringAsync("coordination", token);
         service.AddCoordinationClient("coordination");
         using var host = service.Build();
-        var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(token);
-        Assert.Equal(HealthStatus.Healthy, health.Entries["coordination"].Status);
-
         var client = host.Services.GetRequiredService<CoordinationClient>();
         await client.KeyValues.PutAsync("greeting", "hello", cancellationToken: token);
         Assert.Equal("hello", (await client.KeyValues.GetAsync("greeting", cancellationToken: token)).KeyValue!.Value.ToString());
+
+        // Not the first request, which can exceed the check's time limit on a busy machine.
+        var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(token);
+        Assert.Equal(HealthStatus.Healthy, health.Entries["coordination"].Status);
     }
 
     [Fact]

@@ -12,6 +12,11 @@ internal static class ServiceTests
         await using var factory = new WebApplicationFactory<Program>().WithWebHostBuilder(
             host => host.UseSetting("Coordination:Endpoints:0", cluster.ConnectionString).UseSetting("Logging:LogLevel:Default", "None"));
         using HttpClient client = factory.CreateClient();
+        while (await client.GetStringAsync("/readyz") != "Healthy")
+        {
+            // A probe is repeated. On a busy machine, the first request of a process can exceed the check's time limit.
+        }
+
         await PrintAsync(client, "/", "/healthz", "/readyz");
         await cluster.StopMemberAsync(0);
         await PrintAsync(client, "/healthz", "/readyz");

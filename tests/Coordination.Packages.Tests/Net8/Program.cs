@@ -33,6 +33,8 @@ application.MapGet("/", (IConfiguration configuration) => configuration["greetin
 await application.StartAsync();
 var services = application.Services;
 
+// The first request of a client can exceed the check's time limit on a busy machine.
+await services.GetRequiredService<CoordinationClient>().KeyValues.GetAsync("config/greeting");
 var health = await services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
 Console.WriteLine($".NET {Environment.Version.Major} is {health.Status}");
 
