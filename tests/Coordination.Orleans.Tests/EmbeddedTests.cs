@@ -26,7 +26,13 @@ public sealed class EmbeddedTests(ITestOutputHelper output)
             var grains = client.Services.GetRequiredService<IGrainFactory>();
             List<CountedLoad> loads = [.. Enumerable.Range(0, 8).Select(i => new CountedLoad(grains.GetGrain<ICounterGrain>($"{i}")))];
             var clock = grains.GetGrain<ICounterGrain>("clock");
-            await clock.StartTicking();
+
+            // The first call can outlast the short timeout while the processes still compile their code.
+            await EventuallyAsync(async () =>
+            {
+                await clock.StartTicking();
+                return true;
+            });
             await EventuallyAsync(async () => await clock.GetTicks() > 0);
 
             await Task.WhenAll(loads.Select(static load => load.MakeProgressAsync()));
