@@ -46,7 +46,7 @@ public sealed class StorageFaultTests
         await cluster.Insist(leader, "accept a write", calls => calls.Put(put));
         var victim = cluster.Members.First(member => member != leader);
 
-        // The others know that a member has run once it has published its client URLs. It serves a moment before that.
+        // A member counts as started only after publishing its client URLs, which happens shortly after it begins to serve.
         foreach (var other in cluster.Members.Where(member => member != victim))
         {
             await cluster.Insist(
@@ -81,7 +81,7 @@ public sealed class StorageFaultTests
             Fill(ballast);
             await scene.AwaitWrites(EntriesMissed);
 
-            // The others acknowledge writes without the victim, which can be far behind.
+            // Writes succeed without the victim, so it may notice its full disk much later.
             var began = Stopwatch.GetTimestamp();
             while (!victim.Output.Contains("the disk is full", StringComparison.Ordinal))
             {

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Coordination.Processes;
 
 /// <summary>
-/// Gives out ports for servers whose addresses must be known before they start, or stay the same when they restart. Nobody else takes such
-/// a port in the meantime: it is below those that the system gives out, and in a block that belongs to this process.
+/// Reserves ports for servers that start later or restart. Each test process owns blocks of ports below the ephemeral range, so other
+/// tests and outgoing connections cannot take them.
 /// </summary>
 public static class ReservedPorts
 {

@@ -29,7 +29,7 @@ internal readonly record struct Origin(string? Machine, string? Address)
         old.Section is not { ImportedFrom: null } || old.Machine == Machine
         || (old.Instance.Address, old.Instance.Port) == (instance.Address, instance.Port);
 
-    /// <summary>Returns the instance that the caller means among those with one id; null if there is none, or it is unclear.</summary>
+    /// <summary>Selects the caller's instance from instances with the same id. Returns null without a unique match.</summary>
     public Registration? Choose(IEnumerable<Registration> sameId)
     {
         var (visible, address) = (sameId.Where(CanSee).ToList(), Address);

@@ -16,7 +16,7 @@ namespace Coordination.Benchmarks.Proxies;
 internal static class PlainYarp
 {
     /// <summary>
-    /// The first argument that selects this role. The second is a file with the services, and the others are settings of Kestrel.
+    /// The command name for this role. Its arguments are a file with the services, followed by Kestrel's settings.
     /// </summary>
     public const string Role = "plain-yarp";
 

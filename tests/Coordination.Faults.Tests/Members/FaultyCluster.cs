@@ -145,8 +145,7 @@ public sealed class FaultyCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Repeats a call until the member responds, and until the response meets a condition if there is one. On a busy machine, a call can
-    /// miss its deadline or meet an election, even without a fault.
+    /// Retries a call until it succeeds and meets an optional condition. On a busy machine, calls can time out without any fault.
     /// </summary>
     /// <exception cref="TimeoutException">The member has ended, or the time is over. The message contains the members' output.</exception>
     public async Task<T> Insist<T>(TestMember member, string what, Func<MemberCalls, Task<T>> call, Predicate<T>? until = null)

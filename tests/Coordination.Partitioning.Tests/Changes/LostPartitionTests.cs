@@ -22,8 +22,7 @@ public sealed class LostPartitionTests
         var client = new PartitionClient(cluster.Channel(last));
         var asked = new PartitionClient(cluster.Channel(cluster.Names.First(name => name != last && !lost.Contains(name))));
 
-        // Its log has this write, but nobody knows whether a majority had it. If the other members took seconds to stop, the leader
-        // has stepped down before the write.
+        // This write reaches only the leader's log. On a slow machine, the leader may step down first and reject it.
         var replica = await cluster.ReplicaAsync(last, 1);
         var end = await replica.FindLogEndAsync();
         await Assert.ThrowsAsync<RpcException>(() => client.PutAsync("b/last"));
