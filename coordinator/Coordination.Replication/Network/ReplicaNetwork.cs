@@ -39,6 +39,9 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     /// <summary>Gets the network. Serve it on the peer port, and add the peers to it.</summary>
     public PeerNetwork Network => _network;
 
+    /// <summary>Gets the members whose votes or acknowledgements have arrived here.</summary>
+    public Participants Participants { get; } = new();
+
     /// <summary>
     /// Gets or sets the action for a member whose process has ended. It is repeated every second until the member runs again, and must not
     /// block.
@@ -135,7 +138,12 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     public void EndBatch() => ThreadPoolScheduler.EndInput();
 
     /// <inheritdoc/>
-    public void Receive(MemberId sender, PartitionId partition, Message message) => _host?.Receive(partition, message);
+    public void Receive(MemberId sender, PartitionId partition, Message message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        Participants.Observe(message);
+        _host?.Receive(partition, message);
+    }
 
     /// <inheritdoc/>
     public void Lost(PartitionId partition, MemberId peer) => _host?.Lost(partition, new ReplicaId(peer.Value));

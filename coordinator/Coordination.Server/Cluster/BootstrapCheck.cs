@@ -5,8 +5,9 @@ namespace Coordination.Server.Cluster;
 
 /// <summary>
 /// Prevents a member that lost its data from starting again with an empty log under its old id. Entries that it acknowledged counted
-/// towards a majority, and its vote could elect a leader without them. Therefore a member without data starts only when a majority of the
-/// members, including itself, is reachable and none of them has seen it before. Runs once, before the store of a new directory is opened.
+/// towards a majority, and its vote could elect a leader without them. Therefore a member without data asks all others, and starts only
+/// if none of them has seen it before. An initial member also waits until a majority, including itself, is reachable; a member that joins
+/// has found a running cluster already. Runs once, before the store of a new directory is opened.
 /// </summary>
 internal sealed partial class BootstrapCheck(
     StoredIdentity identity, MemberListReader reader, TimeProvider time, ILogger<BootstrapCheck> logger)
@@ -17,12 +18,18 @@ internal sealed partial class BootstrapCheck(
     private static readonly TimeSpan FirstReport = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
 
+    /// <summary>Returns the error for a member that has run before.</summary>
+    public static NodeStartException Refuse(ulong member) => new(
+        $"Member {member:x} has run before, and its data directory is empty now. Started without what it acknowledged, it could make the "
+        + $"cluster lose writes. Give the --data-dir that it had. If that is lost, remove the member (etcdctl member remove {member:x}), "
+        + "add it again, delete this directory, and start it with the settings that 'member add' prints.");
+
     /// <summary>Waits until the member may start.</summary>
     /// <exception cref="NodeStartException">The member has run before.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var quorum = (identity.Members.Count / 2) + 1;
+        var quorum = identity.HasJoined ? 1 : (identity.Members.Count / 2) + 1;
         var began = time.GetTimestamp();
         var nextReport = FirstReport;
         while (true)
@@ -32,10 +39,7 @@ internal sealed partial class BootstrapCheck(
                 .Select(member => AskAsync(member, cancellationToken)));
             if (answers.Any(static answer => answer.HasBegun == true))
             {
-                throw new NodeStartException(
-                    $"Member {identity.MemberId:x} ('{identity.Self.Name}') of cluster {identity.ClusterId:x} has run before, and its data "
-                    + "directory is empty now. Started without what it acknowledged, it could make the cluster lose writes. Give the "
-                    + "--data-dir that it had, or restore that directory from a copy.");
+                throw Refuse(identity.MemberId);
             }
 
             var asked = 1 + answers.Count(static answer => answer.HasBegun is not null);
@@ -55,7 +59,7 @@ internal sealed partial class BootstrapCheck(
         }
     }
 
-    /// <summary>Asks another member whether this one has run before. Each member publishes its client URLs when it starts.</summary>
+    /// <summary>Asks another member whether this one has run before.</summary>
     private async Task<Answer> AskAsync(InitialMember member, CancellationToken cancellationToken)
     {
         var problem = "it has no peer URL";
@@ -64,8 +68,12 @@ internal sealed partial class BootstrapCheck(
             var answer = await reader.ReadAsync(url, cancellationToken);
             if (answer.Problem is null && answer.ClusterId == identity.ClusterId)
             {
-                CheckWitness(answer, url);
-                return new Answer(answer.Members.Any(known => known.Id == identity.MemberId && known.HasStarted), null);
+                if (!identity.HasJoined)
+                {
+                    CheckWitness(answer, url);
+                }
+
+                return new Answer(answer.HasRun(identity.MemberId), null);
             }
 
             problem = answer.Problem

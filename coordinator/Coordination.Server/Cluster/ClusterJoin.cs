@@ -88,12 +88,9 @@ internal sealed class ClusterJoin(NodeOptions options, MemberListReader reader, 
 
     private StoredIdentity Identify(MemberList cluster, ClusterMember self)
     {
-        if (self.HasStarted)
+        if (cluster.HasRun(self.Id))
         {
-            throw new NodeStartException(
-                $"Member {self.Id:x} ('{self.Name}') has run before, and its data directory is empty now. Started without what it "
-                + $"acknowledged, it could make the cluster lose writes. Remove it (etcdctl member remove {self.Id:x}), add it again, and "
-                + "start it with the empty directory.");
+            throw BootstrapCheck.Refuse(self.Id);
         }
 
         if (self.IsWitness && !options.IsWitness)

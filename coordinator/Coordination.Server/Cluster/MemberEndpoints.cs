@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication.Network;
 using Coordination.Server.Http;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
@@ -18,17 +19,20 @@ internal static class MemberEndpoints
     /// <summary>The header with the cluster's id.</summary>
     public const string ClusterHeader = "X-Etcd-Cluster-Id";
 
+    /// <summary>The field of a member that has voted or acknowledged entries, and has not published its client URLs yet.</summary>
+    public const string ParticipationField = "hasParticipated";
+
     /// <summary>Returns the value of <see cref="ClusterHeader"/>.</summary>
     public static string DescribeCluster(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 
     /// <summary>Returns the path at which a new member becomes a witness.</summary>
     public static string WitnessPathOf(ulong member) => string.Create(CultureInfo.InvariantCulture, $"{Path}/{member:x}/witness");
 
-    public static void Map(IEndpointRouteBuilder endpoints, ClusterMembers members, WitnessAdmission witnesses)
+    public static void Map(IEndpointRouteBuilder endpoints, ClusterMembers members, Participants participants, WitnessAdmission witnesses)
     {
         endpoints.MapPut(Path + "/{id}/witness", context => AdmitAsync(context, members, witnesses));
         endpoints.MapGet("/version", context => HttpEndpoints.AnswerVersionAsync(context, members));
-        endpoints.MapGet(Path, context => AnswerAsync(context, members));
+        endpoints.MapGet(Path, context => AnswerAsync(context, members, participants));
     }
 
     /// <summary>Answers when the member can start as a witness. A refusal that a retry does not change has the status 409.</summary>
@@ -67,7 +71,7 @@ internal static class MemberEndpoints
         }
     }
 
-    private static async Task AnswerAsync(HttpContext context, ClusterMembers members)
+    private static async Task AnswerAsync(HttpContext context, ClusterMembers members, Participants participants)
     {
         if (!members.IsKnown)
         {
@@ -95,6 +99,11 @@ internal static class MemberEndpoints
             if (member.IsWitness)
             {
                 json.WriteBoolean("isWitness", true);
+            }
+
+            if (!member.HasStarted && participants.Contains(member.Id))
+            {
+                json.WriteBoolean(ParticipationField, true);
             }
 
             json.WriteEndObject();

@@ -7,4 +7,11 @@ namespace Coordination.Server.Cluster;
 /// <param name="ClusterId">The id of the cluster.</param>
 /// <param name="Members">The members.</param>
 /// <param name="Problem">Why the member did not return a list; null for a valid answer.</param>
-internal sealed record MemberList(ulong ClusterId, IReadOnlyList<ClusterMember> Members, string? Problem = null);
+internal sealed record MemberList(ulong ClusterId, IReadOnlyList<ClusterMember> Members, string? Problem = null)
+{
+    /// <summary>Gets the ids of members without client URLs whose votes or acknowledgements the responding member has received.</summary>
+    public IReadOnlyList<ulong> Participants { get; init; } = [];
+
+    /// <summary>Returns whether a member has run before. It votes a moment before it publishes its client URLs, so both count.</summary>
+    public bool HasRun(ulong member) => Participants.Contains(member) || Members.Any(known => known.Id == member && known.HasStarted);
+}

@@ -41,7 +41,14 @@ internal sealed class MemberListReader(OutgoingTls? tls)
             }
 
             using var json = JsonDocument.Parse(await answer.Content.ReadAsByteArrayAsync(cancellationToken));
-            return new MemberList(cluster, [.. json.RootElement.EnumerateArray().Select(Read)]);
+            return new MemberList(cluster, [.. json.RootElement.EnumerateArray().Select(Read)])
+            {
+                Participants =
+                [
+                    .. json.RootElement.EnumerateArray().Where(static member => IsSet(member, MemberEndpoints.ParticipationField))
+                        .Select(static member => member.GetProperty("id").GetUInt64()),
+                ],
+            };
         }
         catch (Exception failure) when (
             failure is HttpRequestException or IOException or JsonException or InvalidOperationException or KeyNotFoundException
@@ -99,10 +106,12 @@ internal sealed class MemberListReader(OutgoingTls? tls)
 
     private static ClusterMember Read(JsonElement member) => new(
         member.GetProperty("id").GetUInt64(), member.GetProperty("name").GetString() ?? string.Empty, Texts(member, "peerURLs"),
-        Texts(member, "clientURLs"), member.TryGetProperty("isLearner", out var learner) && learner.GetBoolean())
+        Texts(member, "clientURLs"), IsSet(member, "isLearner"))
     {
-        IsWitness = member.TryGetProperty("isWitness", out var witness) && witness.GetBoolean(),
+        IsWitness = IsSet(member, "isWitness"),
     };
+
+    private static bool IsSet(JsonElement member, string name) => member.TryGetProperty(name, out var flag) && flag.GetBoolean();
 
     private static string[] Texts(JsonElement member, string name) =>
         [.. member.GetProperty(name).EnumerateArray().Select(static url => url.GetString() ?? string.Empty)];

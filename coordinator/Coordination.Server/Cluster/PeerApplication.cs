@@ -1,5 +1,6 @@
 using Coordination.Api.Watching;
 using Coordination.Partitioning.Members;
+using Coordination.Replication.Network;
 using Coordination.Server.Hosting;
 using Coordination.Server.Http;
 using Coordination.Server.Listening;
@@ -16,8 +17,8 @@ internal static class PeerApplication
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(1);
 
     public static WebApplication Build(
-        OpenPorts ports, PeerWatches watches, ClusterMembers members, WitnessAdmission witnesses, SkippedEntryAnswers skipped,
-        ILoggerFactory loggers)
+        OpenPorts ports, PeerWatches watches, ClusterMembers members, Participants participants, WitnessAdmission witnesses,
+        SkippedEntryAnswers skipped, ILoggerFactory loggers)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -35,7 +36,7 @@ internal static class PeerApplication
         application.UseRouting();
         application.MapPeerTransport();
         application.MapGrpcService<PeerWatchService>();
-        MemberEndpoints.Map(application, members, witnesses);
+        MemberEndpoints.Map(application, members, participants, witnesses);
         skipped.Map(application);
         application.UseEndpoints(static _ => { });
         return application;

@@ -75,9 +75,19 @@ internal sealed class LocalMember : IAsyncDisposable
                 options, directory.Path, FindPeerUrls(options, directory), logging.Loggers, services.GetRequiredService<IMeterFactory>(),
                 TimeProvider.System);
             var reader = new MemberListReader(tls.Outgoing);
+            var identity = directory.HasIdentity
+                ? directory.Identity
+                : await new ClusterJoin(options, reader, TimeProvider.System).FindIdentityAsync(cancellationToken);
+            if (directory.IsNew && identity.HasJoined)
+            {
+                // Only the leader may know that this member has run. Initial members check later, because they need their peer port.
+                await new BootstrapCheck(identity, reader, TimeProvider.System, logging.Loggers.CreateLogger<BootstrapCheck>())
+                    .RunAsync(cancellationToken);
+            }
+
             if (!directory.HasIdentity)
             {
-                directory.Join(await new ClusterJoin(options, reader, TimeProvider.System).FindIdentityAsync(cancellationToken));
+                directory.Join(identity);
             }
 
             return new LocalMember(options, logging, services, directory, tls, reader);
