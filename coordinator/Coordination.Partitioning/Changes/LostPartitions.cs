@@ -104,22 +104,47 @@ internal sealed class LostPartitions(
             : entry;
     }
 
-    /// <summary>Returns the members whose replicas respond, if they are no majority.</summary>
+    /// <summary>
+    /// Returns the members whose replicas respond, if the partition is lost. A late report does not prove that: the partition must also
+    /// fail a read, and the silent replicas must miss a second report after it.
+    /// </summary>
     private async Task<IReadOnlyList<ulong>> FindRemainingAsync(PartitionEntry entry)
     {
-        ulong[] holders = [.. entry.Voters.Union(entry.Leaving ?? [])];
-        (ulong Member, ReplicaReport? Report)[] reports = await Task.WhenAll(
-            holders.Select(async member => (member, await FindReportAsync(entry.Id, member).ConfigureAwait(false)))).ConfigureAwait(false);
-        var remaining = reports.Where(static each => each.Report is not null).ToList();
-        var hasMajority = remaining.Count(each => entry.Voters.Contains(each.Member)) > entry.Voters.Count / 2;
-        var hasLeader = remaining.Exists(static each => each.Report!.Leader == each.Member);
-        return entry.Repair is null && (hasMajority || (hasLeader && await CanReadAsync(entry).ConfigureAwait(false)))
+        var reports = new SortedDictionary<ulong, ReplicaReport>();
+        if (entry.Repair is null)
+        {
+            var reading = CanReadAsync(entry);
+            await AddReportsAsync(entry, reports).ConfigureAwait(false);
+            if (HasMajority() || await reading.ConfigureAwait(false))
+            {
+                throw PartitionRefusals.HasMajority(entry.Id);
+            }
+        }
+
+        await AddReportsAsync(entry, reports).ConfigureAwait(false);
+        return entry.Repair is null && HasMajority()
             ? throw PartitionRefusals.HasMajority(entry.Id)
-            : [.. remaining.Where(each => each.Member != entry.Witness && !each.Report!.IsLearner).Select(static each => each.Member)];
+            : [.. reports.Where(each => each.Key != entry.Witness && !each.Value.IsLearner).Select(static each => each.Key)];
+
+        bool HasMajority() => entry.Voters.Count(reports.ContainsKey) > entry.Voters.Count / 2;
+    }
+
+    /// <summary>Requests the reports that are still missing.</summary>
+    private async Task AddReportsAsync(PartitionEntry entry, SortedDictionary<ulong, ReplicaReport> reports)
+    {
+        ulong[] silent = [.. entry.Voters.Union(entry.Leaving ?? []).Except(reports.Keys)];
+        var answers = await Task.WhenAll(silent.Select(member => FindReportAsync(entry.Id, member))).ConfigureAwait(false);
+        foreach (var (member, report) in silent.Zip(answers))
+        {
+            if (report is not null)
+            {
+                reports[member] = report;
+            }
+        }
     }
 
     /// <summary>
-    /// Returns whether the leader still reaches a majority, even if this member does not. The leader of a group that slept has to find out.
+    /// Returns whether a leader still reaches a majority, even if this member does not. The leader of a group that slept has to find out.
     /// </summary>
     private async Task<bool> CanReadAsync(PartitionEntry entry)
     {
