@@ -146,6 +146,21 @@ public sealed class RaftNode
     public void Tick() => _core.Tick();
 
     /// <summary>
+    /// Called with the ticks that have accumulated since the last call. After a stall of the owner, messages have waited just as long, so
+    /// their absence proves nothing. Therefore at most half an election timeout counts. With <see cref="ReadConfirmation.Lease"/>, all
+    /// ticks count, because a leader's lease would otherwise last longer than the promises of its followers.
+    /// </summary>
+    public void Elapse(int ticks)
+    {
+        var options = _core.Options;
+        var counted = options.ReadConfirmation == ReadConfirmation.Lease ? ticks : Math.Min(ticks, options.ElectionTimeoutTicks / 2);
+        for (var i = 0; i < counted; i++)
+        {
+            _core.Tick();
+        }
+    }
+
+    /// <summary>
     /// Processes a message. Messages for other replicas are ignored, and so are unexpected ones from replicas that are not members.
     /// </summary>
     public void Step(Message message)

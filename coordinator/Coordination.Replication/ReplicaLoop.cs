@@ -379,11 +379,8 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
             return;
         }
 
-        for (var i = 0; i < ticks; i++)
-        {
-            _node.Tick();
-        }
-
+        // The core may drop some ticks. The timeouts of requests count all of them.
+        _node.Elapse(ticks);
         _tick += ticks;
         _proposals.TimeOut(_tick);
         _reads.TimeOut(_tick);
@@ -391,7 +388,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _maintenance.OnWitnessTick(_node);
         if (_leadingTerm != 0)
         {
-            _maintenance.OnLeadersTick(_node, _applier, _tick);
+            _maintenance.OnLeadersTick(_node, _applier, _tick, ticks);
         }
     }
 

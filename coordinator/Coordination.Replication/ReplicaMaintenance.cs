@@ -152,24 +152,26 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         }
     }
 
-    /// <summary>Called on the leader with each tick. Proposes revocations and checkpoints of leases.</summary>
-    public void OnLeadersTick(RaftNode node, Applier applier, long tick)
+    /// <summary>Called on the leader after one or more ticks. Proposes revocations and checkpoints of leases.</summary>
+    public void OnLeadersTick(RaftNode node, Applier applier, long tick, int ticksPassed)
     {
         Retention.Tick = tick;
 
         // A group with leases must not sleep, since they expire.
         node.StaysAwake = !applier.Leases.IsEmpty;
-        if (tick % _leaseCheckTicks == 0)
+        if (IsDue(_leaseCheckTicks))
         {
             Revoke(node, applier.Leases);
         }
 
         // The state can have checkpoints even if the option is off now, and renewals wait for their removal.
         RemoveCheckpoints(node, applier.Leases);
-        if (options.LeaseCheckpoints && tick % _checkpointTicks == 0)
+        if (options.LeaseCheckpoints && IsDue(_checkpointTicks))
         {
             Checkpoint(node, applier.Leases.TakeCheckpoints(options.LeaseCheckpointInterval));
         }
+
+        bool IsDue(long intervalTicks) => tick % intervalTicks < ticksPassed;
     }
 
     private void RemoveCheckpoints(RaftNode node, LeaseTimers leases)
