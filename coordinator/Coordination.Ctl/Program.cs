@@ -8,6 +8,7 @@ internal static class Program
 {
     public static async Task<int> Main(string[] arguments)
     {
+        HomeDirectory.Ensure();
         try
         {
             return await RunAsync(arguments);

@@ -19,6 +19,7 @@ internal abstract record CommandLineResult<TOptions>
                 await Console.Error.WriteLineAsync(refuse.Message);
                 return Refused;
             default:
+                HomeDirectory.Ensure();
                 return await run((Run)this);
         }
     }
