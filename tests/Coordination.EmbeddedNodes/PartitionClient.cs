@@ -10,6 +10,9 @@ namespace Coordination.EmbeddedNodes;
 /// <summary>What a client of one member does to keys, leases and partitions, in few words.</summary>
 internal sealed class PartitionClient(CallInvoker calls)
 {
+    /// <summary>Far longer than a change of partitions takes on a busy machine.</summary>
+    private static readonly TimeSpan ChangeMax = TimeSpan.FromSeconds(120);
+
     private readonly KV.KVClient _kv = new(calls);
     private readonly Lease.LeaseClient _leases = new(calls);
     private readonly Partitions.PartitionsClient _partitions = new(calls);
@@ -118,6 +121,7 @@ internal sealed class PartitionClient(CallInvoker calls)
     {
         Partition? created = null;
         var isRepeated = false;
+        var began = TimeProvider.System.GetTimestamp();
         await UntilAsync(async () =>
         {
             try
@@ -129,6 +133,11 @@ internal sealed class PartitionClient(CallInvoker calls)
                 // If an earlier request had an effect, another one is refused.
                 isRepeated = true;
                 created = (await ListAsync()).SingleOrDefault(partition => partition.Stage == Stage.Serving && isCreated(partition));
+                if (created is null && TimeProvider.System.GetElapsedTime(began) > ChangeMax)
+                {
+                    throw new TimeoutException(
+                        $"The change has not ended in {ChangeMax}. Last response: {busy.Status}. Partitions: {await DescribeAsync()}");
+                }
             }
 
             return created is not null;
