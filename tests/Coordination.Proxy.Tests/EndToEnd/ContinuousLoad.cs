@@ -6,8 +6,6 @@ namespace Coordination.Proxy.Tests.EndToEnd;
 /// <summary>Clients that send requests until they are stopped, and the results.</summary>
 internal sealed class ContinuousLoad : IAsyncDisposable
 {
-    private const int Clients = 8;
-
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(5);
 
     private readonly HttpClient _client;
@@ -17,18 +15,20 @@ internal sealed class ContinuousLoad : IAsyncDisposable
     private readonly ConcurrentQueue<string> _failures = new();
     private readonly ConcurrentDictionary<string, int> _responses = new();
     private readonly Task _running;
-    private readonly long[] _doneOf = new long[Clients];
+    private readonly long[] _doneOf;
     private long _done;
     private int _refused;
 
     /// <param name="url">The URL of the requests.</param>
     /// <param name="isGentle">Whether each client pauses between two requests.</param>
-    public ContinuousLoad(Uri url, bool isGentle = false)
+    /// <param name="clients">The number of clients.</param>
+    public ContinuousLoad(Uri url, bool isGentle = false, int clients = 8)
     {
+        _doneOf = new long[clients];
         _url = url;
         _isGentle = isGentle;
-        _client = new HttpClient(new SocketsHttpHandler { MaxConnectionsPerServer = Clients }) { Timeout = TimeSpan.FromSeconds(30) };
-        _running = Task.WhenAll(Enumerable.Range(0, Clients).Select(client => Task.Run(() => RunAsync(client))));
+        _client = new HttpClient(new SocketsHttpHandler { MaxConnectionsPerServer = clients }) { Timeout = TimeSpan.FromSeconds(30) };
+        _running = Task.WhenAll(Enumerable.Range(0, clients).Select(client => Task.Run(() => RunAsync(client))));
     }
 
     public long Done => Interlocked.Read(ref _done);

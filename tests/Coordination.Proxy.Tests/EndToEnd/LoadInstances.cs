@@ -23,6 +23,9 @@ internal sealed class LoadInstances(CoordinationClient client) : IAsyncDisposabl
 
     public Task Kill(string name) => _instances[name].Backend.KillAsync();
 
+    /// <summary>Ends the registration of an instance, which keeps running.</summary>
+    public ValueTask Deregister(string name) => _instances[name].Registration.DisposeAsync();
+
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_instances.Values.Select(async instance =>
