@@ -4,10 +4,11 @@ using Yarp.ReverseProxy.Transforms.Builder;
 
 namespace Coordination.Proxy;
 
-/// <summary>Adds <see cref="ForwardedTransform"/> to every route.</summary>
+/// <summary>Adds <see cref="ForwardedTransform"/> and <see cref="InternationalHostTransform"/> to every route.</summary>
 internal sealed class ForwardedHeaders(IOptions<CoordinationProxyOptions> options) : ITransformProvider
 {
-    private const string RemovedPrefix = "PathRemovePrefix";
+    /// <summary>The name of YARP's transform that removes a prefix.</summary>
+    public const string RemovedPrefix = "PathRemovePrefix";
 
     private readonly IPNetwork[] _trusted = [.. options.Value.TrustedProxies];
 
@@ -31,5 +32,6 @@ internal sealed class ForwardedHeaders(IOptions<CoordinationProxyOptions> option
 
         // First, so that header changes of the route apply to these headers as well.
         context.RequestTransforms.Insert(0, new ForwardedTransform(_trusted, prefix));
+        context.RequestTransforms.Insert(0, new InternationalHostTransform(context.RequestTransforms));
     }
 }

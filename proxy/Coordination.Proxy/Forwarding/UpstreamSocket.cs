@@ -15,9 +15,12 @@ internal static class UpstreamSocket
     /// <param name="cancellationToken">Cancels the attempt.</param>
     public static async ValueTask<Socket> ConnectAsync(EndPoint endPoint, TimeSpan silenceMax, CancellationToken cancellationToken)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = endPoint is IPEndPoint
+            ? new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
+            : new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
+            socket.NoDelay = true;
             await socket.ConnectAsync(endPoint, cancellationToken);
 
             // Only after connecting: .NET cannot try the other addresses of a name if such an option is set before.

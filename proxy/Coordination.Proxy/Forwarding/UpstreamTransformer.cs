@@ -20,19 +20,17 @@ internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEje
     }
 
     /// <inheritdoc/>
-    public override ValueTask<bool> TransformResponseAsync(
+    public override async ValueTask<bool> TransformResponseAsync(
         HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
     {
         if (proxyResponse is not null)
         {
-            var status = (int)proxyResponse.StatusCode;
-            InstanceResponse.Set(httpContext, status);
-            httpContext.Features.Get<CircuitAttempt>()?.OnResponse(httpContext, status);
-            var proxied = httpContext.GetReverseProxyFeature();
-            outliers.Count(proxied.Route.Cluster!, proxied.ProxiedDestination!, isFailed: false);
+            InstanceResponse.Report(httpContext, (int)proxyResponse.StatusCode, outliers);
         }
 
-        return transforms.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+        var hasBody = await transforms.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+        InstanceResponse.RemoveForbiddenLength(httpContext.Response);
+        return hasBody;
     }
 
     /// <inheritdoc/>

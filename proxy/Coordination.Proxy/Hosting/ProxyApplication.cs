@@ -1,6 +1,8 @@
 using Coordination.Metrics;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging.Console;
 using Microsoft.Extensions.Options;
 
@@ -29,6 +31,13 @@ internal static class ProxyApplication
         builder.Services.AddHostedService(services => services.GetRequiredService<AdminServer>());
         builder.Services.AddTransient<IOptionsFactory<CoordinationProxyOptions>, ProxyOptionsFactory>();
         builder.Services.AddCoordinationProxy(static _ => { });
+        if (settings.DirectForwarding)
+        {
+            builder.Services.AddSingleton<ConnectionPools>().AddSingleton<DirectForwarder>();
+        }
+
+        // YARP registers authorization, and ASP.NET Core would then add its middleware. No route of the program has a policy.
+        builder.Services.RemoveAll<IAuthorizationHandlerProvider>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = settings.DrainTime);
         builder.WebHost.UseKestrel(kestrel => Configure(kestrel, settings, tls));
         LimitedTransport.AddTo(builder.Services);

@@ -4,8 +4,12 @@ using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
-/// <summary>Wraps YARP's forwarder to add hedging, mirroring and the original spelling of the path. Any thread.</summary>
-internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedging, OutlierEjection outliers) : IHttpForwarder
+/// <summary>
+/// Wraps YARP's forwarder to add hedging, mirroring and the original spelling of the path. Other requests are offered to the direct
+/// forwarder first, if there is one. Any thread.
+/// </summary>
+internal sealed class UpstreamForwarder(IHttpForwarder forwarder, DirectForwarder? direct, Hedging hedging, OutlierEjection outliers)
+    : IHttpForwarder
 {
     private static readonly UnusedHandler Unused = new();
 
@@ -22,22 +26,24 @@ internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedgin
         HttpContext context, string destinationPrefix, HttpMessageInvoker httpClient, ForwarderRequestConfig requestConfig,
         HttpTransformer transformer, CancellationToken cancellationToken)
     {
-        GrpcReset.Install(context);
-        return forwarder.SendAsync(
-            context, destinationPrefix, ClientFor(context, httpClient), requestConfig, TransformerFor(context, transformer),
-            cancellationToken);
-    }
+        var isGrpc = GrpcReset.Install(context);
+        var proxied = context.Features.Get<IReverseProxyFeature>();
+        if (context.Features.Get<UpstreamCall>() is { } call and not { Mirrored: null, Hedged: null })
+        {
+            httpClient = new Client(httpClient, context, hedging, call);
+        }
+        else if (!isGrpc && proxied is not null && direct?.TrySend(context, proxied, destinationPrefix, out var forwarding) is true)
+        {
+            return forwarding;
+        }
 
-    /// <summary>Requests that an application forwards itself, without a route, are not changed.</summary>
-    private HttpTransformer TransformerFor(HttpContext context, HttpTransformer transformer) =>
-        context.Features.Get<IReverseProxyFeature>() is null
-            ? transformer
-            : _transformers.GetValue(transformer, transforms => new UpstreamTransformer(transforms, outliers));
+        // Requests that an application forwards itself, without a route, are not changed.
+        if (proxied is not null)
+        {
+            transformer = _transformers.GetOrAdd(transformer, static (inner, outliers) => new(inner, outliers), outliers);
+        }
 
-    private HttpMessageInvoker ClientFor(HttpContext context, HttpMessageInvoker client)
-    {
-        var call = context.Features.Get<UpstreamCall>();
-        return call is null or { Mirrored: null, Hedged: null } ? client : new Client(client, context, hedging, call);
+        return forwarder.SendAsync(context, destinationPrefix, httpClient, requestConfig, transformer, cancellationToken);
     }
 
     /// <summary>Replaces the HTTP client for one request.</summary>

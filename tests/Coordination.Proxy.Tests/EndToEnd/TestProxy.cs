@@ -41,16 +41,23 @@ internal sealed class TestProxy : IAsyncDisposable
     /// <summary>Gets the number of applied plans.</summary>
     public long Plans => Services.GetRequiredService<AppliedConfig>().Count;
 
-    public static async Task<TestProxy> StartAsync(Uri coordinator, Action<ProxySettings>? configure = null, TimeProvider? time = null)
+    public static async Task<TestProxy> StartAsync(
+        Uri coordinator, Action<ProxySettings>? configure = null, TimeProvider? time = null, Action<IServiceCollection>? replace = null)
     {
         var settings = new ProxySettings { Listen = [Anywhere], Admin = [Anywhere], LogLevel = LogLevel.Error };
+
+        // ./test.sh runs all tests with both values.
+        settings.DirectForwarding = Environment.GetEnvironmentVariable("COORDINATION_PROXY_DIRECT_FORWARDING") != "false";
         settings.Proxy.Coordinators.Add(coordinator);
         settings.Proxy.StateFile = null;
         settings.Proxy.StartupWait = StartupWait;
         configure?.Invoke(settings);
         var plans = new PlanEvents();
-        var application = ProxyApplication.Build(
-            settings, builder => builder.Services.AddSingleton<IConfigChangeListener>(plans).AddSingleton(time ?? TimeProvider.System));
+        var application = ProxyApplication.Build(settings, builder =>
+        {
+            builder.Services.AddSingleton<IConfigChangeListener>(plans).AddSingleton(time ?? TimeProvider.System);
+            replace?.Invoke(builder.Services);
+        });
         await application.StartAsync(TestContext.Current.CancellationToken);
         return new TestProxy(application, plans);
     }
