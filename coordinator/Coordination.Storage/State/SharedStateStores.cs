@@ -45,7 +45,7 @@ public sealed class SharedStateStores : IDisposable
         ArgumentException.ThrowIfNullOrEmpty(directory);
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        var database = StoreDirectory.Open(Path.GetFullPath(directory), options, out var manifest);
+        var database = StoreDirectory.Open(Path.GetFullPath(directory), options with { IsShared = true }, out var manifest);
         try
         {
             return new SharedStateStores(database, manifest);

@@ -26,6 +26,9 @@ public sealed record StateStoreOptions
     /// <summary>Gets the memory that this store shares with others; null for separate memory.</summary>
     public StoreMemory? Memory { get; init; }
 
+    /// <summary>Gets a value that indicates whether the database has the stores of several partitions.</summary>
+    internal bool IsShared { get; init; }
+
     /// <summary>Throws <see cref="ArgumentException"/> for invalid values.</summary>
     internal void Validate()
     {

@@ -28,6 +28,13 @@ internal static class RocksDbSettings
 
     private const int OpeningThreadsMax = 16;
 
+    /// <summary>
+    /// A new file of a shared database has revisions of several partitions, so it overlaps most of the next level, which is rewritten with
+    /// it. So that level has 16 MiB instead of 256. Its files have 8 MiB instead of 64, so that most have the revisions of one partition,
+    /// and move to lower levels as they are.
+    /// </summary>
+    private const string SmallLevels = "max_bytes_for_level_base=16777216;target_file_size_base=8388608;";
+
     /// <summary>Returns the options in RocksDB's text format.</summary>
     /// <param name="options">The options of the store.</param>
     /// <param name="create">Whether to create the database.</param>
@@ -57,6 +64,7 @@ internal static class RocksDbSettings
         keep_log_file_num=2;
         level_compaction_dynamic_level_bytes=true;
         compression=kLZ4Compression;
+        {(options.IsShared ? SmallLevels : string.Empty)}
         """).ReplaceLineEndings(string.Empty);
 
     /// <summary>Sets the format and the cache of tables. The text format cannot refer to a shared cache.</summary>
