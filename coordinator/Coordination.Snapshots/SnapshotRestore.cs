@@ -185,12 +185,7 @@ public sealed class SnapshotRestore
         long count = 0;
         foreach (var version in ReadVersions())
         {
-            _changes.Add(version with
-            {
-                Key = version.Key.ToArray(),
-                Value = version.Value.ToArray(),
-                Lease = orphans.Contains(version.Revision) ? 0 : version.Lease,
-            });
+            _changes.Add(orphans.Contains(version.Revision) ? version with { Lease = 0 } : version);
             _metadata = _metadata with { Revision = version.Revision.Main };
             bytes += version.Key.Length + version.Value.Length;
             count++;

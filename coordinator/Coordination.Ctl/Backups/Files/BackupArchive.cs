@@ -22,7 +22,8 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
     {
         if (file.IsEncrypted)
         {
-            Replace(path, (source, target) => cipher!.Encrypt(source, target, file.Name));
+            using var content = OpenLocal(path);
+            cipher!.Encrypt(content, file.Name);
         }
 
         await place.UploadAsync(path, file.Name, cancellationToken);
@@ -51,7 +52,8 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
         {
             if (cipher is not null)
             {
-                Replace(path, (source, target) => cipher.Decrypt(source, target, file.Name));
+                using var content = OpenLocal(path);
+                cipher.Decrypt(content, file.Name);
             }
 
             return read(path);
@@ -104,15 +106,5 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
 
     public void Dispose() => place.Dispose();
 
-    private static void Replace(string path, Action<Stream, Stream> convert)
-    {
-        var converted = $"{path}.converted";
-        using (var source = File.OpenRead(path))
-        using (var target = PrivateFile.Create(converted))
-        {
-            convert(source, target);
-        }
-
-        File.Move(converted, path, overwrite: true);
-    }
+    private static FileStream OpenLocal(string path) => new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
 }

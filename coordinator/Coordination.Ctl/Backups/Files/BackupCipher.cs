@@ -22,6 +22,8 @@ internal sealed class BackupCipher(byte[] key)
 
     private static ReadOnlySpan<byte> Magic => "COORDEN1"u8;
 
+    private static int HeaderBytes => Magic.Length + SaltBytes + CheckBytes;
+
     /// <exception cref="CommandException">The file does not have a key.</exception>
     public static BackupCipher Load(string path)
     {
@@ -39,28 +41,38 @@ internal sealed class BackupCipher(byte[] key)
             : throw CommandException.BadArguments($"the key file '{path}' must have 64 hexadecimal digits; {Advice}");
     }
 
-    public void Encrypt(Stream source, Stream target, string name)
+    /// <summary>Encrypts a file in place. It begins at the end, because each chunk moves towards it.</summary>
+    public void Encrypt(Stream file, string name)
     {
         var salt = RandomNumberGenerator.GetBytes(SaltBytes);
-        target.Write([.. Magic, .. salt, .. DeriveCheck(salt)]);
         using var aes = Open(salt, name);
         var buffer = new byte[ChunkBytes + TagBytes];
-        for ((var number, var count) = (0L, ChunkBytes); count == ChunkBytes; number++)
+        var length = file.Length;
+        for (var number = length / ChunkBytes; number >= 0; number--)
         {
-            count = source.ReadAtLeast(buffer.AsSpan(0, ChunkBytes), ChunkBytes, throwOnEndOfStream: false);
+            var count = (int)Math.Min(ChunkBytes, length - (number * ChunkBytes));
+            file.Position = number * ChunkBytes;
+            file.ReadExactly(buffer, 0, count);
             aes.Encrypt(NonceOf(number, count), buffer.AsSpan(0, count), buffer.AsSpan(0, count), buffer.AsSpan(count, TagBytes));
-            target.Write(buffer, 0, count + TagBytes);
+            file.Position = HeaderBytes + (number * buffer.Length);
+            file.Write(buffer, 0, count + TagBytes);
         }
+
+        file.Position = 0;
+        file.Write([.. Magic, .. salt, .. DeriveCheck(salt)]);
     }
 
-    /// <exception cref="InvalidDataException">The key is wrong, or the file is damaged. The target is incomplete.</exception>
-    public void Decrypt(Stream source, Stream target, string name)
+    /// <summary>Decrypts a file in place.</summary>
+    /// <exception cref="InvalidDataException">The key is wrong, or the file is damaged. Its content is then unusable.</exception>
+    public void Decrypt(Stream file, string name)
     {
-        using var aes = Open(ReadSalt(source), name);
+        file.Position = 0;
+        using var aes = Open(ReadSalt(file), name);
         var buffer = new byte[ChunkBytes + TagBytes];
         for ((var number, var count) = (0L, ChunkBytes); count == ChunkBytes; number++)
         {
-            count = source.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) - TagBytes;
+            file.Position = HeaderBytes + (number * buffer.Length);
+            count = file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) - TagBytes;
             if (count < 0)
             {
                 throw new InvalidDataException("its end is missing");
@@ -75,8 +87,11 @@ internal sealed class BackupCipher(byte[] key)
                 throw new InvalidDataException("it was changed or renamed", mismatch);
             }
 
-            target.Write(buffer, 0, count);
+            file.Position = number * ChunkBytes;
+            file.Write(buffer, 0, count);
         }
+
+        file.SetLength(file.Position);
     }
 
     /// <summary>Returns the nonce of a chunk. Only the last chunk is shorter, and can be empty.</summary>
@@ -90,7 +105,7 @@ internal sealed class BackupCipher(byte[] key)
 
     private byte[] ReadSalt(Stream source)
     {
-        var header = new byte[Magic.Length + SaltBytes + CheckBytes];
+        var header = new byte[HeaderBytes];
         if (source.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) < header.Length || !header.AsSpan().StartsWith(Magic))
         {
             throw new InvalidDataException("it does not begin like an encrypted backup");

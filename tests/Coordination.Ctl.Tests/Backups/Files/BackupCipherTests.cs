@@ -13,6 +13,7 @@ public sealed class BackupCipherTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
+    [InlineData(Chunk - 1)]
     [InlineData(Chunk)]
     [InlineData((2 * Chunk) + 1)]
     public void Content_is_decrypted(int length)
@@ -47,17 +48,15 @@ public sealed class BackupCipherTests
         Assert.Throws<InvalidDataException>(() => Decrypt(file, name: "other"));
     }
 
-    private static byte[] Encrypt(byte[] content)
-    {
-        using var target = new MemoryStream();
-        Cipher.Encrypt(new MemoryStream(content), target, "name");
-        return target.ToArray();
-    }
+    private static byte[] Encrypt(byte[] content) => Change(content, static file => Cipher.Encrypt(file, "name"));
 
-    private static byte[] Decrypt(byte[] file, string name = "name")
+    private static byte[] Decrypt(byte[] content, string name = "name") => Change(content, file => Cipher.Decrypt(file, name));
+
+    private static byte[] Change(byte[] content, Action<Stream> change)
     {
-        using var target = new MemoryStream();
-        Cipher.Decrypt(new MemoryStream(file), target, name);
-        return target.ToArray();
+        using var file = new MemoryStream();
+        file.Write(content);
+        change(file);
+        return file.ToArray();
     }
 }
