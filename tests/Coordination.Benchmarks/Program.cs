@@ -50,7 +50,7 @@ static int Usage()
     Console.Error.WriteLine(
         "usage: dotnet run -c Release --project tests/Coordination.Benchmarks -- "
         + "raft | wal [directory] | state [directory] | authority | load [options] | load --help | light COORDINATOR [seconds] | "
-        + "history COORDINATOR [seconds] | outage COORDINATOR [options] | copies COORDINATOR [megabytes] | "
+        + "history COORDINATOR [seconds] | outage COORDINATOR [options] | copies COORDINATOR [megabytes [copy]] | "
         + "backup COORDINATOR COORDCTL MEGABYTES | "
         + "partitions COORDINATOR | recipes COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
         + "web COORDINATOR | shop | site COORDINATOR | discovery COORDINATOR | console COORDINATOR | allocations PID SECONDS");

@@ -7,24 +7,26 @@ using Coordination.Protocol.Etcd;
 namespace Coordination.Benchmarks.Copies;
 
 /// <summary>
-/// The "copies" command: fills a single node, then copies its store as a snapshot and to a new member, and measures the puts of other
-/// clients in the meantime. etcd and the coordinator are measured in turn.
+/// The "copies" command: fills a single node, then copies its store as a snapshot or to a new member, and measures the puts of other
+/// clients in the meantime. Each copy has its own node. etcd and the coordinator are measured in turn.
 /// </summary>
 internal static class CopiesCommand
 {
-    private const string NewMember = "new member";
+    private const string Snapshot = "snapshot";
+    private const string Member = "member";
 
     private const string Titles =
-        "| Server | Copy | Time | Size | Memory, before and most | Puts/s alone | During the copy | 99th percentile alone "
-        + "| During the copy |\n|---|---|--:|--:|--:|--:|--:|--:|--:|";
+        "| Server | Copy | Time | Size | Memory, before and most | Puts/s before | During the copy | After it "
+        + "| 99th percentile before | During the copy |\n|---|---|--:|--:|--:|--:|--:|--:|--:|--:|";
 
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(8);
 
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
     {
-        if (arguments.Count is not (1 or 2))
+        if (arguments is not ([_] or [_, _] or [_, _, Snapshot or Member]))
         {
-            await Console.Error.WriteLineAsync("usage: copies COORDINATOR [MEGABYTES]   (the published program; 1024 by default)");
+            await Console.Error.WriteLineAsync(
+                "usage: copies COORDINATOR [MEGABYTES [snapshot | member]]   (1024 by default; with a copy, only that of the coordinator)");
             return 2;
         }
 
@@ -32,19 +34,27 @@ internal static class CopiesCommand
         return await Interruption.RunAsync(async cancellation =>
         {
             Console.WriteLine(Titles);
-            await MeasureAsync("etcd", EtcdProgram.Locate("etcd"), bytes, cancellation);
-            await MeasureAsync("coordinator", Path.GetFullPath(arguments[0]), bytes, cancellation);
+            foreach (var kind in arguments.Count > 2 ? [arguments[2]] : (string[])[Snapshot, Member])
+            {
+                Func<LaunchedCluster, PutLoad, Task<long>> copy = (cluster, load) =>
+                    kind == Snapshot ? ReadSnapshotAsync(load, cancellation) : AddMemberAsync(cluster, load, cancellation);
+                if (arguments.Count <= 2)
+                {
+                    await MeasureAsync("etcd", EtcdProgram.Locate("etcd"), kind, bytes, copy, cancellation);
+                }
+
+                await MeasureAsync("coordinator", Path.GetFullPath(arguments[0]), kind, bytes, copy, cancellation);
+            }
         });
     }
 
     /// <summary>The "backup" command: the same for one encrypted backup with its check, on the same processors as the server.</summary>
     public static Task<int> RunBackupAsync(string coordinator, string coordctl, long bytes) => Interruption.RunAsync(async cancellation =>
     {
-        using var cluster = LaunchedCluster.Launch("coordinator", Path.GetFullPath(coordinator), nodes: 1, cancellation);
-        using var load = new PutLoad(cluster.Endpoints[0]);
-        await load.FillAsync(bytes, cancellation);
         Console.WriteLine(Titles);
-        await ReportAsync("coordinator", "backup", cluster, load, () => SaveBackupAsync(coordctl, cluster, cancellation), cancellation);
+        await MeasureAsync(
+            "coordinator", Path.GetFullPath(coordinator), "backup", bytes, (cluster, _) => SaveBackupAsync(coordctl, cluster, cancellation),
+            cancellation);
     });
 
     private static async Task<long> SaveBackupAsync(string coordctl, LaunchedCluster cluster, CancellationToken cancellation)
@@ -66,39 +76,30 @@ internal static class CopiesCommand
         }
     }
 
-    private static async Task MeasureAsync(string name, string program, long bytes, CancellationToken cancellation)
+    private static async Task MeasureAsync(
+        string name, string program, string kind, long bytes, Func<LaunchedCluster, PutLoad, Task<long>> copy,
+        CancellationToken cancellation)
     {
         using var cluster = LaunchedCluster.Launch(name, program, nodes: 1, cancellation);
         using var load = new PutLoad(cluster.Endpoints[0]);
         await load.FillAsync(bytes, cancellation);
-        await ReportAsync(name, "snapshot", cluster, load, () => ReadSnapshotAsync(load, cancellation), cancellation);
-        await ReportAsync(name, NewMember, cluster, load, () => AddMemberAsync(cluster, load, cancellation), cancellation);
-    }
-
-    private static async Task ReportAsync(
-        string name, string kind, LaunchedCluster cluster, PutLoad load, Func<Task<long>> copy, CancellationToken cancellation)
-    {
         var alone = await load.MeasureAsync(Task.CompletedTask, Quiet, cancellation);
-        var perSecond = alone.PerSecond;
         var node = cluster.Pids[0];
         var before = ProcessUsage.Read([node]).ResidentBytes;
         var began = Stopwatch.GetTimestamp();
-        var copying = copy();
+        var copying = copy(cluster, load);
         var memory = FindMostAsync(node, copying);
         var during = await load.MeasureAsync(copying, TimeSpan.Zero, cancellation);
         var took = Stopwatch.GetElapsedTime(began);
         var size = await copying;
         var most = await memory;
-        if (kind != NewMember)
-        {
-            // The store grows while it is copied, and puts become slower, so that the time before the copy alone is no fair comparison.
-            perSecond = (perSecond + (await load.MeasureAsync(Task.CompletedTask, Quiet, cancellation)).PerSecond) / 2;
-        }
 
+        // Puts become slower as the store grows, and a new member goes on using the processors. So the time before is no fair comparison.
+        var after = await load.MeasureAsync(Task.CompletedTask, Quiet, cancellation);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"| {name} | {kind} | {took.TotalSeconds:0.0} s | {size >> 20:#,0} MiB | {before >> 20:#,0} and {most >> 20:#,0} MiB "
-            + $"| {perSecond:#,0} | {during.PerSecond:#,0} "
+            + $"| {alone.PerSecond:#,0} | {during.PerSecond:#,0} | {after.PerSecond:#,0} "
             + $"| {alone.Slow.TotalMilliseconds:0.0} ms | {during.Slow.TotalMilliseconds:0.0} ms |"));
     }
 
