@@ -28,6 +28,7 @@ internal static class MemberChecks
                 .OfType<Finding>(),
             .. FindDisconnected(cluster),
             .. hasMajority ? FindPartitionsWithoutLeader(cluster) : [],
+            .. FindForced(cluster),
             .. FindGaps(cluster, voters.Length),
         ];
     }
@@ -143,6 +144,17 @@ internal static class MemberChecks
                 Page = "partitions.md",
             };
     }
+
+    private static IEnumerable<Finding> FindForced(Examination cluster) =>
+        from member in cluster.Responding
+        where member.Now.Find("coordination_force_new_cluster") > 0
+        select Finding.Warning(
+            Problem.ForceNewClusterIsSet, member.Name,
+            $"{member.Name} was started with --force-new-cluster. Another start with it would remove all other members again.",
+            "Remove the flag from its settings, and restart it. Then add members, one at a time, until the cluster has three or more.") with
+        {
+            Page = LostMajority,
+        };
 
     private static IEnumerable<Finding> FindGaps(Examination cluster, int voters)
     {

@@ -39,4 +39,5 @@ internal enum Problem
     DataIsDamaged,
     DataIsIncomplete,
     MembersAreStopped,
+    ForceNewClusterIsSet,
 }

@@ -82,6 +82,9 @@ internal sealed class NodeMetrics
         Label("etcd_server_id", "The member's id, in hexadecimal digits: 1 for it.", "server_id", () => id);
         Gauge(
             "etcd_server_quota_backend_bytes", "Bytes from which the store refuses to grow; 0 for never.", () => options.QuotaBytes ?? 0);
+        Gauge(
+            "coordination_force_new_cluster", "Whether the member was started with --force-new-cluster.",
+            () => options.ForceNewCluster ? 1 : 0);
     }
 
     private void ObserveConsensus(PartitionHost store)

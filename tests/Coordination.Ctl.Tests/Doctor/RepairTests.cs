@@ -59,6 +59,7 @@ public sealed partial class RepairTests : IAsyncDisposable
 
         await load.Continues();
         Assert.Empty((await load.FindLost(_patient)).Except(mayBeLost));
+        Assert.DoesNotContain("--force-new-cluster", _patient.Flags[member]);
     }
 
     public ValueTask DisposeAsync() => _patient.DisposeAsync();
@@ -195,6 +196,11 @@ public sealed partial class RepairTests : IAsyncDisposable
                 var next = (await _patient.Examine(_patient.FolderOf(survivor))).Single();
                 _patient.Flags[survivor].AddRange(ShellWords.Split(next.Commands.Single()).Skip(1));
                 await servers.Restart(survivor, Cancellation);
+                break;
+            case Problem.ForceNewClusterIsSet:
+                await servers.Stop(member, Cancellation);
+                _patient.Flags[member].Remove("--force-new-cluster");
+                await servers.Restart(member, Cancellation);
                 break;
             case Problem.CoordinatorRefusesWrites or Problem.CoordinatorStoreIsNearlyFull:
                 // If one fails, the doctor repeats it.
