@@ -6,6 +6,7 @@ using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Metadata;
 using Coordination.StateMachine.Mvcc;
+using Coordination.StateMachine.Partitions;
 using Coordination.StateMachine.Store;
 using Google.Protobuf;
 using KeyValue = Coordination.Protocol.Etcd.KeyValue;
@@ -183,8 +184,16 @@ public sealed class SnapshotRestore
     {
         long bytes = 0;
         long count = 0;
+        var joinedSub = Revision.JoinedSubMin - 1;
         foreach (var version in ReadVersions())
         {
+            if (version.Revision.Sub > joinedSub)
+            {
+                // Later joins must not use these sub revisions again.
+                joinedSub = version.Revision.Sub;
+                _changes.SetPartitionRow(PartitionRows.JoinedKey, PartitionRows.EncodeNumber((ulong)joinedSub));
+            }
+
             _changes.Add(orphans.Contains(version.Revision) ? version with { Lease = 0 } : version);
             _metadata = _metadata with { Revision = version.Revision.Main };
             bytes += version.Key.Length + version.Value.Length;

@@ -225,7 +225,10 @@ public sealed class PartitionState
                     received = PartitionRows.DecodeReceived(row);
                     break;
                 case PartitionRows.WatermarkKey:
-                    watermark = PartitionRows.DecodeWatermark(row);
+                    watermark = PartitionRows.DecodeNumber(row);
+                    break;
+                case PartitionRows.JoinedKey:
+                    _writer.JoinedSub = checked((int)PartitionRows.DecodeNumber(row));
                     break;
                 case var _ when key.StartsWith(PartitionRows.RevocationsBegin, StringComparison.Ordinal):
                     revocations.Add(PartitionRows.DecodeRevocation(row));

@@ -35,6 +35,9 @@ internal sealed class PartitionClient(CallInvoker calls)
     public async Task DropAsync(uint partition, bool force = false) => await _partitions.DropPartitionAsync(
         new DropPartitionRequest { PartitionId = partition, Force = force }, cancellationToken: Token);
 
+    public async Task<uint> JoinAsync(uint partition) => (await _partitions.JoinPartitionAsync(
+        new JoinPartitionRequest { PartitionId = partition }, cancellationToken: Token)).PartitionId;
+
     public Task<Partition> RepairAsync(uint partition) => FinishAsync(
         async () => (await _partitions.RepairPartitionAsync(
             new RepairPartitionRequest { PartitionId = partition }, cancellationToken: Token)).Partition,

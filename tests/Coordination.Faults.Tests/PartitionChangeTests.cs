@@ -2,20 +2,20 @@ using Coordination.Faults.Tests.Rounds;
 
 namespace Coordination.Faults.Tests;
 
-/// <summary>Faults while a partition is dropped, and while another one is created. They run beside <see cref="FaultTests"/>.</summary>
+/// <summary>Faults while a partition is dropped or joined, and another is created. They run beside <see cref="FaultTests"/>.</summary>
 [Trait("Speed", "Slow")]
 public sealed class PartitionChangeTests(SharedCluster cluster) : IClassFixture<SharedCluster>
 {
     [Theory]
-    [InlineData("kill-leader")]
-    [InlineData("kill-all")]
-    [InlineData("pause-leader")]
-    [InlineData("cut-leader")]
-    [InlineData("cut-one-after-another")]
-    [InlineData("clocks-apart")]
-    public async Task A_partition_may_go_and_another_come_meanwhile(string name)
+    [InlineData("kill-leader", PartitionChange.Join)]
+    [InlineData("kill-all", PartitionChange.Join)]
+    [InlineData("pause-leader", PartitionChange.Drop)]
+    [InlineData("cut-leader", PartitionChange.Drop)]
+    [InlineData("cut-one-after-another", PartitionChange.Join)]
+    [InlineData("clocks-apart", PartitionChange.Drop)]
+    public async Task A_partition_may_go_and_another_come_meanwhile(string name, PartitionChange change)
     {
-        await cluster.Play(name, PartitionChange.Drop);
+        await cluster.Play(name, change);
         await cluster.Play(name, PartitionChange.Move);
     }
 }

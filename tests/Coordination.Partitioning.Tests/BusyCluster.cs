@@ -33,6 +33,20 @@ internal static class BusyCluster
         }
     }
 
+    /// <summary>Joins a partition, and waits until the member's map no longer has it.</summary>
+    public static Task JoinAsync(PartitionClient client, uint partition) => PartitionClient.UntilAsync(async () =>
+    {
+        try
+        {
+            await client.JoinAsync(partition);
+            return true;
+        }
+        catch (RpcException busy) when (busy.StatusCode is StatusCode.Unavailable or StatusCode.NotFound)
+        {
+            return busy.StatusCode == StatusCode.NotFound;
+        }
+    });
+
     /// <summary>Drops a partition, and waits until the member's map no longer has it.</summary>
     public static async Task DropAsync(PartitionClient client, uint partition, bool force = false)
     {

@@ -17,7 +17,8 @@ internal sealed class PartitionPictures(ClusterMembers members, IReplicaRequests
         {
             Id = entry.Id,
             Prefix = ByteString.CopyFrom(entry.Prefix),
-            Stage = StageOf(entry.Stage),
+            Stage = entry is { KeepsKeys: true, IsRouted: true } ? Stage.Joining : StageOf(entry.Stage),
+            Automatic = entry.IsAutomatic,
             PreferredLeaderId = entry.Id == 0 ? 0 : entry.Replicas[0],
         };
         partition.LeavingMemberIds.AddRange(entry.Leaving ?? []);

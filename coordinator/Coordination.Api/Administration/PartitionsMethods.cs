@@ -34,6 +34,9 @@ internal sealed class PartitionsMethods(PartitionsService service, CallSetup cal
             "RepairPartition", RepairPartitionRequest.Parser, RepairPartitionResponse.Parser,
             MethodAccess.Root, service.RepairPartitionAsync, HttpRoute.Post(One + "/repair"));
         methods.Unary(
+            "JoinPartition", JoinPartitionRequest.Parser, JoinPartitionResponse.Parser,
+            MethodAccess.Root, service.JoinPartitionAsync, HttpRoute.Post(One + "/join"));
+        methods.Unary(
             "DropPartition", DropPartitionRequest.Parser, DropPartitionResponse.Parser,
             MethodAccess.Root, service.DropPartitionAsync, HttpRoute.Delete(One));
     }

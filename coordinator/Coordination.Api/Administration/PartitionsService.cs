@@ -30,7 +30,8 @@ internal sealed class PartitionsService(
 
     public async ValueTask<CreatePartitionResponse> CreatePartitionAsync(CreatePartitionRequest request)
     {
-        var created = await changes.CreateAsync(request.Prefix.ToByteArray(), request.ReplicaCount).ConfigureAwait(false);
+        var created = await changes.CreateAsync(request.Prefix.ToByteArray(), request.ReplicaCount, request.Automatic)
+            .ConfigureAwait(false);
         return new CreatePartitionResponse { Partition = await pictures.DescribeAsync(created).ConfigureAwait(false) };
     }
 
@@ -56,6 +57,9 @@ internal sealed class PartitionsService(
         var repaired = await losses.RepairAsync(request.PartitionId, request.MemberId).ConfigureAwait(false);
         return new RepairPartitionResponse { Partition = await pictures.DescribeAsync(repaired).ConfigureAwait(false) };
     }
+
+    public async ValueTask<JoinPartitionResponse> JoinPartitionAsync(JoinPartitionRequest request) =>
+        new() { PartitionId = await changes.JoinAsync(request.PartitionId).ConfigureAwait(false) };
 
     public async ValueTask<DropPartitionResponse> DropPartitionAsync(DropPartitionRequest request)
     {

@@ -184,20 +184,30 @@ internal sealed class BackupService
         while (true)
         {
             var map = await ReadMapAsync().ConfigureAwait(false);
-            if (map.All.FirstOrDefault(static entry => !entry.IsRouted) is not { } moving)
+            if (map.All.FirstOrDefault(static entry => !entry.IsRouted || entry.KeepsKeys) is not { } moving)
             {
                 Remove(copy);
                 await _partition.Replica.CheckpointAsync(copy).ConfigureAwait(false);
                 keys.Length = 0;
+                PartitionEntry? unread = null;
                 foreach (var entry in map.All.Where(static entry => entry.Id != 0))
                 {
-                    await CollectAsync(entry, keys, pace, cancellationToken).ConfigureAwait(false);
+                    if (!await TryCollectAsync(entry, keys, pace, cancellationToken).ConfigureAwait(false))
+                    {
+                        unread = entry;
+                        break;
+                    }
                 }
 
                 var later = map.WasEverSplit ? await ReadMapAsync().ConfigureAwait(false) : _maps.Current;
-                if (later.NextId == map.NextId && later.All.Select(static entry => (entry.Id, entry.IsRouted))
-                    .SequenceEqual(map.All.Select(static entry => (entry.Id, entry.IsRouted))))
+                if (later.NextId == map.NextId && later.All.Select(static entry => (entry.Id, entry.IsRouted, entry.KeepsKeys))
+                    .SequenceEqual(map.All.Select(static entry => (entry.Id, entry.IsRouted, entry.KeepsKeys))))
                 {
+                    if (unread is not null)
+                    {
+                        throw EtcdErrors.Refuse(EtcdErrors.NoReplicaForSnapshot(unread.Id));
+                    }
+
                     return;
                 }
             }
@@ -223,8 +233,8 @@ internal sealed class BackupService
         }
     }
 
-    /// <summary>Adds the keys of a partition, from the first replica that can send all of them.</summary>
-    private async Task CollectAsync(PartitionEntry entry, SnapshotKeys keys, CopyPace pace, CancellationToken cancellationToken)
+    /// <summary>Adds the keys of a partition, from the first replica that can send all of them. Returns false if none can.</summary>
+    private async Task<bool> TryCollectAsync(PartitionEntry entry, SnapshotKeys keys, CopyPace pace, CancellationToken cancellationToken)
     {
         var start = keys.Length;
 
@@ -241,7 +251,7 @@ internal sealed class BackupService
                     end = keys.Length;
                 }
 
-                return;
+                return true;
             }
             catch (RefusedException)
             {
@@ -249,6 +259,6 @@ internal sealed class BackupService
             }
         }
 
-        throw EtcdErrors.Refuse(EtcdErrors.NoReplicaForSnapshot(entry.Id));
+        return false;
     }
 }

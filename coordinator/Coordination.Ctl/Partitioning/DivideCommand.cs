@@ -12,16 +12,18 @@ namespace Coordination.Ctl.Partitioning;
 internal static class DivideCommand
 {
     public static readonly Command Command = new(
-        "divide", "Proposes or creates new partitions where one is too large or too busy", CoordinatorErrors.Explain(RunAsync))
+        "divide", "Divides partitions that are too large or too busy, and joins them again", CoordinatorErrors.Explain(RunAsync))
     {
         Arguments = "<prefix>",
         ArgumentsMax = 1,
         Description = "Name a prefix whose folders are independent, such as tenants/ for tenants/a/ and tenants/b/; '' for the top level.\n"
-            + "The keys of a folder stay together. Transactions and watches from a revision cannot span partitions.",
+            + "The keys of a folder stay together. Transactions and watches from a revision cannot span partitions.\n"
+            + "Only partitions that this command has created are joined, when they are small and quiet.",
         Flags =
         [
-            Flag.Switch("apply", "creates the proposed partitions"),
+            Flag.Switch("apply", "makes the proposed changes"),
             Flag.Duration("every", "the time between checks; 0s for a single one", "0s"),
+            Flag.Duration("join-after", "how long all checks must find a partition small and quiet before it is joined", "24h"),
             Flag.Number("max-bytes", "the size that a partition should not exceed", 1_000_000_000),
             Flag.Number("max-writes", "the writes per second that a partition should not exceed", 10_000),
             Flag.Duration("observe", "how long to count the writes", "10s"),
@@ -37,11 +39,15 @@ internal static class DivideCommand
         Require(parsed.Duration("observe").TotalSeconds is >= 1 and <= 3600, "--observe must be between 1s and 1h");
         var every = parsed.Duration("every");
         Require(every.TotalHours is >= 0 and <= 24, "--every must be between 0s and 24h");
+        Require(parsed.Duration("join-after") >= TimeSpan.Zero, "--join-after must not be negative");
 
+        var quiet = new QuietTimes(parsed.Duration("join-after"), TimeProvider.System);
         using var signals = new ProcessSignals();
         try
         {
-            await (every > TimeSpan.Zero ? RepeatAsync(invocation, every, signals.Stopping) : CheckAsync(invocation, 0, signals.Stopping));
+            await (every > TimeSpan.Zero
+                ? RepeatAsync(invocation, every, quiet, signals.Stopping)
+                : CheckAsync(invocation, 0, quiet, signals.Stopping));
         }
         catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
         {
@@ -51,13 +57,13 @@ internal static class DivideCommand
         return ExitCode.Success;
     }
 
-    private static async Task RepeatAsync(Invocation invocation, TimeSpan every, CancellationToken stopping)
+    private static async Task RepeatAsync(Invocation invocation, TimeSpan every, QuietTimes quiet, CancellationToken stopping)
     {
         for (var failures = 0; ;)
         {
             try
             {
-                await CheckAsync(invocation, failures, stopping);
+                await CheckAsync(invocation, failures, quiet, stopping);
             }
             catch (Exception failure) when (failure is RpcException or CommandException)
             {
@@ -70,13 +76,13 @@ internal static class DivideCommand
         }
     }
 
-    private static async Task CheckAsync(Invocation invocation, int firstServer, CancellationToken stopping)
+    private static async Task CheckAsync(Invocation invocation, int firstServer, QuietTimes quiet, CancellationToken stopping)
     {
         // Each check signs in again, because tokens expire.
         using var connection = invocation.Connect(firstServer);
         var parsed = invocation.Parsed;
         await Console.Error.WriteLineAsync($"Counting the writes for {parsed.Text("observe")} ...");
-        var proposals = await new Division(connection, parsed[0], parsed.Number("max-bytes"), parsed.Number("max-writes"))
+        var proposals = await new Division(connection, parsed[0], parsed.Number("max-bytes"), parsed.Number("max-writes"), quiet)
             .ProposeAsync(parsed.Duration("observe"), stopping);
 
         var listing = new Listing("partition", "load", "new prefix", "remark");
@@ -84,13 +90,15 @@ internal static class DivideCommand
         invocation.Output.Write(listing.ToReply("No partition is too large or too busy."));
 
         ByteString[] prefixes = [.. proposals.Select(static proposal => proposal.Prefix).OfType<ByteString>()];
+        uint[] joined = [.. proposals.Where(static proposal => proposal.IsJoined).Select(static proposal => proposal.Partition)];
         if (parsed.Is("apply"))
         {
             await CreateAsync(connection, prefixes, stopping);
+            await JoinAsync(connection, joined, stopping);
         }
-        else if (prefixes.Length > 0)
+        else if (prefixes.Length + joined.Length > 0)
         {
-            await Console.Error.WriteLineAsync("Nothing was changed. --apply creates them; requests for their keys wait while these move.");
+            await Console.Error.WriteLineAsync("Nothing was changed. --apply makes these changes; requests wait while their keys move.");
         }
     }
 
@@ -99,11 +107,24 @@ internal static class DivideCommand
         foreach (var prefix in prefixes)
         {
             stopping.ThrowIfCancellationRequested();
-            var request = new CreatePartitionRequest { Prefix = prefix };
+            var request = new CreatePartitionRequest { Prefix = prefix, Automatic = true };
             var created = await connection.CallAsync(
                 (server, call) => new Partitions.PartitionsClient(server.Calls).CreatePartitionAsync(request, call),
                 Timeout.InfiniteTimeSpan);
             await Console.Error.WriteLineAsync($"Partition {created.Partition.Id} has the keys of '{prefix.ToStringUtf8()}'.");
+        }
+    }
+
+    private static async Task JoinAsync(Connection connection, uint[] partitions, CancellationToken stopping)
+    {
+        foreach (var partition in partitions)
+        {
+            stopping.ThrowIfCancellationRequested();
+            var request = new JoinPartitionRequest { PartitionId = partition };
+            var joined = await connection.CallAsync(
+                (server, call) => new Partitions.PartitionsClient(server.Calls).JoinPartitionAsync(request, call),
+                Timeout.InfiniteTimeSpan);
+            await Console.Error.WriteLineAsync($"Partition {joined.PartitionId} has the keys of partition {partition}.");
         }
     }
 

@@ -9,13 +9,18 @@ using Grpc.Core;
 
 namespace Coordination.Ctl.Partitioning;
 
-/// <summary>Finds the partitions with keys below a prefix that are too large or too busy, and proposes new ones.</summary>
+/// <summary>
+/// Finds the partitions with keys below a prefix that are too large or too busy, and proposes new ones. Proposes to join them again when
+/// they are small and quiet.
+/// </summary>
 /// <param name="connection">The connection to the cluster.</param>
 /// <param name="parent">The prefix, whose folders are independent of each other.</param>
 /// <param name="bytesMax">The size that a partition should not exceed.</param>
 /// <param name="writesMax">The writes in a second that a partition should not exceed.</param>
-internal sealed class Division(Connection connection, string parent, long bytesMax, long writesMax)
+/// <param name="quiet">The results of earlier checks.</param>
+internal sealed class Division(Connection connection, string parent, long bytesMax, long writesMax, QuietTimes quiet)
 {
+    private readonly JoinRule _rule = new(bytesMax, writesMax);
     private readonly ByteString _parent = ByteString.CopyFromUtf8(parent);
 
     /// <summary>Observes the writes for a time, and reads the keys of partitions that are too large.</summary>
@@ -23,6 +28,7 @@ internal sealed class Division(Connection connection, string parent, long bytesM
     /// <exception cref="RpcException">The cluster refused a request, or did not respond.</exception>
     public async Task<List<Proposal>> ProposeAsync(TimeSpan observed, CancellationToken cancellationToken)
     {
+        quiet.BeginCheck();
         var layout = await PartitionLayout.ReadAsync(connection);
         var (start, end) = KeyArguments.Prefix(parent);
         var slices = layout.Split(start, end);
@@ -41,7 +47,7 @@ internal sealed class Division(Connection connection, string parent, long bytesM
         var all = await PartitionsCommand.ListAsync(connection);
         if (layout.IsChanging || !layout.IsSameAs(await PartitionLayout.ReadAsync(connection)))
         {
-            throw new CommandException(ExitCode.Error, "a partition is being created or dropped; try again when that has ended");
+            throw new CommandException(ExitCode.Error, "a partition is being created, joined or dropped; try again when that has ended");
         }
 
         List<Proposal> proposals = [];
@@ -60,7 +66,70 @@ internal sealed class Division(Connection connection, string parent, long bytesM
             }
         }
 
+        var rates = after.ToDictionary(static each => each.Key, each => (each.Value - before[each.Key]) / seconds);
+        proposals.AddRange(await ProposeJoinsAsync(layout, all.Partitions, rates, after, cancellationToken));
         return proposals;
+    }
+
+    private async Task<List<Proposal>> ProposeJoinsAsync(
+        PartitionLayout layout, IReadOnlyList<Partition> all, Dictionary<uint, double> rates, Dictionary<uint, long> revisions,
+        CancellationToken cancellationToken)
+    {
+        List<Proposal> proposals = [];
+        Dictionary<uint, long> sizes = [];
+        foreach (var (inner, outer) in JoinRule.FindCandidates(all, _parent))
+        {
+            var outerRate = rates.GetValueOrDefault(outer.Id);
+            if (!rates.TryGetValue(inner.Id, out var rate) || rate > _rule.QuietWrites || rate + outerRate > _rule.JoinedWrites)
+            {
+                continue;
+            }
+
+            var small = _rule.GetSmallBytes(inner.Replicas.Max(static replica => replica.KeyCount));
+            var size = await MeasureAsync(layout, inner.Id, small, cancellationToken);
+            if (size > small)
+            {
+                continue;
+            }
+
+            if (!sizes.TryGetValue(outer.Id, out var outerSize))
+            {
+                // The reported size includes the history. The keys are read only if that decides.
+                var reported = outer.Replicas.Max(static replica => replica.SizeBytes);
+                sizes[outer.Id] = outerSize = reported > 0 && reported + size <= _rule.JoinedBytes
+                    ? reported
+                    : await MeasureAsync(layout, outer.Id, _rule.JoinedBytes, cancellationToken);
+            }
+
+            if (outerSize + size <= _rule.JoinedBytes)
+            {
+                (sizes[outer.Id], rates[outer.Id]) = (outerSize + size, outerRate + rate);
+                var isDue = quiet.Add(inner.Id, revisions[inner.Id], _rule.QuietWrites);
+                var remark = isDue ? $"joins partition {outer.Id}" : $"joins partition {outer.Id} if it stays small and quiet";
+                proposals.Add(new Proposal(inner.Id, ByteSize.Format(size), remark) { IsJoined = isDue });
+            }
+        }
+
+        return proposals;
+    }
+
+    /// <summary>Returns the size of the current keys and values of a partition. Stops reading when it exceeds a limit.</summary>
+    private async Task<long> MeasureAsync(PartitionLayout layout, uint partition, long limit, CancellationToken cancellationToken)
+    {
+        long total = 0;
+        foreach (var slice in layout.Slices.Where(slice => slice.Partition == partition))
+        {
+            await foreach (var key in slice.ReadAsync(connection, cancellationToken))
+            {
+                total += key.Key.Length + key.Value.Length;
+                if (total > limit)
+                {
+                    return total;
+                }
+            }
+        }
+
+        return total;
     }
 
     private async Task<IEnumerable<Proposal>> CheckSizeAsync(
@@ -115,12 +184,16 @@ internal sealed class Division(Connection connection, string parent, long bytesM
         return new Load(folders, total, bytesMax, ByteSize.Format);
     }
 
-    /// <summary>What to do about a partition that exceeds a limit.</summary>
+    /// <summary>What to do about a partition that exceeds a limit, or is small and quiet.</summary>
     /// <param name="Partition">The partition.</param>
     /// <param name="Load">Its size or its writes, for people.</param>
     /// <param name="Remark">The load of the new partition, or the reason for not dividing.</param>
     /// <param name="Prefix">The prefix of a new partition; null for none.</param>
-    internal sealed record Proposal(uint Partition, string Load, string Remark, ByteString? Prefix = null);
+    internal sealed record Proposal(uint Partition, string Load, string Remark, ByteString? Prefix = null)
+    {
+        /// <summary>Gets a value that indicates whether the partition is to be joined now.</summary>
+        public bool IsJoined { get; init; }
+    }
 
     private sealed record Load(FolderLoad Folders, long Total, long Limit, Func<long, string> Describe);
 }

@@ -8,7 +8,8 @@ using Google.Protobuf;
 namespace Coordination.Ctl.Partitioning;
 
 /// <summary>
-/// The commands <c>partitions create</c>, <c>drop</c>, <c>repair</c>, <c>move-leader</c>, <c>move-replica</c> and <c>compact</c>.
+/// The commands <c>partitions create</c>, <c>join</c>, <c>drop</c>, <c>repair</c>, <c>move-leader</c>, <c>move-replica</c> and
+/// <c>compact</c>.
 /// </summary>
 internal static class PartitionChangeCommands
 {
@@ -17,6 +18,10 @@ internal static class PartitionChangeCommands
         Define("create", "Creates a partition for the keys with a prefix", "<prefix>", CreateAsync) with
         {
             Flags = [Flag.Number("replicas", "the number of replicas; 0 for three, or one for each member of a smaller cluster")],
+        },
+        Define("join", "Moves the keys of a small partition to the surrounding one, and drops it", "<partition>", JoinAsync) with
+        {
+            Description = "The partition can have up to 8 MiB of keys and values. The history of both partitions is compacted.",
         },
         Define("drop", "Drops an empty partition", "<partition>", DropAsync) with
         {
@@ -63,6 +68,13 @@ internal static class PartitionChangeCommands
         var response = await CallAsync(
             invocation, (partitions, call) => partitions.CreatePartitionAsync(request, call));
         return $"partition {response.Partition.Id} created";
+    }
+
+    private static async Task<string> JoinAsync(Invocation invocation)
+    {
+        var request = new JoinPartitionRequest { PartitionId = ReadPartition(invocation) };
+        var response = await CallAsync(invocation, (partitions, call) => partitions.JoinPartitionAsync(request, call));
+        return $"partition {request.PartitionId} joined into partition {response.PartitionId}";
     }
 
     private static async Task<string> DropAsync(Invocation invocation)

@@ -26,7 +26,7 @@ internal sealed class PartitionLayout
 
     public bool IsSplit => _partitions.Length > 1;
 
-    /// <summary>Gets a value that indicates whether a partition is being created or dropped.</summary>
+    /// <summary>Gets a value that indicates whether a partition is being created, joined or dropped.</summary>
     public bool IsChanging => _partitions.Any(static partition => partition.Id != 0 && partition.Stage != Stage.Serving);
 
     public static async Task<PartitionLayout> ReadAsync(Connection connection)

@@ -10,12 +10,12 @@ using Google.Protobuf;
 namespace Coordination.Partitioning.Changes;
 
 /// <summary>
-/// Creates, changes and drops partitions for clients: writes the wanted state to the map and waits until it is reached. The members that
-/// lead the partitions do the steps in between (<see cref="PartitionMover"/>), even if the client has disconnected. Thread-safe.
+/// Creates, changes, joins and drops partitions for clients: writes the wanted state to the map and waits until it is reached. The members
+/// that lead the partitions do the steps in between (<see cref="PartitionMover"/>), even if the client has disconnected. Thread-safe.
 /// </summary>
 internal sealed class PartitionChanges(
     PartitionRegistry registry, PartitionMaps maps, PartitionStores stores, RespondingMembers members, AccessControl access,
-    EtcdServiceOptions options, TimeProvider time)
+    ClusterMembers releases, EtcdServiceOptions options, TimeProvider time)
 {
     /// <summary>How many bytes a prefix may have.</summary>
     public const int PrefixBytesMax = 1024;
@@ -25,13 +25,15 @@ internal sealed class PartitionChanges(
     /// <summary>Creates a partition; completes when it serves.</summary>
     /// <param name="prefix">What its keys begin with.</param>
     /// <param name="replicaCount">How many replicas it has; 0 for as many as is usual.</param>
+    /// <param name="isAutomatic">Whether a tool may join it again.</param>
     /// <exception cref="RefusedException">It is refused, or takes longer than a request may.</exception>
-    public async Task<PartitionEntry> CreateAsync(byte[] prefix, uint replicaCount)
+    public async Task<PartitionEntry> CreateAsync(byte[] prefix, uint replicaCount, bool isAutomatic)
     {
         var began = time.GetTimestamp();
         Check(prefix);
         var responding = await members.FindAsync().ConfigureAwait(false);
-        var added = await registry.AddAsync(map => Place(prefix, replicaCount, map, responding)).ConfigureAwait(false);
+        var added = await registry.AddAsync(map => Place(prefix, replicaCount, map, responding) with { IsAutomatic = isAutomatic })
+            .ConfigureAwait(false);
         var map = await _wait.UntilAsync(
             map => map.Find(added.Id) is not { Stage: PartitionStage.Creating }, began, PartitionRefusals.StillCreating(added.Id))
             .ConfigureAwait(false);
@@ -47,6 +49,11 @@ internal sealed class PartitionChanges(
         {
             var map = await registry.ReadAsync().ConfigureAwait(false);
             var entry = CheckDroppable(partition, map);
+            if (entry.KeepsKeys)
+            {
+                throw PartitionRefusals.Changing(entry);
+            }
+
             if (entry.Stage == PartitionStage.Serving)
             {
                 await CheckEmptyAsync(entry).ConfigureAwait(false);
@@ -57,8 +64,7 @@ internal sealed class PartitionChanges(
             }
 
             var later = await _wait.UntilAsync(
-                map => map.Find(partition) is not { Stage: PartitionStage.Dropping or PartitionStage.Retired },
-                began, PartitionRefusals.StillDropping(partition)).ConfigureAwait(false);
+                map => IsSettled(partition, map), began, PartitionRefusals.StillDropping(partition)).ConfigureAwait(false);
             if (later.Find(partition) is not { } kept)
             {
                 return;
@@ -66,6 +72,33 @@ internal sealed class PartitionChanges(
 
             // It has got a key before it ended. If that is gone as well by now, all may begin again.
             await CheckEmptyAsync(kept).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Moves the keys of a partition to the one around it, and drops it. Returns the number of the one around it.</summary>
+    /// <exception cref="RefusedException">It is refused, or takes longer than a request may.</exception>
+    public async Task<uint> JoinAsync(uint partition)
+    {
+        var began = time.GetTimestamp();
+        await releases.WaitForStartsAsync().ConfigureAwait(false);
+        while (true)
+        {
+            var map = await registry.ReadAsync().ConfigureAwait(false);
+            var entry = CheckDroppable(partition, map);
+            var parent = map.ParentOf(entry.Prefix);
+            if (!entry.KeepsKeys)
+            {
+                await CheckJoinableAsync(entry, parent).ConfigureAwait(false);
+                var joining = entry with { Stage = PartitionStage.Dropping, KeepsKeys = true };
+                if (!await registry.TryReplaceAsync(map, joining).ConfigureAwait(false))
+                {
+                    continue;
+                }
+            }
+
+            var later = await _wait.UntilAsync(map => IsSettled(partition, map), began, PartitionRefusals.StillJoining(partition))
+                .ConfigureAwait(false);
+            return later.Find(partition) is null ? parent.Id : throw PartitionRefusals.TooLargeToJoin(partition);
         }
     }
 
@@ -175,7 +208,7 @@ internal sealed class PartitionChanges(
         {
             if (other.Prefix.AsSpan().SequenceEqual(prefix))
             {
-                throw other.Stage is PartitionStage.Dropping or PartitionStage.Retired
+                throw other.Stage is PartitionStage.Dropping or PartitionStage.Joining or PartitionStage.Retired
                     ? PartitionRefusals.Changing(other)
                     : PartitionRefusals.Exists(other);
             }
@@ -219,6 +252,28 @@ internal sealed class PartitionChanges(
     }
 
     private static bool IsAround(byte[] outer, byte[] inner) => inner.Length > outer.Length && inner.AsSpan().StartsWith(outer);
+
+    /// <summary>Returns whether a partition that was to be dropped is gone, or stays.</summary>
+    private static bool IsSettled(uint partition, PartitionMap map) => map.Find(partition) is null or { Stage: PartitionStage.Serving };
+
+    private async Task CheckJoinableAsync(PartitionEntry entry, PartitionEntry parent)
+    {
+        if (entry.Stage != PartitionStage.Serving)
+        {
+            throw PartitionRefusals.Changing(entry);
+        }
+
+        releases.RequirePartitionJoins();
+
+        // Both need a majority, because the keys are not available between the steps.
+        await stores.For(entry).ReadProgressAsync().ConfigureAwait(false);
+        await stores.For(parent).ReadProgressAsync().ConfigureAwait(false);
+        var alarms = await stores.For(parent).ReadAlarmsAsync().ConfigureAwait(false);
+        if (alarms.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Nospace))
+        {
+            throw PartitionRefusals.NoSpaceToJoin(parent.Id);
+        }
+    }
 
     private async Task CheckEmptyAsync(PartitionEntry entry)
     {

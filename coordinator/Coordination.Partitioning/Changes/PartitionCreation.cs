@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
@@ -7,7 +6,6 @@ using Coordination.Replication.Hosting;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
-using Coordination.StateMachine.Leases;
 using Coordination.StateMachine.Partitions;
 
 namespace Coordination.Partitioning.Changes;
@@ -21,7 +19,6 @@ internal sealed class PartitionCreation(
 {
     private const int ChunkKeysMax = 1000;
     private const long ChunkBytesMax = 512 * 1024;
-    private const int LeasesAtOnce = 128;
 
     private static readonly TimeSpan ReplicaTimeout = TimeSpan.FromSeconds(1);
 
@@ -61,13 +58,15 @@ internal sealed class PartitionCreation(
         }
 
         // At their home, the leases of keys that were there are attached by the delegation itself.
-        var ended = parent.Partition == 0 ? [] : await AttachLeasesAsync(parent, entry).ConfigureAwait(false);
+        var ended = parent.Partition == 0
+            ? []
+            : await MoveSteps.AttachLeasesAsync(stores.Default, ReadLeases(parent, entry), entry.Id).ConfigureAwait(false);
 
         // One revision later than the keys left: the parent deleted them at that revision, and watches that start there must be cancelled.
-        await ApplyAsync(target, new ServeCommand(given.Revision + 1, given.Inner)).ConfigureAwait(false);
+        await MoveSteps.ApplyAsync(target, new ServeCommand(given.Revision + 1, given.Inner)).ConfigureAwait(false);
 
-        // Before clients come, who might create later leases with the same ids. No token: no shadow was allowed here yet.
-        await InTurnsAsync(ended, lease => ApplyAsync(target, new LeaseEndCommand(lease, 0, 0))).ConfigureAwait(false);
+        // Before clients come, who might create later leases with the same ids.
+        await MoveSteps.EndLeasesAsync(target, ended).ConfigureAwait(false);
         await registry.ReplaceAsync(
             partition, static entry => entry.Stage == PartitionStage.Creating ? entry with { Stage = PartitionStage.Serving } : null)
             .ConfigureAwait(false);
@@ -135,17 +134,14 @@ internal sealed class PartitionCreation(
                     return true;
                 case var keys:
                     var outcome = await target.ApplyAsync(new ReceiveCommand(progress.Chunk, keys)).ConfigureAwait(false);
-                    ThrowUnless(outcome.Error is ApplyError.None or ApplyError.WrongPartition, outcome.Error);
+                    MoveSteps.ThrowUnless(outcome.Error is ApplyError.None or ApplyError.WrongPartition, outcome.Error);
                     break;
             }
         }
     }
 
-    /// <summary>
-    /// Registers the new partition in partition 0 for all leases of its keys, so that it is notified when they end. Returns those that have
-    /// ended already.
-    /// </summary>
-    private async Task<IReadOnlyCollection<long>> AttachLeasesAsync(PartitionReplica parent, PartitionEntry entry)
+    /// <summary>Returns the leases of the keys that move.</summary>
+    private static HashSet<long> ReadLeases(PartitionReplica parent, PartitionEntry entry)
     {
         var leases = new HashSet<long>();
         byte[] last = [];
@@ -155,45 +151,12 @@ internal sealed class PartitionCreation(
             last = keys[^1].Key.ToArray();
         }
 
-        leases.Remove(0);
-        var ended = new ConcurrentBag<long>();
-        await InTurnsAsync(leases, async lease =>
-        {
-            var outcome = await stores.Default.ApplyAsync(new LeaseAttachCommand(lease, entry.Id)).ConfigureAwait(false);
-            ThrowUnless(outcome.Error is ApplyError.None or ApplyError.LeaseNotFound, outcome.Error);
-            if (outcome.Error == ApplyError.LeaseNotFound)
-            {
-                ended.Add(lease);
-            }
-        }).ConfigureAwait(false);
-        return ended;
-    }
-
-    private static async Task InTurnsAsync(IReadOnlyCollection<long> leases, Func<long, Task> act)
-    {
-        foreach (var some in leases.Chunk(LeasesAtOnce))
-        {
-            await Task.WhenAll(some.Select(act)).ConfigureAwait(false);
-        }
-    }
-
-    private static async Task ApplyAsync(IPartitionStore target, Command command)
-    {
-        var outcome = await target.ApplyAsync(command).ConfigureAwait(false);
-        ThrowUnless(outcome.Error == ApplyError.None, outcome.Error);
+        return leases;
     }
 
     private static async Task<ProposalOutcome> ProposeAsync(PartitionReplica replica, Command command)
     {
         var outcome = await replica.ProposeAsync(command).ConfigureAwait(false);
         return outcome.End == ProposalEnd.Applied ? outcome : throw new RefusedException(Refusals.Of(outcome.End));
-    }
-
-    private static void ThrowUnless(bool isFine, ApplyError error)
-    {
-        if (!isFine)
-        {
-            throw PartitionRefusals.Refuse(RefusalKind.Unavailable, $"a step of a move was refused ({error})");
-        }
     }
 }

@@ -21,6 +21,7 @@ internal sealed partial class PartitionMover : IAsyncDisposable
     private readonly PartitionMaps _maps;
     private readonly PartitionCreation _creation;
     private readonly PartitionRemoval _removal;
+    private readonly PartitionJoin _join;
     private readonly PartitionRepair _repair;
     private readonly GroupChange _groups;
     private readonly TimeProvider _time;
@@ -30,13 +31,14 @@ internal sealed partial class PartitionMover : IAsyncDisposable
     private volatile bool _isStopping;
 
     public PartitionMover(
-        PartitionHost host, PartitionMaps maps, PartitionCreation creation, PartitionRemoval removal, PartitionRepair repair,
-        GroupChange groups, TimeProvider time, ILogger<PartitionMover> logger)
+        PartitionHost host, PartitionMaps maps, PartitionCreation creation, PartitionRemoval removal, PartitionJoin join,
+        PartitionRepair repair, GroupChange groups, TimeProvider time, ILogger<PartitionMover> logger)
     {
         _host = host;
         _maps = maps;
         _creation = creation;
         _removal = removal;
+        _join = join;
         _repair = repair;
         _groups = groups;
         _time = time;
@@ -107,7 +109,8 @@ internal sealed partial class PartitionMover : IAsyncDisposable
         PartitionStage.Serving or PartitionStage.Dropping
             when _host.Find(entry.Id) is { IsLeader: true } giver && !giver.View.Ownership.Copies.IsEmpty =>
                 () => _creation.FinishAsync(giver),
-        PartitionStage.Serving or PartitionStage.Dropping when _removal.IsToRetire(entry) => () => _removal.RetireAsync(entry.Id),
+        PartitionStage.Joining when _join.IsToRun(entry.Id) => () => _join.RunAsync(entry.Id),
+        _ when _removal.IsToRetire(entry) => () => _removal.RetireAsync(entry.Id),
         PartitionStage.Serving when entry.IsChanging && _host.Find(entry.Id) is { IsLeader: true } => () => _groups.RunAsync(entry.Id),
         _ => null,
     };

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
+using Coordination.StateMachine.Partitions;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -23,7 +24,9 @@ internal static class PartitionRefusals
     public static RefusedException Changing(PartitionEntry entry) => Refuse(
         RefusalKind.FailedPrecondition,
         $"partition {entry.Id} with the prefix {NameOf(entry.Prefix)} is just being "
-            + (entry.IsChanging ? "moved to other members" : entry.Stage == PartitionStage.Creating ? "created" : "dropped"));
+            + (entry.IsChanging ? "moved to other members"
+                : entry.Stage == PartitionStage.Creating ? "created"
+                : entry.KeepsKeys ? "joined" : "dropped"));
 
     public static RefusedException NotFound(uint partition) => Refuse(RefusalKind.NotFound, $"there is no partition {partition}");
 
@@ -32,10 +35,22 @@ internal static class PartitionRefusals
 
     public static RefusedException IsAround(PartitionEntry entry, PartitionEntry inner) => Refuse(
         RefusalKind.FailedPrecondition,
-        $"partition {entry.Id} is around partition {inner.Id} with the prefix {NameOf(inner.Prefix)}, which has to be dropped first");
+        $"partition {entry.Id} is around partition {inner.Id} with the prefix {NameOf(inner.Prefix)}, which has to be dropped or "
+            + "joined first");
 
     public static RefusedException NotEmpty(uint partition, long keys) =>
         Refuse(RefusalKind.FailedPrecondition, $"partition {partition} is not empty: it has {keys} key{(keys == 1 ? "" : "s")}");
+
+    public static RefusedException TooLargeToJoin(uint partition) => Refuse(
+        RefusalKind.FailedPrecondition,
+        $"partition {partition} is too large to be joined: its keys and values take more than {PartitionJoin.BytesMax >> 20} MiB, with "
+            + $"{RetireWithKeysCommand.KeyOverheadBytes} bytes for each key; delete keys, or keep the partition");
+
+    public static RefusedException NoSpaceToJoin(uint parent) => Refuse(
+        RefusalKind.FailedPrecondition, $"partition {parent} would get the keys, and has no space; make space, and disarm the alarm");
+
+    public static RefusedException StillJoining(uint partition) => Refuse(
+        RefusalKind.Unavailable, $"partition {partition} is being joined; that takes longer than a request may, and goes on by itself");
 
     public static RefusedException StillCreating(uint partition) => Refuse(
         RefusalKind.Unavailable, $"partition {partition} is being created; that takes longer than a request may, and goes on by itself");

@@ -10,12 +10,12 @@ using Coordination.StateMachine.Partitions;
 namespace Coordination.Partitioning.Changes;
 
 /// <summary>
-/// The steps by which an empty partition goes: its leader ends it, and the leader of the partition around it takes the prefix back. Each
-/// step may be repeated. From any thread.
+/// The steps by which a partition goes: its leader retires it, and the leader of the partition around it takes the prefix back. If it has
+/// keys, <see cref="PartitionJoin"/> moves them in between. Each step may be repeated. From any thread.
 /// </summary>
 internal sealed class PartitionRemoval(PartitionHost host, PartitionRegistry registry, PartitionMaps maps)
 {
-    /// <summary>Retires a partition that this member leads, or keeps it if it is not empty.</summary>
+    /// <summary>Retires a partition that this member leads, or keeps it if it has too many keys.</summary>
     /// <exception cref="RefusedException">A member did not respond; run it again.</exception>
     public async Task RetireAsync(uint partition)
     {
@@ -25,19 +25,23 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionRegistry reg
             return;
         }
 
-        var outcome = await ProposeAsync(replica, new RetireCommand()).ConfigureAwait(false);
+        // A late command can have retired it with its keys after the join was refused.
+        var keepsKeys = entry.KeepsKeys || replica.View is { Ownership.Phase: PartitionPhase.Retired, KeyCount: > 0 };
+        var outcome = await ProposeAsync(replica, keepsKeys ? new RetireWithKeysCommand(PartitionJoin.BytesMax) : new RetireCommand())
+            .ConfigureAwait(false);
         if (outcome.Result.Result is RetireResult retired)
         {
             // The partition has stopped serving, even if the map has changed in the meantime.
+            var stage = keepsKeys ? PartitionStage.Joining : PartitionStage.Retired;
             await registry.ReplaceAsync(
                 partition,
                 current => current.IsRouted
-                    ? current with { Stage = PartitionStage.Retired, Revision = retired.Revision }
+                    ? current with { Stage = stage, Revision = retired.Revision, KeepsKeys = keepsKeys }
                     : null).ConfigureAwait(false);
         }
-        else if (outcome.Result.Error == ApplyError.NotEmpty && replica.View.KeyCount > 0)
+        else if (outcome.Result.Error == ApplyError.NotEmpty && replica.View.KeyCount > 0 && entry.Stage != PartitionStage.Joining)
         {
-            await registry.TryReplaceAsync(map, entry with { Stage = PartitionStage.Serving }).ConfigureAwait(false);
+            await registry.TryReplaceAsync(map, entry with { Stage = PartitionStage.Serving, KeepsKeys = false }).ConfigureAwait(false);
         }
     }
 
@@ -74,11 +78,13 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionRegistry reg
     public bool LeadsAround(PartitionEntry entry) => host.Find(maps.Current.ParentOf(entry.Prefix).Id) is { IsLeader: true };
 
     /// <summary>
-    /// One that has retired although the map kept it, because its leader looked at an old map, goes as well: it was empty.
+    /// One that has retired although the map kept it, because its leader looked at an old map, goes as well. A replica that has not
+    /// retired although it is being joined was behind when <c>--force-new-cluster</c> made it the only one.
     /// </summary>
     private static bool IsToRetire(PartitionEntry entry, PartitionReplica replica) =>
         entry.Stage == PartitionStage.Dropping
-        || (entry.Stage == PartitionStage.Serving && replica.View.Ownership.Phase == PartitionPhase.Retired);
+        || (entry.Stage == PartitionStage.Serving && replica.View.Ownership.Phase == PartitionPhase.Retired)
+        || (entry.Stage == PartitionStage.Joining && replica.View.Ownership.Phase == PartitionPhase.Serving);
 
     private static async Task<ProposalOutcome> ProposeAsync(PartitionReplica replica, Command command)
     {

@@ -106,8 +106,8 @@ internal sealed partial class LeaseRevocations : IAsyncDisposable
         var map = _maps.Current;
         if (map.Find(partition) is not { } entry)
         {
-            // It was dropped, and was empty when it was. But while it is replaced because it was lost, its keys must not find a later lease
-            // with the same id.
+            // It was dropped, and any keys are in the surrounding partition. But while it is replaced because it was lost, its keys must
+            // not find a later lease with the same id.
             return map.FindRepairOf(partition) is null ? finished : null;
         }
 

@@ -69,6 +69,16 @@ internal sealed record PartitionEntry
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LostPartition? Repair { get; init; }
 
+    /// <summary>Gets a value that indicates whether the partition is dropped by a join, which keeps its keys.</summary>
+    [JsonPropertyName("join")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsKeys { get; init; }
+
+    /// <summary>Gets a value that indicates whether a tool has created the partition because of its load, and may join it again.</summary>
+    [JsonPropertyName("automatic")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAutomatic { get; init; }
+
     /// <summary>Gets the members that vote: those with replicas, and the witness.</summary>
     [JsonIgnore]
     public IReadOnlyList<ulong> Voters => Witness is { } witness ? [.. Replicas, witness] : Replicas;
@@ -79,7 +89,7 @@ internal sealed record PartitionEntry
 
     /// <summary>Whether requests about its keys go to it.</summary>
     [JsonIgnore]
-    public bool IsRouted => Stage is PartitionStage.Serving or PartitionStage.Dropping;
+    public bool IsRouted => Stage is PartitionStage.Serving or PartitionStage.Dropping or PartitionStage.Joining;
 
     /// <summary>Whether a member is to have a replica of it, or may not delete the one that it has.</summary>
     public bool IsHeldBy(ulong member) => Replicas.Contains(member) || Witness == member || Leaving?.Contains(member) == true;

@@ -12,8 +12,11 @@ internal enum PartitionStage
     /// <summary>It answers for its keys.</summary>
     Serving,
 
-    /// <summary>It is to be dropped as soon as it says that it is empty; until then it answers for its keys.</summary>
+    /// <summary>It is to retire if it is empty, or if it is to be joined and small enough. Until then it answers for its keys.</summary>
     Dropping,
+
+    /// <summary>It has retired with its keys, which move to the partition around it. Requests still go to it, and wait.</summary>
+    Joining,
 
     /// <summary>It answers no more; the partition around it is to take the keys back.</summary>
     Retired,

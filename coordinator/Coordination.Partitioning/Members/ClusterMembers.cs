@@ -33,7 +33,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>The number of members whose replicas can repair a partition that has lost its majority.</summary>
     private const byte PartitionRepairs = 6;
 
-    private const byte Latest = PartitionRepairs;
+    /// <summary>The number of members that can apply the commands which join a partition.</summary>
+    private const byte PartitionJoins = 7;
+
+    private const byte Latest = PartitionJoins;
 
     private static readonly TimeSpan PublishRetry = TimeSpan.FromMilliseconds(500);
 
@@ -168,6 +171,17 @@ internal sealed partial class ClusterMembers(
         if (All.FirstOrDefault(member => MemberRows.FindFeatures(known, member.Id) < AccessControl) is { } older)
         {
             throw new RefusedException(MemberRefusals.AccessControlMissing(older.Name));
+        }
+    }
+
+    /// <summary>Checks that all members can apply the commands which join a partition.</summary>
+    /// <exception cref="RefusedException">A member cannot, or it has never started, so that its release is not known.</exception>
+    public void RequirePartitionJoins()
+    {
+        var known = _metadata?.Current ?? MetadataSnapshot.Empty;
+        if (Read(known).FirstOrDefault(member => MemberRows.FindFeatures(known, member.Id) < PartitionJoins) is { } older)
+        {
+            throw new RefusedException(MemberRefusals.PartitionJoinsMissing(older.Name.Length > 0 ? older.Name : $"{older.Id:x}"));
         }
     }
 

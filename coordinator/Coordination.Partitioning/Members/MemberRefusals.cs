@@ -38,6 +38,11 @@ internal static class MemberRefusals
         RefusalKind.FailedPrecondition,
         $"coordination: member {member} runs a release without witnesses, or has never started; start it with this release first");
 
+    /// <summary>A member could not apply the commands which join a partition.</summary>
+    public static Refusal PartitionJoinsMissing(string member) => new(
+        RefusalKind.FailedPrecondition,
+        $"coordination: member {member} runs a release that cannot join partitions, or has never started; start it with this release");
+
     /// <summary>Not one of etcd's: a member that cannot become a witness.</summary>
     public static Refusal NoWitness(string reason) =>
         new(RefusalKind.FailedPrecondition, $"coordination: the member cannot be a witness: {reason}");

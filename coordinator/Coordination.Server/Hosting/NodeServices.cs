@@ -147,6 +147,7 @@ internal static class NodeServices
         services.AddSingleton<LeaderMoves>();
         services.AddSingleton<PartitionCreation>();
         services.AddSingleton<PartitionRemoval>();
+        services.AddSingleton<PartitionJoin>();
         services.AddSingleton<PartitionRepair>();
         services.AddSingleton<GroupChange>();
         services.AddSingleton<PartitionKeeper>();

@@ -35,7 +35,7 @@ public enum ApplyError
     /// <summary>A chunk of moved keys is out of order.</summary>
     WrongChunk,
 
-    /// <summary>The partition cannot retire yet: it still has keys, or keys that another partition has to copy.</summary>
+    /// <summary>The partition cannot retire yet: it has too many keys, or keys that another partition has to copy.</summary>
     NotEmpty,
 
     /// <summary>The lease may have been revoked after its home partition allowed this shadow.</summary>

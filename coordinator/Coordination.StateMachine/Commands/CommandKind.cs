@@ -23,4 +23,6 @@ internal enum CommandKind : byte
     LeaseShadow = 18,
     LeaseEnd = 19,
     RevocationsFinished = 20,
+    RetireWithKeys = 21,
+    Join = 22,
 }

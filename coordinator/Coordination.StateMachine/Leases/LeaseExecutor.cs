@@ -66,8 +66,8 @@ internal sealed class LeaseExecutor(MvccWriter writer, LeaseTable leases, Revoca
     {
         if (phase != PartitionPhase.Serving)
         {
-            // A retired partition has no keys and never gets any.
-            return command is LeaseEndCommand && phase == PartitionPhase.Retired
+            // A retired partition never gets keys. Those that it has move to another one, and their leases' ids stay in use until then.
+            return command is LeaseEndCommand end && phase == PartitionPhase.Retired && !HasKeys(end.Lease)
                 ? ApplyResult.Done(null)
                 : ApplyResult.Refused(ApplyError.WrongPartition);
         }
@@ -76,11 +76,13 @@ internal sealed class LeaseExecutor(MvccWriter writer, LeaseTable leases, Revoca
         {
             LeaseAttachCommand attach => Attach(attach, index),
             LeaseShadowCommand shadow => Shadow(shadow),
-            LeaseEndCommand end => End(end),
+            LeaseEndCommand ending => End(ending),
             RevocationsFinishedCommand finished => Finish(finished),
             _ => throw new InvariantViolationException($"A {command.GetType().Name} cannot be applied."),
         };
     }
+
+    private bool HasKeys(long id) => leases.TryFind(id, out var lease) && lease.Keys.Count > 0;
 
     private ApplyResult Attach(LeaseAttachCommand attach, ulong index)
     {

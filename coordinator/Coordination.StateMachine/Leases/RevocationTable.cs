@@ -66,7 +66,7 @@ internal sealed class RevocationTable(StateChanges changes)
         if (token > Watermark)
         {
             Watermark = token;
-            changes.SetPartitionRow(PartitionRows.WatermarkKey, PartitionRows.EncodeWatermark(token));
+            changes.SetPartitionRow(PartitionRows.WatermarkKey, PartitionRows.EncodeNumber(token));
         }
     }
 

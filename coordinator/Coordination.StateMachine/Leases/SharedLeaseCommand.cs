@@ -29,7 +29,7 @@ public sealed record LeaseShadowCommand(long Lease, ulong Incarnation, ulong Tok
 
 /// <summary>
 /// Ends the shadow of a revoked lease in another partition, and deletes its keys. Fails with <see cref="ApplyError.WrongPartition"/> while
-/// the partition receives its first keys: retry until it serves.
+/// the partition receives its first keys, or if it has retired with keys of the lease: retry until it serves or is gone.
 /// </summary>
 /// <param name="Lease">The lease.</param>
 /// <param name="Incarnation">The incarnation, which distinguishes leases with the same id.</param>

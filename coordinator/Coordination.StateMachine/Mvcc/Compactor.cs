@@ -1,3 +1,4 @@
+using Coordination.StateMachine.Leases;
 using Coordination.StateMachine.Store;
 
 namespace Coordination.StateMachine.Mvcc;
@@ -41,6 +42,12 @@ internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChang
     /// </param>
     public void RunSlice(long changesMax, long committedRevision)
     {
+        if (changes.Received.Count > 0)
+        {
+            // Joined keys have old revisions. The slice must not pass them before they are in the store.
+            return;
+        }
+
         if (_removedRevision >= _target)
         {
             _start = _removedRevision;
@@ -71,6 +78,54 @@ internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChang
         {
             // Not earlier, because the run looked for the versions from its start.
             writer.Archive.RemoveBefore(_target);
+        }
+    }
+
+    /// <summary>
+    /// Removes earlier records of keys that return from another partition. Call it before the keys replace their history in the index.
+    /// The next slices remove the other records of that history.
+    /// </summary>
+    /// <param name="keys">The keys, in order.</param>
+    public void RemoveReplaced(IReadOnlyList<StoredVersion> keys)
+    {
+        var removed = new SortedSet<Revision>();
+        var names = new SortedSet<byte[]>(keys.Select(static key => key.Key.ToArray()), ByteOrder.Instance);
+        foreach (var key in keys)
+        {
+            if (writer.Tree.View().Find(key.Key.Span) is not { } newest)
+            {
+                continue;
+            }
+
+            // The deletion with which the key left can be later than its last change. A restart would then delete the key again.
+            if (newest.Modified.Main > key.Revision.Main)
+            {
+                removed.Add(newest.Modified);
+            }
+
+            // Slices find the records that they have passed only through the index.
+            long[] passed = _removedRevision < _target ? [_start, _removedRevision] : [_removedRevision];
+            foreach (var revision in passed)
+            {
+                if (newest.FindPacked(revision) is { } kept)
+                {
+                    removed.Add(kept.Modified);
+                }
+            }
+        }
+
+        // Some deletions are only in the store: those at the end of the last run, and those of a run that a restart has interrupted.
+        foreach (var stored in store.Scan(new Revision(_removedRevision, 0), Math.Max(_removedRevision, writer.UnindexedRevision)))
+        {
+            if (stored.Version == 0 && names.Contains(stored.Key.ToArray()))
+            {
+                removed.Add(stored.Revision);
+            }
+        }
+
+        foreach (var revision in removed)
+        {
+            changes.Remove(revision);
         }
     }
 

@@ -95,6 +95,9 @@ internal sealed class KeyVersion
         }
     }
 
+    /// <summary>Gets the length of the value. It is known for the newest version of a key.</summary>
+    public int ValueLength => _valueLength;
+
     /// <summary>Gets a value that indicates whether a value that was read from the store can stay in memory with this object.</summary>
     public bool CanKeepValue => _valueLength is > 0 and <= ValueCache.ReadBytesMax;
 

@@ -44,6 +44,12 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
     /// <summary>Gets the changes of the last write, in order. They are valid until the next write begins.</summary>
     public IReadOnlyList<KeyEvent> Events => _events;
 
+    /// <summary>Gets the last revision that had a deletion in the store and not in the index when the state was restored.</summary>
+    public long UnindexedRevision { get; private set; }
+
+    /// <summary>Gets or sets the greatest sub revision of a joined key that this partition has ever stored.</summary>
+    public int JoinedSub { get; set; } = Mvcc.Revision.JoinedSubMin - 1;
+
     public KeyTree Tree => _tree;
 
     /// <summary>Gets the superseded versions that are not with their keys any more.</summary>
@@ -64,9 +70,13 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
             var slot = _tree.Locate(stored.Key.Span);
             var newest = slot.Newest;
             count++;
+
+            // An earlier release that restores a snapshot keeps these sub revisions, but does not write the row about them.
+            JoinedSub = Math.Max(JoinedSub, stored.Revision.Sub);
             if (newest is null && stored.Version == 0)
             {
                 // What was deleted is compacted. Only watches still need the deletion.
+                UnindexedRevision = stored.Revision.Main;
                 continue;
             }
 
@@ -153,12 +163,12 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
     /// <summary>Deletes an existing key without an event, because it moved to another partition.</summary>
     public void DeleteHidden(KeyVersion existing) => Add(AddTombstone(existing), default);
 
-    /// <summary>Adds a key from another partition unchanged. It must not be in the index. Returns the key.</summary>
+    /// <summary>Adds a key from another partition unchanged, in place of its history. It must not exist. Returns the key.</summary>
     public byte[] Receive(StoredVersion received)
     {
         var key = received.Key.ToArray();
         var slot = _tree.Locate(key);
-        Invariant.Check(slot.Newest is null, $"A key of revision {received.Revision} was received twice.");
+        Invariant.Check(slot.Newest is null or { IsTombstone: true }, $"A key of revision {received.Revision} was received twice.");
         var version = new KeyVersion(
             key, received.Revision, received.CreateRevision, received.Version, received.Lease, null, values.Keep(received.Value), Archive);
         leases.Move(key, 0, received.Lease);

@@ -8,6 +8,12 @@ namespace Coordination.StateMachine.Mvcc;
 /// <param name="Sub">The number of the change in the write, from 0.</param>
 public readonly record struct Revision(long Main, int Sub) : IComparable<Revision>
 {
+    /// <summary>
+    /// The sub revisions from this one on are for the keys of joined partitions. They keep their main revision, at which the surrounding
+    /// partition can have changes of its own. No write has that many changes.
+    /// </summary>
+    internal const int JoinedSubMin = 1 << 30;
+
     /// <inheritdoc/>
     public int CompareTo(Revision other) => Main != other.Main ? Main.CompareTo(other.Main) : Sub.CompareTo(other.Sub);
 

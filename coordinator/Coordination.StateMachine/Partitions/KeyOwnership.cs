@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Leases;
 using Coordination.StateMachine.Mvcc;
+using Coordination.StateMachine.Mvcc.Index;
 using Coordination.StateMachine.Store;
 
 namespace Coordination.StateMachine.Partitions;
@@ -35,8 +36,10 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
         DelegationFinishedCommand finished => Finish(finished),
         ReceiveCommand receive => Receive(receive),
         ServeCommand serve => Serve(serve),
-        RetireCommand => Retire(),
+        RetireCommand => Retire(bytesMax: null),
+        RetireWithKeysCommand retire => Retire(retire.BytesMax),
         AdoptPrefixCommand adopt => Adopt(adopt),
+        JoinCommand join => Join(join),
         _ => throw new InvariantViolationException($"A {command.GetType().Name} cannot be applied."),
     };
 
@@ -125,7 +128,7 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
             return ApplyResult.Refused(ApplyError.WrongPartition);
         }
 
-        if (command.Chunk > Received.Chunks || !Follows(command.Keys))
+        if (command.Chunk > Received.Chunks || !Follows(command.Keys, Received.LastKey))
         {
             return ApplyResult.Refused(ApplyError.WrongChunk);
         }
@@ -133,8 +136,7 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
         var (_, lastKey, lastRevision) = Received;
         foreach (var version in command.Keys)
         {
-            leases.AddShadowOfUnknown(version.Lease, changes);
-            lastKey = writer.Receive(version);
+            lastKey = Add(version);
             lastRevision = Math.Max(lastRevision, version.Revision.Main);
         }
 
@@ -143,10 +145,22 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
         return ApplyResult.Done(null);
     }
 
-    /// <summary>Returns whether the keys are in order and greater than all received ones.</summary>
-    private bool Follows(IReadOnlyList<StoredVersion> keys)
+    /// <summary>Adds a key from another partition, and returns it.</summary>
+    private byte[] Add(StoredVersion version)
     {
-        ReadOnlyMemory<byte> before = Received.LastKey;
+        if (version.Revision.Sub > writer.JoinedSub)
+        {
+            writer.JoinedSub = version.Revision.Sub;
+            changes.SetPartitionRow(PartitionRows.JoinedKey, PartitionRows.EncodeNumber((ulong)writer.JoinedSub));
+        }
+
+        leases.AddShadowOfUnknown(version.Lease, changes);
+        return writer.Receive(version);
+    }
+
+    /// <summary>Returns whether the keys are in order and greater than another one.</summary>
+    private static bool Follows(IReadOnlyList<StoredVersion> keys, ReadOnlyMemory<byte> before)
+    {
         foreach (var version in keys)
         {
             if (version.Key.Span.SequenceCompareTo(before.Span) <= 0)
@@ -182,24 +196,70 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
         return ApplyResult.Done(null);
     }
 
-    private ApplyResult Retire()
+    /// <param name="bytesMax">The size of the keys that the partition may have; null if it must be empty.</param>
+    private ApplyResult Retire(long? bytesMax)
     {
         if (Ownership.Phase == PartitionPhase.Receiving || Ownership.ServedRevision == 0)
         {
             return ApplyResult.Refused(ApplyError.WrongPartition);
         }
 
+        // Also checked if it has retired already: the sender of a command for an empty partition would discard the keys.
+        var fits = bytesMax is { } limit ? Ownership.Delegations.IsEmpty && IsWithin(limit) : writer.Tree.View().LiveCount == 0;
+        if (!fits || !Ownership.Copies.IsEmpty)
+        {
+            return ApplyResult.Refused(ApplyError.NotEmpty);
+        }
+
         if (Ownership.Phase == PartitionPhase.Serving)
         {
-            if (writer.Tree.View().LiveCount > 0 || !Ownership.Copies.IsEmpty)
-            {
-                return ApplyResult.Refused(ApplyError.NotEmpty);
-            }
-
             Set(Ownership with { Phase = PartitionPhase.Retired });
         }
 
         return ApplyResult.Done(new RetireResult(writer.Revision, Ownership.Delegations));
+    }
+
+    private bool IsWithin(long bytesMax)
+    {
+        var bytes = 0L;
+        var cursor = writer.Tree.View().Scan(KeyRange.Between([], null));
+        while (bytes <= bytesMax && cursor.MoveNext())
+        {
+            var key = cursor.Current;
+            bytes += key.IsTombstone ? 0 : key.Key.Length + key.ValueLength + RetireWithKeysCommand.KeyOverheadBytes;
+        }
+
+        return bytes <= bytesMax;
+    }
+
+    private ApplyResult Join(JoinCommand command)
+    {
+        if (Ownership.Phase != PartitionPhase.Serving || !Ownership.Delegations.Any(other => Is(other, command.Prefix, command.From)))
+        {
+            // The sender deletes the retired partition after a success, so this must be a repetition.
+            return Ownership.Owns(KeyRange.OfPrefix(command.Prefix))
+                ? ApplyResult.Done(null)
+                : ApplyResult.Refused(ApplyError.WrongPartition);
+        }
+
+        if (!Follows(command.Keys, default) || command.Keys.Count > int.MaxValue - writer.JoinedSub
+            || command.Keys.Any(key => !key.Key.Span.StartsWith(command.Prefix) || key.Revision.Main >= command.Revision))
+        {
+            return ApplyResult.Refused(ApplyError.WrongChunk);
+        }
+
+        // Records are stored by revision, and both partitions have used the same ones. The keys get sub revisions that are new here.
+        compactor.RemoveReplaced(command.Keys);
+        var used = writer.JoinedSub;
+        var counts = new SortedDictionary<long, int>();
+        foreach (var key in command.Keys)
+        {
+            var main = key.Revision.Main;
+            counts[main] = counts.GetValueOrDefault(main) + 1;
+            Add(key with { Revision = new Revision(main, used + counts[main]) });
+        }
+
+        return Adopt(new AdoptPrefixCommand(command.Prefix, command.From, command.Revision, []));
     }
 
     private ApplyResult Adopt(AdoptPrefixCommand command)

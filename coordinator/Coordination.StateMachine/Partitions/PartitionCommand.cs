@@ -60,3 +60,28 @@ public sealed record RetireCommand : PartitionCommand;
 /// </param>
 /// <param name="Inner">The delegations of the retired partition.</param>
 public sealed record AdoptPrefixCommand(byte[] Prefix, uint From, long Revision, IReadOnlyList<Delegation> Inner) : PartitionCommand;
+
+/// <summary>
+/// Retires a partition with its keys, which never change afterwards. A <see cref="JoinCommand"/> then takes them to the surrounding
+/// partition. Returns a <see cref="RetireResult"/>. Fails with <see cref="ApplyError.NotEmpty"/> if the keys are too large, or if the
+/// partition has delegated a prefix.
+/// </summary>
+/// <param name="BytesMax">The limit for the keys and values, with <see cref="KeyOverheadBytes"/> for each key.</param>
+public sealed record RetireWithKeysCommand(long BytesMax) : PartitionCommand
+{
+    /// <summary>The maximum size of the other fields of a key in a <see cref="JoinCommand"/>.</summary>
+    public const int KeyOverheadBytes = 64;
+}
+
+/// <summary>
+/// Reverses a delegation like <see cref="AdoptPrefixCommand"/>, and adds the keys of the retired partition without events. They keep their
+/// revisions, versions and leases. An unknown lease gets a shadow. Succeeds only if this partition owns the prefix afterwards, and fails
+/// with <see cref="ApplyError.WrongPartition"/> otherwise.
+/// </summary>
+/// <param name="Prefix">The prefix.</param>
+/// <param name="From">The retired partition.</param>
+/// <param name="Revision">The minimum revision of this partition afterwards, greater than the last one of the retired partition.</param>
+/// <param name="Keys">
+/// All keys of the retired partition, in order. Fails with <see cref="ApplyError.WrongChunk"/> if they do not fit the other fields.
+/// </param>
+public sealed record JoinCommand(byte[] Prefix, uint From, long Revision, IReadOnlyList<StoredVersion> Keys) : PartitionCommand;

@@ -25,7 +25,8 @@ internal static class PartitionCommandCodec
                 break;
             case ReceiveCommand receive:
                 writer.WriteByte((byte)CommandKind.Receive);
-                Write(ref writer, receive);
+                writer.WriteInt64(receive.Chunk);
+                Write(ref writer, receive.Keys);
                 break;
             case ServeCommand serve:
                 writer.WriteByte((byte)CommandKind.Serve);
@@ -42,6 +43,17 @@ internal static class PartitionCommandCodec
                 writer.WriteInt64(adopt.Revision);
                 DelegationCodec.Write(ref writer, adopt.Inner);
                 break;
+            case RetireWithKeysCommand retire:
+                writer.WriteByte((byte)CommandKind.RetireWithKeys);
+                writer.WriteInt64(retire.BytesMax);
+                break;
+            case JoinCommand join:
+                writer.WriteByte((byte)CommandKind.Join);
+                writer.WriteBytes(join.Prefix);
+                writer.WriteUInt64(join.From);
+                writer.WriteInt64(join.Revision);
+                Write(ref writer, join.Keys);
+                break;
             default:
                 throw new ArgumentException($"{command.GetType().Name} has no encoding.", nameof(command));
         }
@@ -51,19 +63,20 @@ internal static class PartitionCommandCodec
     {
         CommandKind.DelegatePrefix => new DelegatePrefixCommand(reader.ReadBytes().ToArray(), reader.ReadUInt32(), reader.ReadInt64()),
         CommandKind.DelegationFinished => new DelegationFinishedCommand(reader.ReadBytes().ToArray(), reader.ReadUInt32()),
-        CommandKind.Receive => ReadReceive(ref reader),
+        CommandKind.Receive => new ReceiveCommand(reader.ReadInt64(), ReadKeys(ref reader)),
         CommandKind.Serve => new ServeCommand(reader.ReadInt64(), DelegationCodec.Read(ref reader)),
         CommandKind.Retire => new RetireCommand(),
         CommandKind.AdoptPrefix => new AdoptPrefixCommand(
             reader.ReadBytes().ToArray(), reader.ReadUInt32(), reader.ReadInt64(), DelegationCodec.Read(ref reader)),
+        CommandKind.RetireWithKeys => new RetireWithKeysCommand(reader.ReadInt64()),
+        CommandKind.Join => new JoinCommand(reader.ReadBytes().ToArray(), reader.ReadUInt32(), reader.ReadInt64(), ReadKeys(ref reader)),
         _ => throw new FormatException($"There is no command of kind {(byte)kind} about partitions."),
     };
 
-    private static void Write(ref FieldWriter writer, ReceiveCommand receive)
+    private static void Write(ref FieldWriter writer, IReadOnlyList<StoredVersion> keys)
     {
-        writer.WriteInt64(receive.Chunk);
-        writer.WriteCount(receive.Keys.Count);
-        foreach (var key in receive.Keys)
+        writer.WriteCount(keys.Count);
+        foreach (var key in keys)
         {
             writer.WriteInt64(key.Revision.Main);
             writer.WriteUInt64((ulong)key.Revision.Sub);
@@ -75,16 +88,15 @@ internal static class PartitionCommandCodec
         }
     }
 
-    private static ReceiveCommand ReadReceive(ref FieldReader reader)
+    private static StoredVersion[] ReadKeys(ref FieldReader reader)
     {
-        var chunk = reader.ReadInt64();
         var keys = new StoredVersion[reader.ReadCount()];
         for (var i = 0; i < keys.Length; i++)
         {
             keys[i] = ReadKey(ref reader);
         }
 
-        return new ReceiveCommand(chunk, keys);
+        return keys;
     }
 
     /// <summary>Checks the fields, because they are stored unchanged: the key exists, and was not created after its last change.</summary>

@@ -9,6 +9,6 @@ public enum PartitionPhase : byte
     /// <summary>The partition receives its keys from another partition, and rejects client requests.</summary>
     Receiving = 1,
 
-    /// <summary>The partition has returned its keys. It rejects client requests permanently.</summary>
+    /// <summary>The partition rejects client requests permanently. Its prefix and any keys return to the surrounding one.</summary>
     Retired = 2,
 }

@@ -20,6 +20,9 @@ internal static class PartitionRows
     /// <summary>The key of the row with the greatest token of an applied revocation.</summary>
     public const string WatermarkKey = "lease-watermark";
 
+    /// <summary>The key of the row with the greatest sub revision of a joined key.</summary>
+    public const string JoinedKey = "joined";
+
     /// <summary>The prefix of the keys of pending revocations.</summary>
     public const string RevocationsBegin = "revocation/";
 
@@ -102,20 +105,20 @@ internal static class PartitionRows
         return End(reader, received);
     }
 
-    public static ReadOnlyMemory<byte> EncodeWatermark(ulong watermark)
+    public static ReadOnlyMemory<byte> EncodeNumber(ulong number)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = Begin(output);
-        writer.WriteUInt64(watermark);
+        writer.WriteUInt64(number);
         writer.Flush();
         return output.WrittenMemory;
     }
 
-    public static ulong DecodeWatermark(ReadOnlyMemory<byte> row)
+    public static ulong DecodeNumber(ReadOnlyMemory<byte> row)
     {
         var reader = Begin(row);
-        var watermark = reader.ReadUInt64();
-        return End(reader, watermark);
+        var number = reader.ReadUInt64();
+        return End(reader, number);
     }
 
     public static ReadOnlyMemory<byte> Encode(PendingRevocation revocation)

@@ -99,6 +99,7 @@ internal static class MethodTable
         Row(Partitions.Descriptor, "MoveReplica", new MoveReplicaRequest { PartitionId = 1 }, $"POST {Partition}/replicas"),
         Row(Partitions.Descriptor, "CompactPartition", new CompactPartitionRequest { PartitionId = 1 }, $"POST {Partition}/compaction"),
         Row(Partitions.Descriptor, "RepairPartition", new RepairPartitionRequest { PartitionId = 1 }, $"POST {Partition}/repair"),
+        Row(Partitions.Descriptor, "JoinPartition", new JoinPartitionRequest { PartitionId = 1 }, $"POST {Partition}/join"),
         Row(Partitions.Descriptor, "DropPartition", new DropPartitionRequest { PartitionId = 1 }, $"DELETE {Partition}"),
         Row(V1.Audit.Descriptor, "ListEntries", new ListEntriesRequest(), "GET /v1/audit"),
         Row(Folders.Descriptor, "ListFolder", new ListFolderRequest { Prefix = Key }, "GET /v1/keys"),

@@ -3,7 +3,7 @@ namespace Coordination.Ctl.Tests.Partitioning;
 public sealed class DivideCommandTests(SharedServer server) : IClassFixture<SharedServer>
 {
     [Fact]
-    public async Task A_large_partition_is_divided_only_when_asked()
+    public async Task A_large_partition_is_divided_only_when_asked_and_joined_when_it_is_small()
     {
         await Run("put", "tenants/big/1", new string('v', 60_000));
         await Run("put", "tenants/small/1", new string('v', 30_000));
@@ -14,7 +14,17 @@ public sealed class DivideCommandTests(SharedServer server) : IClassFixture<Shar
         Assert.Equal(Proposal, await Run([.. divide, "--apply"]));
 
         Assert.Contains("\n1\ttenants/big/\tserving\t", await Run("partitions", "--observe=0s"), StringComparison.Ordinal);
-        Assert.DoesNotContain("takes", await Run(divide), StringComparison.Ordinal);
+
+        // Partition 1 has no reason to be divided again, and is not small enough to be joined. Partition 2 was not made by dividing.
+        await Run("partitions", "create", "tenants/own/");
+        Assert.DoesNotMatch("takes|joins", await Run([.. divide, "--join-after=0s"]));
+        await Run("put", "tenants/big/1", "small");
+        Assert.Contains("1\t18 B\t-\tjoins partition 0 if it stays", await Run([.. divide, "--apply"]), StringComparison.Ordinal);
+        Assert.Contains("1\t18 B\t-\tjoins partition 0\n", await Run([.. divide, "--apply", "--join-after=0s"]), StringComparison.Ordinal);
+
+        Assert.Equal("partition 2 joined into partition 0\n", await Run("partitions", "join", "2"));
+        Assert.DoesNotContain("tenants/", await Run("partitions", "--observe=0s"), StringComparison.Ordinal);
+        Assert.Equal("tenants/big/1\nsmall\n", await Run("get", "tenants/big/1"));
     }
 
     [Theory]

@@ -30,13 +30,13 @@ public sealed class ClusterPartitions(IReadOnlyList<TestMember> members)
         return first;
     }
 
-    /// <summary>Drops the partition of a space, which must be empty.</summary>
-    public Task Drop(KeySpace space, Random random, CancellationToken stop) => Repeat(
+    /// <summary>Drops the partition of a space, which must be empty, or joins it.</summary>
+    public Task Drop(KeySpace space, bool keepsKeys, Random random, CancellationToken stop) => Repeat(
         async member =>
         {
             if (await Find(member, space) is { } partition)
             {
-                await Ask(() => member.Calls.DropPartition(partition.Id));
+                await Ask(() => keepsKeys ? member.Calls.JoinPartition(partition.Id) : member.Calls.DropPartition(partition.Id));
             }
 
             return await IsEverywhere(space, static partition => partition is null);

@@ -86,6 +86,9 @@ public sealed class MemberCalls(GrpcChannel channel)
     public async Task MoveReplica(uint partition, ulong from, ulong to) => await _partitions.MoveReplicaAsync(
         new MoveReplicaRequest { PartitionId = partition, FromMemberId = from, ToMemberId = to }, Bounded(PartitionChangeMax));
 
+    public async Task JoinPartition(uint partition) =>
+        await _partitions.JoinPartitionAsync(new JoinPartitionRequest { PartitionId = partition }, Bounded(PartitionChangeMax));
+
     public async Task DropPartition(uint partition) =>
         await _partitions.DropPartitionAsync(new DropPartitionRequest { PartitionId = partition }, Bounded(PartitionChangeMax));
 

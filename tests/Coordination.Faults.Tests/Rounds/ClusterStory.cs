@@ -28,9 +28,9 @@ internal sealed class ClusterStory(FaultyCluster cluster)
     {
         try
         {
-            if (change == PartitionChange.Drop)
+            if (change is PartitionChange.Drop or PartitionChange.Join)
             {
-                using PartitionDrop drop = new(this, random);
+                using PartitionDrop drop = new(this, random, change);
                 return await drop.Play(fault);
             }
 

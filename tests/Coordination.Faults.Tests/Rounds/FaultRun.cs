@@ -69,7 +69,7 @@ public sealed class FaultRun(int seed, int rounds, IReadOnlyList<Fault> faults, 
         var change = (story.Partitions.Created is null, random.Next(ChangeOnceIn) == 0) switch
         {
             (true, true) => PartitionChange.Move,
-            (false, true) => PartitionChange.Drop,
+            (false, true) => random.Next(2) == 0 ? PartitionChange.Drop : PartitionChange.Join,
             (false, false) when story.Cluster.HasRoomToMove => PartitionChange.Relocate,
             _ => PartitionChange.None,
         };

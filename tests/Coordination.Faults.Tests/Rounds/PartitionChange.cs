@@ -14,4 +14,7 @@ public enum PartitionChange
 
     /// <summary>The movable keys are deleted and their partition is dropped.</summary>
     Drop,
+
+    /// <summary>The partition of the movable keys is joined, while clients write them.</summary>
+    Join,
 }

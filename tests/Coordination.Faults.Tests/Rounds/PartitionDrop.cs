@@ -7,8 +7,9 @@ using Coordination.Linearizability.Store;
 namespace Coordination.Faults.Tests.Rounds;
 
 /// <summary>
-/// Deletes the movable keys and drops their partition during a fault, while clients write. Afterwards, every member must have the original
-/// data and all acknowledged writes, and every watcher must have received each event once and in order. Use each instance once.
+/// Deletes the movable keys and drops their partition during a fault, or joins it with its keys, while clients write. Afterwards, every
+/// member must have the original data and all acknowledged writes, and every watcher must have received each event once and in order. Use
+/// each instance once.
 /// </summary>
 internal sealed class PartitionDrop : IDisposable
 {
@@ -21,13 +22,15 @@ internal sealed class PartitionDrop : IDisposable
 
     private readonly ClusterStory _story;
     private readonly Random _random;
+    private readonly PartitionChange _change;
     private readonly StoreRecorder _recorder;
     private readonly WriteProgress _progress = new();
     private readonly CancellationTokenSource _writingStop = new();
     private readonly CancellationTokenSource _otherStop = new();
 
-    public PartitionDrop(ClusterStory story, Random random)
+    public PartitionDrop(ClusterStory story, Random random, PartitionChange change)
     {
+        _change = change;
         _story = story;
         _random = random;
         _recorder = new StoreRecorder(story.Clock);
@@ -35,18 +38,20 @@ internal sealed class PartitionDrop : IDisposable
 
     private FaultyCluster Cluster => _story.Cluster;
 
+    private bool KeepsKeys => _change == PartitionChange.Join;
+
     private TestMember AnyMember => Cluster.Members[_random.Next(Cluster.Members.Count)];
 
     /// <summary>Runs the round and returns its figures. Throws if a check fails.</summary>
     public async Task<RoundReport> Play(Fault fault)
     {
         var time = Stopwatch.StartNew();
-        var initial = (await Read(KeySpace.Default)).Keys;
-        var emptied = await Empty();
+        var (start, kept) = KeepsKeys ? await Read(KeySpace.Movable) : (await Empty(), []);
+        KeyRecord[] initial = [.. (await Read(KeySpace.Default)).Keys, .. kept];
         WatchFollower[] followers = [.. Cluster.Members.SelectMany(
             _ => KeySpace.All,
             (member, space) => new WatchFollower(
-                member, space, space == KeySpace.Default ? _story.Partitions.Default.State.Revision : emptied, mayMove: true))];
+                member, space, space == KeySpace.Default ? _story.Partitions.Default.State.Revision : start, mayMove: true))];
         Task[] watching = [.. followers.Select(follower => follower.Run(_otherStop.Token))];
         Task[] writing = [.. Enumerable.Range(0, Writers).Select(number => Write(number, new Random(_random.Next())))];
 
@@ -63,7 +68,7 @@ internal sealed class PartitionDrop : IDisposable
 
         await _otherStop.CancelAsync();
         await Task.WhenAll(watching);
-        await Compare(initial);
+        var final = await Compare(initial);
 
         RoundRecord record = new()
         {
@@ -74,7 +79,8 @@ internal sealed class PartitionDrop : IDisposable
             StoppedAt = stoppedAt,
         };
         AssertTold(record);
-        return RoundReport.Of(record, fault, PartitionChange.Drop, record.Acknowledged, time.Elapsed);
+        AssertKept(record, final);
+        return RoundReport.Of(record, fault, _change, record.Acknowledged, time.Elapsed);
     }
 
     /// <summary>Stops the clients and watchers that still run after a failure.</summary>
@@ -86,7 +92,8 @@ internal sealed class PartitionDrop : IDisposable
         _otherStop.Dispose();
     }
 
-    private static string KeyOf(int writer) => KeySpace.Default.Key(FormattableString.Invariant($"written-{writer}"));
+    private string KeyOf(int writer) =>
+        (KeepsKeys && writer % 2 == 0 ? KeySpace.Movable : KeySpace.Default).Key(FormattableString.Invariant($"written-{writer}"));
 
     private StoreClient Client(int number) => new(number, _recorder, _progress);
 
@@ -104,7 +111,7 @@ internal sealed class PartitionDrop : IDisposable
         }
         catch (TimeoutException error)
         {
-            throw new TimeoutException($"Nothing is broken, and an empty partition is not dropped:\n{Cluster.DescribeOutput()}", error);
+            throw new TimeoutException($"Nothing is broken, and the partition is not dropped:\n{Cluster.DescribeOutput()}", error);
         }
 
         await scene.AwaitWrites();
@@ -113,7 +120,7 @@ internal sealed class PartitionDrop : IDisposable
     private async Task Drop(Random chance, CancellationToken stop)
     {
         await Pace.Take(DelayMax * chance.NextDouble(), stop);
-        await Cluster.Partitions.Drop(KeySpace.Movable, chance, stop);
+        await Cluster.Partitions.Drop(KeySpace.Movable, KeepsKeys, chance, stop);
     }
 
     /// <summary>
@@ -167,12 +174,13 @@ internal sealed class PartitionDrop : IDisposable
     }
 
     /// <summary>Compares the data of every member with the data before the round, and stores them for the following rounds.</summary>
-    private async Task Compare(IReadOnlyList<KeyRecord> initial)
+    private async Task<KeyRecord[]> Compare(IReadOnlyList<KeyRecord> initial)
     {
         var movable = await Read(KeySpace.Movable);
         var (revision, keys) = await Read(KeySpace.Default);
-        Assert.Equal([KeySpace.Movable.Key("last")], movable.Keys.Select(record => record.Key));
-        Assert.Equal(Untouched(initial), Untouched(keys));
+        KeyRecord[] all = [.. keys, .. movable.Keys];
+        Assert.True(KeepsKeys || movable.Keys.Count == 1, "Keys of the dropped partition have come back.");
+        Assert.Equal(Untouched(initial), Untouched(all));
         Assert.True(revision >= movable.Revision, $"There are two partitions: revision {revision} came after {movable.Revision}.");
         foreach (var member in Cluster.Members)
         {
@@ -181,14 +189,27 @@ internal sealed class PartitionDrop : IDisposable
         }
 
         await Cluster.AssertAgreement(revision);
-        _story.Partitions.Join(StoreState.Of(revision, [.. keys, .. movable.Keys]));
+        _story.Partitions.Join(StoreState.Of(revision, all));
+        return all;
     }
 
     /// <summary>Returns the keys that no client wrote, without those of leases, which may expire.</summary>
-    private static IEnumerable<KeyRecord> Untouched(IEnumerable<KeyRecord> keys)
+    private IEnumerable<KeyRecord> Untouched(IEnumerable<KeyRecord> keys)
     {
-        HashSet<string> touched = [KeySpace.Default.Key("last"), .. Enumerable.Range(0, Writers).Select(KeyOf)];
+        HashSet<string> touched = [.. KeySpace.All.Select(space => space.Key("last")), .. Enumerable.Range(0, Writers).Select(KeyOf)];
         return keys.Where(record => !touched.Contains(record.Key) && record.Lease == 0);
+    }
+
+    /// <summary>Asserts that the acknowledged writes of a key have increasing revisions, and that none is lost.</summary>
+    private static void AssertKept(RoundRecord record, KeyRecord[] final)
+    {
+        var acknowledged = record.History.Where(operation => operation is { Request: StoreRequest.Put, Answer: not null });
+        foreach (var writes in acknowledged.GroupBy(operation => ((StoreRequest.Put)operation.Request).Key))
+        {
+            long[] revisions = [.. writes.OrderBy(operation => operation.Start).Select(operation => operation.Answer!.Revision)];
+            Assert.Equal(revisions.Distinct().Order(), revisions);
+            Assert.InRange(final.Single(key => key.Key == writes.Key).ModRevision, revisions[^1], long.MaxValue);
+        }
     }
 
     /// <summary>
@@ -198,7 +219,7 @@ internal sealed class PartitionDrop : IDisposable
     {
         var acknowledged = record.History.Where(operation => operation is { Request: StoreRequest.Put, Answer: not null })
             .Select(operation => (Put: (StoreRequest.Put)operation.Request, operation.Answer!.Revision)).ToArray();
-        Assert.Equal(acknowledged.Length, acknowledged.DistinctBy(put => put.Revision).Count());
+        Assert.Equal(acknowledged.Length, acknowledged.DistinctBy(put => (KeySpace.Movable.Concerns(put.Put), put.Revision)).Count());
         foreach (var watch in record.Watches)
         {
             var revisions = watch.Events.Select(told => told.Revision).ToArray();

@@ -34,7 +34,7 @@ internal sealed class Round : IDisposable
 
     /// <param name="story">The state before the round. The round updates it at its end.</param>
     /// <param name="random">The random generator of the round.</param>
-    /// <param name="change">The change of the partitions during the round. <see cref="PartitionDrop"/> implements drops.</param>
+    /// <param name="change">The change of the partitions during the round. <see cref="PartitionDrop"/> implements drops and joins.</param>
     public Round(ClusterStory story, Random random, PartitionChange change)
     {
         _story = story;

@@ -95,7 +95,7 @@ public sealed class PartitionLifeTests : IAsyncLifetime
         await AssertRefusedAsync(StatusCode.NotFound, "coordination: there is no partition 7", () => Client.DropAsync(7));
         await AssertRefusedAsync(
             StatusCode.FailedPrecondition,
-            "coordination: partition 1 is around partition 2 with the prefix \"b/c/\", which has to be dropped first",
+            "coordination: partition 1 is around partition 2 with the prefix \"b/c/\", which has to be dropped or joined first",
             () => Client.DropAsync(1));
         await AssertRefusedAsync(
             StatusCode.FailedPrecondition, "coordination: partition 2 is not empty: it has 1 key", () => Client.DropAsync(2));

@@ -68,6 +68,35 @@ public sealed class PartitionedSnapshotTests : IDisposable
     }
 
     [Fact]
+    public async Task Snapshot_during_a_join_has_all_keys_and_the_restored_cluster_can_join_again()
+    {
+        await using var node = await SingleNode.StartAsync();
+        await node.Client.PutAsync("b/0", "old");
+        await node.Client.CreateAsync("b/");
+        await node.Client.PutAsync("a", "own");
+        await node.Client.PutAsync("b/1", "new");
+        string[] expected = ["a=own", "b/0=old", "b/1=new"];
+
+        using var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
+        Task joining = node.Client.JoinAsync(1);
+        await Polling.UntilAtOnceAsync(
+            () => joining.IsCompleted || node.Node.Foundation.Partitions.Current.Find(1) is null or { KeepsKeys: true }, Token);
+        var file = await SaveAsync(channel, "joining");
+        await joining;
+        var before = (await node.Client.RangeAsync("\0", "\0")).Kvs;
+
+        var directory = Path.Combine(_folder.FullName, "joined");
+        ClusterRestore.Run(RestoreRequests.ForSingleNode(file, directory));
+        await using var restored = await CoordinatorNode.StartEmbeddedAsync(
+            embedded => embedded with { DataDirectory = directory }, cancellationToken: Token);
+        using var other = GrpcChannel.ForAddress(restored.ClientUrl);
+        var client = new PartitionClient(other);
+        await client.JoinAsync((await client.CreateAsync("a")).Id);
+        Assert.Equal(before, (await client.RangeAsync("\0", "\0")).Kvs);
+        Assert.Equal(expected, await RestoreAsync(await SaveAsync(other, "again"), "again"));
+    }
+
+    [Fact]
     public async Task Snapshot_without_all_keys_is_refused_before_it_begins()
     {
         await using var cluster = await EmbeddedCluster.StartAsync(members: 3);

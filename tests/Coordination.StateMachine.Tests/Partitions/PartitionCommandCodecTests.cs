@@ -30,6 +30,11 @@ public sealed class PartitionCommandCodecTests
         { "0112" + "0700000000000000" + "AC02" + "05", new LeaseShadowCommand(7, 300, 5) },
         { "0113" + "0700000000000000" + "AC02" + "05", new LeaseEndCommand(7, 300, 5) },
         { "0114" + "01" + "0700000000000000" + "AC02" + "05", new RevocationsFinishedCommand([new(7, 300, 5)]) },
+        { "0115" + "AC02", new RetireWithKeysCommand(300) },
+        {
+            "0116" + "0162" + "01" + "AD02" + "01" + "AC02" + "03" + "0162" + "027677" + "05" + "02" + "0700000000000000",
+            new JoinCommand("b"u8.ToArray(), 1, 301, [new StoredVersion(new Revision(300, 3), "b"u8.ToArray(), "vw"u8.ToArray(), 5, 2, 7)])
+        },
     };
 
     [Theory]
@@ -90,8 +95,8 @@ public sealed class PartitionCommandCodecTests
         Assert.Equal((2, "62", 300), (received.Chunks, Convert.ToHexString(received.LastKey), received.LastRevision));
         Assert.Equal("01" + "02" + "0162" + "AC02", Convert.ToHexString(PartitionRows.Encode(received).Span));
 
-        Assert.Equal("01AC02", Convert.ToHexString(PartitionRows.EncodeWatermark(300).Span));
-        Assert.Equal(300ul, PartitionRows.DecodeWatermark(Convert.FromHexString("01AC02")));
+        Assert.Equal("01AC02", Convert.ToHexString(PartitionRows.EncodeNumber(300).Span));
+        Assert.Equal(300ul, PartitionRows.DecodeNumber(Convert.FromHexString("01AC02")));
 
         var revocation = new PendingRevocation(7, 300, 301, PartitionSet.Of(3, 1));
         Assert.Equal("revocation/0000000000000007/000000000000012c", PartitionRows.KeyOf(revocation));
@@ -106,7 +111,7 @@ public sealed class PartitionCommandCodecTests
     [InlineData("01AC")]
     public void Row_with_another_version_or_length_is_rejected(string hex)
     {
-        Assert.Throws<FormatException>(() => PartitionRows.DecodeWatermark(Convert.FromHexString(hex)));
+        Assert.Throws<FormatException>(() => PartitionRows.DecodeNumber(Convert.FromHexString(hex)));
     }
 
     private static string Encode(Command command)

@@ -1,0 +1,69 @@
+using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Requests;
+using Coordination.Partitioning.Stores;
+using Coordination.Replication.Hosting;
+using Coordination.StateMachine.Mvcc;
+using Coordination.StateMachine.Mvcc.Index;
+using Coordination.StateMachine.Partitions;
+
+namespace Coordination.Partitioning.Changes;
+
+/// <summary>
+/// Moves the keys of a retired partition to its parent. They never change again, so any replica that has retired can do it, and every step
+/// can be repeated. Thread-safe.
+/// </summary>
+internal sealed class PartitionJoin(PartitionHost host, PartitionRegistry registry, PartitionStores stores)
+{
+    /// <summary>The size of the largest partition that can be joined. Its keys are one entry in the log of the parent.</summary>
+    public const long BytesMax = 8 << 20;
+
+    /// <summary>
+    /// Returns whether this member runs the join: it leads the partition, or the partition has no leader, and may never get one again.
+    /// </summary>
+    public bool IsToRun(uint partition) =>
+        FindRetired(partition) is not null && host.Find(partition) is { } replica && (replica.IsLeader || replica.GetStatus().Leader == 0);
+
+    /// <summary>Runs the remaining steps until requests go to the parent.</summary>
+    /// <exception cref="RefusedException">A member did not respond; run it again.</exception>
+    public async Task RunAsync(uint partition)
+    {
+        var map = await registry.ReadAsync().ConfigureAwait(false);
+        if (map.Find(partition) is not { Stage: PartitionStage.Joining } entry || FindRetired(partition) is not { } view)
+        {
+            return;
+        }
+
+        // The large command is sent only to a parent that responds.
+        var parent = map.ParentOf(entry.Prefix);
+        var target = stores.For(parent);
+        await target.ReadProgressAsync().ConfigureAwait(false);
+        if (view.ReadPart(KeyRange.OfPrefix([]), view.Revision, [], int.MaxValue, long.MaxValue) is not { } keys)
+        {
+            return;
+        }
+
+        // One revision after the last one: watches that have missed a change of the keys must be cancelled.
+        await MoveSteps.ApplyAsync(target, new JoinCommand(entry.Prefix, partition, view.Revision + 1, keys)).ConfigureAwait(false);
+
+        // 1. A lease that ends from now on ends in the parent after the keys have arrived, once the parent is registered for it.
+        // 2. The id of one that has ended before is not granted again, because the retired partition does not confirm the revocation.
+        long[] leases = [.. keys.Select(static key => key.Lease).Where(static lease => lease != 0).Distinct()];
+        var ended = parent.Id == 0
+            ? await FindEndedAsync(leases).ConfigureAwait(false)
+            : await MoveSteps.AttachLeasesAsync(stores.Default, leases, parent.Id).ConfigureAwait(false);
+        await MoveSteps.EndLeasesAsync(target, ended).ConfigureAwait(false);
+        await registry.ReplaceAsync(
+            partition, static entry => entry.Stage == PartitionStage.Joining ? entry with { Stage = PartitionStage.Retired } : null)
+            .ConfigureAwait(false);
+    }
+
+    private StoreView? FindRetired(uint partition) =>
+        !host.IsWitness && host.Find(partition)?.View is { Ownership.Phase: PartitionPhase.Retired } view ? view : null;
+
+    private async Task<IReadOnlyCollection<long>> FindEndedAsync(long[] leases)
+    {
+        await stores.Home.ReadAsync().ConfigureAwait(false);
+        return await stores.Home.QueryAsync(state => Array.FindAll(leases, lease => state.FindLeasePartitions(lease) is null))
+            .ConfigureAwait(false);
+    }
+}
