@@ -12,11 +12,24 @@ internal static class ProcessTree
         {
             foreach (var task in Directory.EnumerateDirectories($"/proc/{found[i]}/task"))
             {
-                found.AddRange(File.ReadAllText(Path.Combine(task, "children")).Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                found.AddRange(ReadChildren(task).Split(' ', StringSplitOptions.RemoveEmptyEntries)
                     .Select(static id => int.Parse(id, CultureInfo.InvariantCulture)));
             }
         }
 
         return found;
+    }
+
+    private static string ReadChildren(string task)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(task, "children"));
+        }
+        catch (IOException) when (!Directory.Exists(task))
+        {
+            // The thread has just ended.
+            return string.Empty;
+        }
     }
 }
