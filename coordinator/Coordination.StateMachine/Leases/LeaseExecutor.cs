@@ -66,7 +66,7 @@ internal sealed class LeaseExecutor(MvccWriter writer, LeaseTable leases, Revoca
     {
         if (phase != PartitionPhase.Serving)
         {
-            // A retired partition never gets keys. Those that it has move to another one, and their leases' ids stay in use until then.
+            // A retired partition gets no new keys. Lease ids stay in use until its remaining keys have moved to the parent.
             return command is LeaseEndCommand end && phase == PartitionPhase.Retired && !HasKeys(end.Lease)
                 ? ApplyResult.Done(null)
                 : ApplyResult.Refused(ApplyError.WrongPartition);

@@ -158,7 +158,7 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
         return writer.Receive(version);
     }
 
-    /// <summary>Returns whether the keys are in order and greater than another one.</summary>
+    /// <summary>Returns whether the keys are sorted and greater than the given key.</summary>
     private static bool Follows(IReadOnlyList<StoredVersion> keys, ReadOnlyMemory<byte> before)
     {
         foreach (var version in keys)

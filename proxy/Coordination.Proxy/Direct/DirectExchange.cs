@@ -48,7 +48,7 @@ internal sealed class DirectExchange(HttpContext context, ConnectionPool pool, O
         }
         catch (Exception failure)
         {
-            // Whatever failed, the connection is closed, and the client gets an error or an aborted response.
+            // After any failure, the connection is closed, and the client gets an error or an aborted response.
             return Fail(failure);
         }
         finally
@@ -86,7 +86,7 @@ internal sealed class DirectExchange(HttpContext context, ConnectionPool pool, O
             var isReused = _connection is not null;
             _connection ??= await pool.ConnectAsync(cancellationToken);
 
-            // The read begins first. If it ends at once, the instance has closed the idle connection, or has sent something unrequested.
+            // Read before sending. If the read completes immediately, the instance has closed the idle connection or sent stray bytes.
             var receiving = _connection.ReadAsync(room, cancellationToken);
             var isStale = isReused && receiving.IsCompleted;
             var body = context.Request.Body as ObservedBody;

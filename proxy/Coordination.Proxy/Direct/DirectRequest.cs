@@ -14,7 +14,7 @@ namespace Coordination.Proxy;
 /// </summary>
 internal ref struct DirectRequest
 {
-    /// <summary>The maximum length with the body. Sockets accept this much at once, so an early response is not missed.</summary>
+    /// <summary>The maximum length with the body. It fits into a socket's buffer, so sending does not wait for the instance.</summary>
     public const int LengthMax = 16 * 1024;
 
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";

@@ -6,7 +6,7 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// Wraps YARP's forwarder to add hedging, mirroring and the original spelling of the path. Other requests are offered to the direct
-/// forwarder first, if there is one. Any thread.
+/// forwarder first, if it is enabled. Any thread.
 /// </summary>
 internal sealed class UpstreamForwarder(IHttpForwarder forwarder, DirectForwarder? direct, Hedging hedging, OutlierEjection outliers)
     : IHttpForwarder
