@@ -21,12 +21,10 @@ public sealed class StateMemoryTests
     [InlineData(50_000, 1, 1_000)]
     public void The_estimate_is_near_the_memory_of_a_loaded_state(int keys, int versions, int keysPerLease)
     {
-        var before = GC.GetTotalMemory(forceFullCollection: true);
-        var state = new PartitionState(new GeneratedStore(keys, versions, keysPerLease), cachedValueBytesMax: 0);
-        var taken = GC.GetTotalMemory(forceFullCollection: true) - before;
+        // The median, because the runtime frees memory of earlier tests at any time, for example that of array pools.
+        var (taken, estimate) = Enumerable.Range(0, 5).Select(_ => Load(keys, versions, keysPerLease)).Order().ElementAt(2);
 
-        Assert.Equal(keys, state.View.KeyCount);
-        Assert.InRange(state.View.MemoryBytes, taken, taken * 8 / 5);
+        Assert.InRange(estimate, taken, taken * 8 / 5);
     }
 
     [Fact]
@@ -63,5 +61,15 @@ public sealed class StateMemoryTests
             Assert.InRange(state.View.MemoryBytes, empty, empty + 2_000);
             Assert.Equal(state.View.MemoryBytes, new PartitionState(store).View.MemoryBytes);
         }
+    }
+
+    private static (long Taken, long Estimate) Load(int keys, int versions, int keysPerLease)
+    {
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var state = new PartitionState(new GeneratedStore(keys, versions, keysPerLease), cachedValueBytesMax: 0);
+        var taken = GC.GetTotalMemory(forceFullCollection: true) - before;
+
+        Assert.Equal(keys, state.View.KeyCount);
+        return (taken, state.View.MemoryBytes);
     }
 }
