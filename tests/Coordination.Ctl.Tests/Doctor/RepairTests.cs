@@ -92,6 +92,9 @@ public sealed partial class RepairTests : IAsyncDisposable
                 break;
             case "memory":
                 _patient.Flags[member].Add($"--memory-limit-bytes={256 << 20}");
+
+                // The tests' setting of .NET for the size of the youngest generation would take a third of the limit.
+                _patient.Runners[member] = ["env", "-u", "DOTNET_GCgen0size"];
                 break;
             case "quota":
                 _patient.Flags.ForEach(static flags => flags.Add($"--quota-backend-bytes={4 << 20}"));
@@ -113,9 +116,20 @@ public sealed partial class RepairTests : IAsyncDisposable
                 await _patient.Run($"fallocate --length {new DriveInfo(disk).AvailableFreeSpace - (7 << 20)} {disk}/other");
                 break;
             case "memory":
-                await Fill(round => load.Client.KeyValues.When()
-                    .Then([.. Enumerable.Range(0, 100).Select(key => Operation.Put($"{round}/{key}/{new string('k', 4000)}", "value"))])
-                    .CommitAsync(Cancellation));
+                await Fill(async round =>
+                {
+                    // A member that falls behind can run out of memory and end before it raises the alarm.
+                    if (_patient.Servers[member].Ended.IsCancellationRequested)
+                    {
+                        TestContext.Current.TestOutputHelper!.WriteLine($"Starting the member again:\n{_patient.Servers[member].Output}");
+                        await _patient.Servers.Kill(member, Cancellation);
+                        _patient.Servers.Start(member);
+                    }
+
+                    await load.Client.KeyValues.When()
+                        .Then([.. Enumerable.Range(0, 100).Select(key => Operation.Put($"{round}/{key}/{new string('k', 4000)}", "value"))])
+                        .CommitAsync(Cancellation);
+                });
                 break;
             case "quota":
                 await Fill(_ => load.Client.KeyValues.PutAsync("large", RandomNumberGenerator.GetBytes(100_000), null, Cancellation));
@@ -182,8 +196,8 @@ public sealed partial class RepairTests : IAsyncDisposable
             case Problem.CertificateIsRejected:
                 _patient.Authority.IssueServer(finding.Subject);
                 break;
-            case Problem.CoordinatorClockDiffers when _patient.Runners.ContainsKey(member):
-                _clock!.Set(TimeSpan.Zero);
+            case Problem.CoordinatorClockDiffers when _clock is not null && _patient.Runners.ContainsKey(member):
+                _clock.Set(TimeSpan.Zero);
                 break;
             case Problem.MemberIsDown when member >= 0 && !servers.IsStarted(member):
                 await _patient.Run(finding.Commands[0]);
