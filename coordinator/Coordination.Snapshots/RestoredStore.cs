@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Coordination.Programs;
 using Coordination.Protocol.Etcd;
 using Coordination.StateMachine;
+using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc.Index;
@@ -147,7 +148,8 @@ public sealed class RestoredStore : IDisposable
 
     private void Apply(Command command, long bytes)
     {
-        var result = _state.Apply(_state.AppliedIndex + 1, _state.AppliedTerm, command);
+        // The cluster has checked the permissions for these changes. A store with users refuses changes without a caller.
+        var result = _state.Apply(_state.AppliedIndex + 1, _state.AppliedTerm, command with { Caller = CommandCaller.Server });
         if (result.Error != ApplyError.None)
         {
             throw new InvalidDataException($"the change after revision {result.Revision} cannot be applied: {result.Error}");

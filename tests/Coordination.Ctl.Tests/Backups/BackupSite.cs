@@ -61,6 +61,15 @@ internal sealed class BackupSite : IAsyncDisposable
 
     public Task Delete(string prefix) => Client.KeyValues.DeleteRangeAsync(KeyRange.Prefix(prefix), cancellationToken: Cancelled);
 
+    /// <summary>Enables users. The password of root is "secret".</summary>
+    public async Task EnableUsers()
+    {
+        foreach (var command in new[] { "user add root:secret", "user grant-role root root", "auth enable" })
+        {
+            await CtlProgram.Run(Cluster.Url, command.Split(' '));
+        }
+    }
+
     /// <summary>Creates a partition. On a busy machine, that outlasts its request and continues in the background.</summary>
     public async Task CreatePartition(string prefix)
     {
@@ -99,6 +108,7 @@ internal sealed class BackupSite : IAsyncDisposable
                 return TimeIn(run.Output);
             }
 
+            Assert.DoesNotContain("cannot be applied", run.Errors);
             Assert.True(TimeProvider.System.GetElapsedTime(start) < WaitMax, $"The changes are not saved:\n{run.Output}{run.Errors}");
         }
     }

@@ -41,6 +41,25 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public async Task Changes_of_a_cluster_with_users_are_restored()
+    {
+        const string Root = "--user=root:secret";
+        await using var site = await BackupSite.Start();
+        await site.EnableUsers();
+        site.Flags.Add(Root);
+        await using var worker = site.Begin("save", Schedule);
+        await worker.Prints("was restored and compared");
+        await CtlProgram.Run(site.Cluster.Url, Root, "put", "config/a", "after the backup");
+        await site.Saved("config/");
+
+        await site.Run("export", site.PathOf("state.db"));
+        await using var restored = await site.Restore();
+
+        Assert.Equal("config/a\nafter the backup\n", await CtlProgram.Run(restored.Url, Root, "get", "config/a"));
+        Assert.NotEqual(0, (await CtlProgram.Try(CtlProgram.Path, restored.Url, ["get", "config/a"])).ExitCode);
+    }
+
+    [Fact]
     public async Task Cluster_of_three_starts_from_a_backup_of_partitions_that_were_written_meanwhile()
     {
         await using var site = await BackupSite.Start();

@@ -40,11 +40,7 @@ public sealed class BackupSaveTests
     {
         await using var site = await BackupSite.Start();
         await site.Put("password", "top secret");
-        foreach (var command in new[] { "user add root:secret", "user grant-role root root", "auth enable" })
-        {
-            await CtlProgram.Run(site.Cluster.Url, command.Split(' '));
-        }
-
+        await site.EnableUsers();
         var key = site.CreateKey("key");
         await site.Run("save", key, "--user=root:secret");
 
