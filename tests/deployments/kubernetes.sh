@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
-# Tests the manifests with a real API server and its controllers, which store their data in a coordinator. No kubelet runs: the test starts
-# the server with the variables, files, user and probes of each pod, and reports its state. Then it upgrades the members under load.
+# Tests the manifests with a real API server, scheduler and controllers, which store their data in a coordinator. No kubelet runs: the test
+# starts the server with the variables, files, user and probes of each pod, and reports its state. Under load, it upgrades the members,
+# replaces one whose volume is lost, and upgrades them while one is down.
 set -euo pipefail
 if [ $# -ne 1 ]; then echo "usage: kubernetes.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$repository/tests/deployments/network.sh"
 programs=$(realpath "$1") packaging=$repository/coordinator/packaging
-for program in kube-apiserver kube-controller-manager kubectl jq curl openssl; do
+for program in kube-apiserver kube-controller-manager kube-scheduler kubectl jq curl openssl; do
     command -v $program > /dev/null || fail "Install $program. conda-forge has Kubernetes as kubernetes-server and kubernetes-client."
 done
 
 isolate "$@"
 cd $work
 cp -r "$packaging" .
-mkdir bin && cp "$programs"/{coordinator,coordctl,librocksdb.so} bin
+cp -rL "$programs" bin
 PATH=$work/bin:$PATH
 export KUBECONFIG=$work/kubeconfig KUBECACHEDIR=$work/cache
 for n in 0 1 2; do echo "10.77.0.$((n + 1)) coordinator-$n.coordinator-members.coordination.svc"; done > hosts
@@ -32,22 +33,39 @@ kube-apiserver --etcd-servers=http://127.0.0.1:2379 --cert-dir=api --bind-addres
     kubectl config use-context test
 } > /dev/null
 eventually kubectl get --raw /readyz
-kube-controller-manager --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false \
-    --controllers=statefulset,serviceaccount,disruption,endpointslice &> controllers.log &
-kubectl create -f - <<< '{"apiVersion":"v1","kind":"Node","metadata":{"name":"machine"}}'
+kube-controller-manager --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false --use-service-account-credentials \
+    --controllers=statefulset,serviceaccount,disruption,endpointslice,persistentvolume-binder,pvc-protection &> controllers.log &
+kube-scheduler --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false &> scheduler.log &
+
+# A small cluster: two machines for pods, and a control plane.
+for name in worker-1 worker-2 control; do
+    jq -n --arg name $name '{ apiVersion: "v1", kind: "Node", metadata: { name: $name, labels: { "kubernetes.io/hostname": $name } },
+        status: { capacity: { cpu: "8", memory: "16Gi", pods: "100" } } }' | kubectl create -f -
+done
+kubectl taint node control node-role.kubernetes.io/control-plane:NoSchedule
+kubectl taint nodes --all node.kubernetes.io/not-ready-
+for name in disk-{1..4}; do
+    jq -n --arg name $name '{ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: $name },
+        spec: { accessModes: ["ReadWriteOnce"], capacity: { storage: "10Gi" }, hostPath: { path: "/\($name)" } } }' | kubectl create -f -
+done
+
+# Runs the first commands below a heading of the manual.
+follow() { source <(sed -n "/^$1/,/^\`\`\`\$/p" "$repository/docs/deployment.md" | sed '1,/^```sh/d; $d'); }
 
 echo "== The commands of the manual"
 mkdir coordinator && mv packaging coordinator
-source <(sed -n '/^## Kubernetes/,/^```$/p' "$repository/docs/deployment.md" | sed '1,/^```sh/d; $d')
+follow '## Kubernetes'
 export ETCDCTL_CACERT=certificates/ca.pem ETCDCTL_CERT=certificates/root.pem ETCDCTL_KEY=certificates/root.key
 ETCDCTL_ENDPOINTS=$(sed 's|.* \(.*\)|https://\1:2379|' hosts | paste -sd ,)
 export ETCDCTL_ENDPOINTS
 
 # The variables of a pod, with the references between them resolved.
 variables_of() {
-    kubectl get configmap "$(jq -r '.spec.containers[0].envFrom[0].configMapRef.name' "$1")" -o json |
-        jq -r --slurpfile pod "$1" '
-            reduce $pod[0].spec.containers[0].env[] as $next (.data; . as $known | .[$next.name] = (
+    for map in $(jq -r '.spec.containers[0].envFrom[].configMapRef.name' "$1"); do
+        kubectl get configmap "$map" --ignore-not-found -o json
+    done |
+        jq -rs --slurpfile pod "$1" '
+            reduce $pod[0].spec.containers[0].env[] as $next (map(.data) | add; . as $known | .[$next.name] = (
                 if $next.value then $next.value | gsub("\\$\\((?<name>\\w+)\\)"; $known[.name])
                 else $pod[0] | getpath($next.valueFrom.fieldRef.fieldPath | split(".")) end))
             | to_entries[] | "\(.key)=\(.value)"'
@@ -55,18 +73,17 @@ variables_of() {
 
 declare -a members
 start_pod() {
-    eventually kubectl get pod "coordinator-$1"
-    kubectl create --raw "/api/v1/namespaces/coordination/pods/coordinator-$1/binding" -f - > /dev/null \
-        <<< "{\"metadata\":{\"name\":\"coordinator-$1\"},\"target\":{\"name\":\"machine\"}}"
+    eventually has "pod/coordinator-$1" '{.status.conditions[?(@.type=="PodScheduled")].status}' True
     kubectl get pod "coordinator-$1" -o json > pod.json
-    local user variables
+    local user variables volume
+    volume=$work/$(kubectl get persistentvolumeclaim "data-coordinator-$1" -o 'jsonpath={.spec.volumeName}')
     user=$(jq .spec.securityContext.runAsUser pod.json)
-    install -d -o "$user" "volume-$1" tls
+    install -d -o "$user" "$volume" tls
     kubectl get secret "$(jq -r '.spec.volumes[] | select(.secret).secret.secretName' pod.json)" -o json |
         jq -r '.data | to_entries[] | "\(.key) \(.value)"' | while read -r file text; do base64 -d <<< "$text" > "tls/$file"; done
-    mapfile -t variables < <(variables_of pod.json | sed "s|=/tls/|=$work/tls/|; s|=/data/|=$work/volume-$1/|")
+    mapfile -t variables < <(variables_of pod.json | sed "s|=/tls/|=$work/tls/|; s|=/data/|=$volume/|")
     ip netns exec "machine-$(($1 + 1))" setpriv --reuid="$user" --regid="$user" --clear-groups \
-        env -i HOME="$work/volume-$1" "${variables[@]}" bin/coordinator &>> "member-$1.log" &
+        env -i HOME="$volume" "${variables[@]}" bin/coordinator &>> "member-$1.log" &
     members[$1]=$!
 }
 
@@ -87,19 +104,62 @@ coordctl doctor
 eventually has poddisruptionbudget/coordinator '{.status.disruptionsAllowed}' 1
 eventually has endpointslices '{.items[*].endpoints[*].conditions.ready}' 'true true true true true true'
 
+upgrade_to() {
+    sed -i "s/newTag: .*/newTag: $1/" coordinator/packaging/kubernetes/kustomization.yaml
+    kubectl apply -k coordinator/packaging/kubernetes > /dev/null
+}
+
+are_terminating() { has pods '{.items[?(@.metadata.deletionTimestamp)].metadata.name}' "$1"; }
+
+# Waits until Kubernetes ends this pod and no other, and runs its successor.
+replace_pod() {
+    eventually are_terminating "coordinator-$1"
+    kill "${members[$1]}" 2> /dev/null && wait "${members[$1]}" || true
+    kubectl delete pod "coordinator-$1" --grace-period=0 --force --wait=false 2> /dev/null
+    start_pod "$1"
+    await_probes "$1"
+}
+
+crash_pod() {
+    kill -KILL "${members[$1]}" && wait "${members[$1]}" 2> /dev/null || true
+    kubectl patch pod "coordinator-$1" --subresource=status --patch '{"status":{"conditions":[{"type":"Ready","status":"False"}]}}'
+    eventually has statefulset/coordinator '{.status.readyReplicas}' 2
+}
+
+has_reacted() { ! are_terminating '' || kubectl get events | grep 'The upgrade waits'; }
+
 echo "== An upgrade under load"
 eventually has statefulset/coordinator '{.status.availableReplicas}' 3
 start_writing coordctl
-sed -i 's/newTag: .*/newTag: next/' coordinator/packaging/kubernetes/kustomization.yaml
-kubectl apply -k coordinator/packaging/kubernetes > /dev/null
-for n in 2 1 0; do
-    eventually has pods '{.items[?(@.metadata.deletionTimestamp)].metadata.name}' "coordinator-$n"
-    kill "${members[n]}" && wait "${members[n]}" || true
-    kubectl delete pod "coordinator-$n" --grace-period=0 --force --wait=false 2> /dev/null
-    start_pod $n
-    await_probes $n
-done
+upgrade_to second
+for n in 2 1 0; do replace_pod $n; done
+kubectl rollout status statefulset/coordinator --timeout=2m
+
+echo "== A lost volume"
+crash_pod 0
+revision=$(kubectl get statefulset/coordinator -o 'jsonpath={.status.updateRevision}')
+peer=https://coordinator-0.coordinator-members.coordination.svc:2380
+eventually coordctl member remove "$(coordctl member list | grep -F $peer | cut -d , -f 1)"
+eventually coordctl member add coordinator-0 --peer-urls=$peer
+follow '### A lost volume'
+replace_pod 0
+has statefulset/coordinator '{.status.updateRevision}' "$revision" || fail "These steps restart the other members."
+eventually coordctl doctor
+
+echo "== An upgrade while a member is down"
+kubectl delete events --all > /dev/null
+crash_pod 0
+upgrade_to third
+eventually has_reacted
+are_terminating '' || fail "The upgrade has taken a second member."
+coordctl put majority serves
+kubectl delete pod coordinator-0 --wait=false
+for n in 0 2 1; do replace_pod $n; done
 stop_writing coordctl
 kubectl rollout status statefulset/coordinator --timeout=2m
 ! grep -h 'unrecognized\|no effect' member-*.log || fail "The server does not know these settings."
+
+echo "== All members can be stopped on purpose"
+kubectl scale statefulset/coordinator --replicas=0
+eventually are_terminating 'coordinator-0 coordinator-1 coordinator-2'
 echo passed

@@ -15,8 +15,6 @@ configMapGenerator:
     literals:
       - ETCD_AUTO_COMPACTION_RETENTION=1h
       - ETCD_QUOTA_BACKEND_BYTES=2147483648
-      # Set it to "existing" before you replace a member.
-      - ETCD_INITIAL_CLUSTER_STATE=new
 
 patches:
   - target: { kind: StatefulSet, name: coordinator }
@@ -30,4 +28,4 @@ patches:
         path: /spec/volumeClaimTemplates/0/spec
         value: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
 
-resources: [services.yaml, members.yaml, disruption-budget.yaml]
+resources: [services.yaml, members.yaml, disruption-budget.yaml, upgrade-policy.yaml]

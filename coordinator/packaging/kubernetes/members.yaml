@@ -6,7 +6,7 @@ spec:
   # Another number needs another ETCD_INITIAL_CLUSTER, and in a running cluster "coordctl member add" or "remove".
   replicas: 3
   serviceName: coordinator-members
-  # No member is ready without a majority, so they start together. Upgrades still go one member at a time.
+  # No member is ready without a majority, so they start together. upgrade-policy.yaml makes upgrades wait for all members.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   selector:
@@ -25,16 +25,19 @@ spec:
         fsGroup: 1654
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      # Members are on different machines, and in different zones, as far as there are enough of them.
+      # Members are on different machines, and in different zones, as far as there are enough of them. Machines with taints,
+      # such as the control plane, do not count: members would stay pending for them.
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels: { app.kubernetes.io/name: coordinator }
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
+          nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels: { app.kubernetes.io/name: coordinator }
       containers:
@@ -42,6 +45,8 @@ spec:
           image: coordinator
           envFrom:
             - configMapRef: { name: coordinator }
+            # Created by hand to replace a member. Its name is fixed, so that no other member restarts for it.
+            - configMapRef: { name: coordinator-join, optional: true }
           env:
             - name: ETCD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
