@@ -59,6 +59,12 @@ public sealed class RaftNode
     /// <summary>Gets the last index that is known to be committed.</summary>
     public LogIndex Committed => _core.Log.Committed;
 
+    /// <summary>
+    /// Gets the leader's last round of heartbeats that a majority has answered: <see cref="ulong.MaxValue"/> if the leader is the only
+    /// voter, and 0 on other replicas.
+    /// </summary>
+    public ulong ConfirmedRound => (_core.Role as Leader)?.Tracker.QuorumRound(Id) ?? 0;
+
     /// <summary>Gets the latest membership of the log, committed or not, which is the one in effect (Raft paper, section 6).</summary>
     public Membership Membership => _core.Log.Membership;
 

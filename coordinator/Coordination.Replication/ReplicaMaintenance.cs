@@ -155,6 +155,7 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     /// <summary>Called on the leader after one or more ticks. Proposes revocations and checkpoints of leases.</summary>
     public void OnLeadersTick(RaftNode node, Applier applier, long tick, int ticksPassed)
     {
+        applier.Leases.OnTick(node.ConfirmedRound, node.Committed.Value, applier.State.AppliedIndex);
         Retention.Tick = tick;
 
         // A group with leases must not sleep, since they expire.

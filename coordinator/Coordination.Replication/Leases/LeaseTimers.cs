@@ -4,7 +4,7 @@ using Coordination.StateMachine.Store;
 namespace Coordination.Replication.Leases;
 
 /// <summary>
-/// Tracks when leases expire, on a monotonic clock that must include suspends of the machine. Only the leader's clocks run. A new leader
+/// Tracks when leases expire, on a <see cref="LeaseClock"/> that stops while renewals are impossible. Only the leader's runs. A new leader
 /// gives each lease its full time to live, or the last checkpoint, plus an election timeout. Renewals and queries come from any thread,
 /// all other calls from the replica's loop. The loop proposes the revocation of expired leases in its own term, so that a replaced leader
 /// revokes nothing.
@@ -15,7 +15,7 @@ public sealed class LeaseTimers
     public const long TtlSecondsMax = 9_000_000_000;
 
     private readonly Lock _gate = new();
-    private readonly TimeProvider _time;
+    private readonly LeaseClock _time;
     private readonly Dictionary<long, TimedLease> _leases = [];
     private readonly PriorityQueue<TimedLease, long> _byExpiry = new();
     private readonly List<LeaseRemaining> _checkpointResets = [];
@@ -23,7 +23,7 @@ public sealed class LeaseTimers
 
     internal LeaseTimers(TimeProvider time, TimeSpan electionTimeout)
     {
-        _time = time;
+        _time = new LeaseClock(time, electionTimeout / 2);
         MinTtlSeconds = (long)Math.Ceiling(electionTimeout.TotalSeconds * 1.5);
     }
 
@@ -148,6 +148,15 @@ public sealed class LeaseTimers
         {
             ClearLocked();
             _isLeading = false;
+        }
+    }
+
+    /// <inheritdoc cref="LeaseClock.OnTick"/>
+    internal void OnTick(ulong confirmedRound, ulong committed, ulong applied)
+    {
+        lock (_gate)
+        {
+            _time.OnTick(confirmedRound, committed, applied);
         }
     }
 

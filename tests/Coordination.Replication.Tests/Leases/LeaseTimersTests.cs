@@ -191,9 +191,81 @@ public sealed class LeaseTimersTests
         Assert.Equal([1L], Due());
     }
 
+    [Theory]
+    [InlineData("pause")]
+    [InlineData("no majority")]
+    [InlineData("stalled disk")]
+    public void Stall_counts_as_half_an_election_timeout(string stall)
+    {
+        Lead();
+        _timers.Granted(1, 10);
+        Advance(3);
+        if (stall == "pause")
+        {
+            _time.Advance(TimeSpan.FromSeconds(30));
+        }
+        else
+        {
+            Tick(30, tick => stall == "no majority" ? (7UL, 0UL, 0UL) : (tick, tick, 0UL));
+        }
+
+        Assert.Empty(Due());
+        Advance(6.3);
+        Assert.Empty(Due());
+        Advance(0.3);
+        Assert.Equal([1L], Due());
+    }
+
+    [Fact]
+    public async Task Renewal_before_the_first_tick_after_a_pause_gives_the_full_time()
+    {
+        Lead();
+        _timers.Granted(1, 10);
+        _time.Advance(TimeSpan.FromSeconds(30));
+        Assert.Equal(new LeaseRenewal(true, 10), await _timers.RenewAsync(1));
+        Advance(10);
+        Assert.Empty(Due());
+        Advance(0.1);
+        Assert.Equal([1L], Due());
+    }
+
+    [Fact]
+    public void Lease_expires_in_time_on_a_leader_that_always_lags()
+    {
+        Lead();
+        _timers.Granted(1, 10);
+        Tick(10, static tick => (tick, tick + 1_000, tick));
+        Assert.Equal([1L], Due());
+    }
+
+    [Fact]
+    public void Lease_expires_although_the_leader_stalls_again_and_again()
+    {
+        Lead();
+        _timers.Granted(1, 10);
+        for (var stalls = 0; stalls < 20; stalls++)
+        {
+            _time.Advance(TimeSpan.FromSeconds(5));
+            Advance(0.1);
+        }
+
+        Assert.Equal([1L], Due());
+    }
+
     private void Lead() => _timers.StartLeading([], TimeSpan.Zero);
 
-    private void Advance(double seconds) => _time.Advance(TimeSpan.FromSeconds(seconds));
+    /// <summary>Lets time pass in which the leader is the only voter and serves.</summary>
+    private void Advance(double seconds) => Tick(seconds, static _ => (ulong.MaxValue, 0, 0));
+
+    private void Tick(double seconds, Func<ulong, (ulong Round, ulong Committed, ulong Applied)> progress)
+    {
+        for (var tick = 1UL; tick <= Math.Round(seconds * 10); tick++)
+        {
+            _time.Advance(TimeSpan.FromMilliseconds(100));
+            var (round, committed, applied) = progress(tick);
+            _timers.OnTick(round, committed, applied);
+        }
+    }
 
     private List<long> Due()
     {

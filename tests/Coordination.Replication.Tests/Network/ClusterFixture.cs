@@ -31,6 +31,8 @@ internal sealed class ClusterFixture : IAsyncDisposable
 
     public PartitionReplicaOptions Options { get; init; } = new();
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Gets or sets a task that delays the leader's responses to forwarded commands; null for no delay.</summary>
     public Task? ForwardsHeld { get; set; }
 
@@ -84,7 +86,7 @@ internal sealed class ClusterFixture : IAsyncDisposable
             SyncWrites = false,
             Replica = Options with { TickInterval = TimeSpan.FromMilliseconds(20) },
         };
-        var host = await PartitionHost.OpenAsync(options, new NoBytes(), NullLoggerFactory.Instance, TimeProvider.System);
+        var host = await PartitionHost.OpenAsync(options, new NoBytes(), NullLoggerFactory.Instance, Time);
         lock (_gate)
         {
             _hosts[member] = host;
