@@ -78,8 +78,8 @@ public sealed class Leadership : IAsyncDisposable
     }
 
     /// <summary>
-    /// Resigns, so that the next candidate can lead. If no server responds, the leadership ends when the lease expires. Does not throw in
-    /// that case, and does nothing when called again.
+    /// Resigns, so that the next candidate can lead. If no server responds, the resignation is repeated in the background until one does
+    /// or the client is disposed. Does not throw in that case, and does nothing when called again.
     /// </summary>
     public ValueTask DisposeAsync() => _handle.DisposeAsync();
 }

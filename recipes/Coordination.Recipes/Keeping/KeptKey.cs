@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Coordination.Recipes;
 
 /// <summary>
@@ -17,6 +19,11 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
 
     /// <summary>The leases of all sessions of this owner. Guarded by the lock.</summary>
     private readonly HashSet<LeaseId> _leases = [];
+
+    /// <summary>
+    /// Lost sessions whose leases can still have the key. Disposing one revokes its lease, so that waits until the key has a new lease.
+    /// </summary>
+    private readonly ConcurrentQueue<LeaseSession> _lostSessions = new();
     private List<TaskCompletionSource> _waiting = [];
     private Value? _value;
 
@@ -78,11 +85,12 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         await written.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes the key, immediately or when its lease expires.</summary>
+    /// <summary>Deletes the key, immediately or when a server responds again.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_loop, _watch).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await DisposeLostSessionsAsync().ConfigureAwait(false);
         if (_session is not null)
         {
             await _session.DisposeAsync().ConfigureAwait(false);
@@ -172,15 +180,16 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
                 {
                     while (!await TryWriteAsync(session, value).ConfigureAwait(false))
                     {
-                        // The server can report the loss before the session notices it.
-                        await session.DisposeAsync().ConfigureAwait(false);
-                        _session = session = await Retry.UntilAnsweredAsync(OpenSessionAsync, _stop.Token).ConfigureAwait(false);
+                        var next = await Retry.UntilAnsweredAsync(OpenSessionAsync, _stop.Token).ConfigureAwait(false);
+                        _lostSessions.Enqueue(session);
+                        _session = session = next;
                     }
 
                     written = (session.Id, value);
                 }
 
                 waiting.ForEach(waiter => waiter.TrySetResult());
+                await DisposeLostSessionsAsync().ConfigureAwait(false);
             }
             catch (CoordinationException refusal)
             {
@@ -194,6 +203,14 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
                 FailWaiting(waiting);
                 throw;
             }
+        }
+    }
+
+    private async Task DisposeLostSessionsAsync()
+    {
+        while (_lostSessions.TryDequeue(out var lost))
+        {
+            await lost.DisposeAsync().ConfigureAwait(false);
         }
     }
 

@@ -305,17 +305,30 @@ internal sealed class LeaseLock(
         await session.DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// Removes a holder or waiter, and waits for that while the session lasts. Then it continues in the background, because the servers
+    /// can keep the lease of a lost session for a whole time to live after an outage.
+    /// </summary>
     private async ValueTask ReleaseAsync(LeaseSession session, OwnedKey holder)
+    {
+        if (session.Cause is LeaseLossCause.None or LeaseLossCause.NotRenewedInTime)
+        {
+            await LeaveAsync(session, holder).WaitAsync(session.LostToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task LeaveAsync(LeaseSession session, OwnedKey holder)
     {
         try
         {
-            await (delay is { IsEnabled: true }
-                ? delay.LeaveAsync(holder, session.LostToken)
-                : queue.LeaveAsync(holder, session.LostToken)).ConfigureAwait(false);
+            // A holder that was lost before its release leaves its marker, so the lock delay applies.
+            await (delay is { IsEnabled: true } && !session.IsLost
+                ? delay.LeaveAsync(holder, session.ClientStopping)
+                : queue.LeaveAsync(holder, session.ClientStopping)).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is CoordinationException or OperationCanceledException or ObjectDisposedException)
         {
-            // The session is lost or ending. The key is deleted with its lease.
+            // The server refused, or the client was disposed. The key is deleted with its lease.
         }
     }
 

@@ -87,8 +87,8 @@ public sealed class LockHandle : IAsyncDisposable
         WriteAsync([Operation.Put(key, value)], cancellationToken);
 
     /// <summary>
-    /// Releases the lock, so that the next waiter can acquire it. If no server responds, the lock becomes available when the lease expires.
-    /// Does not throw in that case, and does nothing when called again.
+    /// Releases the lock, so that the next waiter can acquire it. If no server responds, the release is repeated in the background until
+    /// one does or the client is disposed. Does not throw in that case, and does nothing when called again.
     /// </summary>
     public ValueTask DisposeAsync() => Interlocked.Exchange(ref _isReleased, 1) == 0 ? _release() : ValueTask.CompletedTask;
 }

@@ -28,6 +28,6 @@ public sealed class MemberRegistration : IAsyncDisposable
     public Task DescribeAsync(Value description, CancellationToken cancellationToken = default) =>
         UpdateAsync(description, cancellationToken);
 
-    /// <summary>Leaves the group immediately, or when the lease expires if no server responds.</summary>
+    /// <summary>Leaves the group immediately, or in the background when a server responds again.</summary>
     public ValueTask DisposeAsync() => _key.DisposeAsync();
 }

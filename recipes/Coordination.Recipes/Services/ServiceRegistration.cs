@@ -121,8 +121,8 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
     }
 
     /// <summary>
-    /// Deregisters the instance and stops its checks. If no server responds, the instance is removed when its lease expires. Does not throw
-    /// in that case, and does nothing when called again.
+    /// Deregisters the instance and stops its checks. If no server responds, that is repeated in the background until one does or the
+    /// client is disposed. Does not throw in that case, and does nothing when called again.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

@@ -8,6 +8,9 @@ namespace Coordination.Client;
 /// </summary>
 public sealed class LeaseClient
 {
+    /// <summary>A retry is harmless: if the first attempt has revoked the lease, the next one does not find it.</summary>
+    private static readonly Rpc RepeatableRevoke = Rpc.Revoke with { Class = OperationClass.Repeatable };
+
     private readonly UnaryCaller _caller;
     private readonly LeaseKeeper _keeper;
     private readonly KeyPrefix _prefix;
@@ -66,12 +69,7 @@ public sealed class LeaseClient
     /// <exception cref="LeaseNotFoundException">The lease does not exist.</exception>
     /// <exception cref="OutcomeUnknownException">The response was lost; the lease may or may not be revoked.</exception>
     /// <exception cref="UnavailableException">No server responded in time; nothing was changed.</exception>
-    public Task RevokeAsync(LeaseId id, CancellationToken cancellationToken = default)
-    {
-        var request = new Etcd.LeaseRevokeRequest { ID = id.Value };
-        return _caller.CallAsync(
-            Rpc.Revoke, (endpoint, call) => endpoint.Leases.LeaseRevokeAsync(request, call), cancellationToken);
-    }
+    public Task RevokeAsync(LeaseId id, CancellationToken cancellationToken = default) => RevokeAsync(Rpc.Revoke, id, cancellationToken);
 
     /// <summary>Returns the state of a lease, or null when it does not exist.</summary>
     /// <param name="id">The lease.</param>
@@ -135,6 +133,16 @@ public sealed class LeaseClient
         subscribers(_keeper.Addresses, session);
         started.SetResult(OpenAsync(timeToLive, cancellationToken));
         return session;
+    }
+
+    /// <summary>Revokes a lease, and tries the next endpoint if a response is lost or late.</summary>
+    internal Task<Etcd.LeaseRevokeResponse> RevokeRepeatablyAsync(LeaseId id, CancellationToken cancellationToken) =>
+        RevokeAsync(RepeatableRevoke, id, cancellationToken);
+
+    private Task<Etcd.LeaseRevokeResponse> RevokeAsync(Rpc rpc, LeaseId id, CancellationToken cancellationToken)
+    {
+        var request = new Etcd.LeaseRevokeRequest { ID = id.Value };
+        return _caller.CallAsync(rpc, (endpoint, call) => endpoint.Leases.LeaseRevokeAsync(request, call), cancellationToken);
     }
 
     private async Task<LeaseSession> OpenAsync(TimeSpan timeToLive, CancellationToken cancellationToken)

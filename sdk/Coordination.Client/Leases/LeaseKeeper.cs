@@ -31,6 +31,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     public LeaseKeeper(EndpointPool endpoints, Authenticator authenticator, CoordinationClientOptions options, Telemetry telemetry)
     {
         Telemetry = telemetry;
+        Stopping = _stop.Token;
         _endpoints = endpoints;
         _authenticator = authenticator;
         Time = SuspendAwareTime.For(options.TimeProvider);
@@ -41,6 +42,9 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     public TimeProvider Time { get; }
 
     public Telemetry Telemetry { get; }
+
+    /// <summary>Gets a token that is cancelled when the client is disposed.</summary>
+    public CancellationToken Stopping { get; }
 
     /// <summary>Gets the addresses of the servers.</summary>
     public IEnumerable<Uri> Addresses => _endpoints.All.Select(static endpoint => endpoint.Address);

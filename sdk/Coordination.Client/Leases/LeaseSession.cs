@@ -23,6 +23,7 @@ public sealed class LeaseSession : IAsyncDisposable
     private long _renewedAt;
     private TimeSpan _validFor;
     private LeaseLossCause _cause;
+    private int _isDisposed;
 
     /// <param name="client">The client that revokes the lease.</param>
     /// <param name="keeper">The keeper that renews it.</param>
@@ -75,27 +76,28 @@ public sealed class LeaseSession : IAsyncDisposable
         }
     }
 
+    /// <summary>Gets a token that is cancelled when the client is disposed.</summary>
+    internal CancellationToken ClientStopping => _keeper.Stopping;
+
     /// <summary>
-    /// Stops the renewal and revokes the lease, which deletes its keys. If the revocation fails, they expire after the time to live.
+    /// Stops the renewal and revokes the lease, which deletes its keys. Waits for that up to three seconds, and not at all if the session
+    /// is lost. The revocation is repeated in the background until a server responds or the client is disposed.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        var wasHeld = End(LeaseLossCause.Disposed);
+        End(LeaseLossCause.Disposed);
         _keeper.Remove(this);
         await _timer.DisposeAsync().ConfigureAwait(false);
-        if (!wasHeld)
+        if (Interlocked.Exchange(ref _isDisposed, 1) != 0 || Cause == LeaseLossCause.GoneAtServer || ClientStopping.IsCancellationRequested)
         {
             return;
         }
 
-        using var limit = new CancellationTokenSource(RevokeMax, _keeper.Time);
-        try
+        // The servers can still have the lease of a lost session, and its keys would block locks and elections.
+        var revocation = LeaseRevocation.StartAsync(_client, _keeper, Id);
+        if (Cause == LeaseLossCause.Disposed)
         {
-            await _client.RevokeAsync(Id, limit.Token).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is CoordinationException or OperationCanceledException or ObjectDisposedException)
-        {
-            // The lease expires without renewal.
+            await revocation.WaitAsync(RevokeMax, _keeper.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

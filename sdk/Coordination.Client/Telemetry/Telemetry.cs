@@ -65,6 +65,10 @@ internal sealed partial class Telemetry(CoordinationClientOptions options)
         }
     }
 
+    public void RevocationPostponed(LeaseId lease) => LogRevocationPostponed(_logger, lease);
+
+    public void RevocationRefused(LeaseId lease, CoordinationError error) => LogRevocationRefused(_logger, lease, error);
+
     public void CacheReloaded(long revision)
     {
         Instruments.CacheReloads.Add(1);
@@ -106,6 +110,12 @@ internal sealed partial class Telemetry(CoordinationClientOptions options)
 
     [LoggerMessage(6, LogLevel.Warning, "The session of lease {Lease} is lost ({Cause}); its keys expire.")]
     private static partial void LogSessionLost(ILogger logger, LeaseId lease, LeaseLossCause cause);
+
+    [LoggerMessage(11, LogLevel.Information, "No server responded to the revocation of lease {Lease}; retrying in the background.")]
+    private static partial void LogRevocationPostponed(ILogger logger, LeaseId lease);
+
+    [LoggerMessage(12, LogLevel.Warning, "The server refused to revoke lease {Lease} ({Error}); its keys stay until it expires.")]
+    private static partial void LogRevocationRefused(ILogger logger, LeaseId lease, CoordinationError error);
 
     [LoggerMessage(7, LogLevel.Information, "A cache missed compacted changes and was reloaded at revision {Revision}.")]
     private static partial void LogCacheReloaded(ILogger logger, long revision);

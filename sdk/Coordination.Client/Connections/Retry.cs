@@ -1,4 +1,4 @@
-namespace Coordination.Recipes;
+namespace Coordination.Client;
 
 /// <summary>Retries idempotent requests.</summary>
 internal static class Retry

@@ -1,0 +1,43 @@
+namespace Coordination.Client;
+
+/// <summary>
+/// Revokes the lease of a session until a server responds or the client is disposed. The client cannot wait for the lease to expire
+/// instead: leases do not expire during an outage, and a new leader gives them their full time again.
+/// </summary>
+internal static class LeaseRevocation
+{
+    /// <summary>Starts the revocation. The task completes after the first call, and never fails; retries run in the background.</summary>
+    public static async Task StartAsync(LeaseClient client, LeaseKeeper keeper, LeaseId lease)
+    {
+        if (!await TrySendAsync(RevokeAsync, keeper, lease).ConfigureAwait(false))
+        {
+            keeper.Telemetry.RevocationPostponed(lease);
+            _ = TrySendAsync(token => Retry.UntilAnsweredAsync(RevokeAsync, token), keeper, lease);
+        }
+
+        Task<Etcd.LeaseRevokeResponse> RevokeAsync(CancellationToken token) => client.RevokeRepeatablyAsync(lease, token);
+    }
+
+    /// <summary>Returns false if the request must be repeated.</summary>
+    private static async Task<bool> TrySendAsync(Func<CancellationToken, Task> send, LeaseKeeper keeper, LeaseId lease)
+    {
+        try
+        {
+            await send(keeper.Stopping).ConfigureAwait(false);
+        }
+        catch (UnavailableException)
+        {
+            return false;
+        }
+        catch (Exception ended) when (ended is LeaseNotFoundException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The lease has ended, or the client has.
+        }
+        catch (CoordinationException refusal)
+        {
+            keeper.Telemetry.RevocationRefused(lease, refusal.Error);
+        }
+
+        return true;
+    }
+}
