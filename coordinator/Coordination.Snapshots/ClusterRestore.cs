@@ -43,7 +43,9 @@ public static class ClusterRestore
                     Members = [.. identity.Members.Select(static member => member.Id)],
                 },
                 SnapshotRestore.AppliedIndex);
-            IdentityFile.Write(RealFileSystem.Instance, unfinished, identity);
+            IdentityFile.Write(
+                RealFileSystem.Instance, unfinished,
+                identity with { RestoredRevision = request.RaisesRevisions ? restored.Revision : null });
             if (Directory.Exists(target))
             {
                 Directory.Delete(target);

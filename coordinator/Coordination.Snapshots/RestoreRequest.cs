@@ -20,6 +20,12 @@ public sealed record RestoreRequest(string Path, string DataDirectory, StoredIde
     /// <summary>Gets a value that indicates whether the history is compacted up to the new revision.</summary>
     public bool MarksCompacted { get; init; }
 
+    /// <summary>
+    /// Gets a value that indicates whether the new cluster raises its revision to the clock at its first start, and compacts the history.
+    /// The members decide that together, so they can be restored at different times.
+    /// </summary>
+    public bool RaisesRevisions { get; init; }
+
     /// <summary>Gets the receiver of the number of restored changes.</summary>
     public IProgress<long>? Progress { get; init; }
 }

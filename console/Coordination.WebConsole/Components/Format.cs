@@ -8,7 +8,7 @@ internal static class Format
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB"];
 
     public static string Number(double? number) =>
-        number?.ToString(number < 10 && number != Math.Floor(number.Value) ? "0.0" : "#,0", CultureInfo.InvariantCulture) ?? "–";
+        number?.ToString(number < 10 && number != Math.Floor(number.Value) ? "0.0" : "N0", CultureInfo.InvariantCulture) ?? "–";
 
     public static string Size(double? bytes)
     {

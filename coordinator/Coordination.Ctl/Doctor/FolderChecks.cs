@@ -95,10 +95,10 @@ internal static class FolderChecks
                 Problem.MajorityIsLost, folder,
                 $"These directories have only {present} of {newest.Voters.Count} voters. {folder} has the newest data of them.",
                 "If other members still have their data, start them instead. Otherwise make sure that no member runs, and start this one "
-                + "once with its usual settings and --force-new-cluster. Writes that had not reached it are lost. Then add new members:")
+                + "once with its usual settings and these flags. Writes that had not reached it are lost. Then add new members:")
             with
             {
-                Commands = [$"coordinator --data-dir={ShellWords.Quote(folder)} --force-new-cluster"],
+                Commands = [$"coordinator --data-dir={ShellWords.Quote(folder)} --force-new-cluster --raise-revisions"],
                 Page = LostMajority,
             },
             .. FindNewer(newest, all).Select(newer => Finding.Critical(

@@ -148,13 +148,20 @@ internal static class MemberChecks
     private static IEnumerable<Finding> FindForced(Examination cluster) =>
         from member in cluster.Responding
         where member.Now.Find("coordination_force_new_cluster") > 0
-        select Finding.Warning(
-            Problem.ForceNewClusterIsSet, member.Name,
-            $"{member.Name} was started with --force-new-cluster. Another start with it would remove all other members again.",
-            "Remove the flag from its settings, and restart it. Then add members, one at a time, until the cluster has three or more.") with
-        {
-            Page = LostMajority,
-        };
+        select DescribeForced(member, isAlone: cluster.Responding.Count() == 1) with { Page = LostMajority };
+
+    /// <summary>Earlier releases have neither the flag nor its metric. With new members, another forced start would remove them.</summary>
+    private static Finding DescribeForced(ObservedServer member, bool isAlone) =>
+        isAlone && member.Now.Find("coordination_raise_revisions") == 0
+            ? Finding.Warning(
+                Problem.RevisionsCanRepeat, member.Name,
+                $"{member.Name} was started with --force-new-cluster alone. It can repeat the revisions and fencing tokens of lost writes.",
+                "Add --raise-revisions to its settings, and restart it. Then remove both flags, and restart it again.")
+            : Finding.Warning(
+                Problem.ForceNewClusterIsSet, member.Name,
+                $"{member.Name} was started with --force-new-cluster. Another start with it would remove all other members again.",
+                "Remove this flag and --raise-revisions from its settings, and restart it. Then add members, one at a time, until the "
+                + "cluster has three or more.");
 
     private static IEnumerable<Finding> FindGaps(Examination cluster, int voters)
     {

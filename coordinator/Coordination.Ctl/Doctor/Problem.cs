@@ -40,4 +40,5 @@ internal enum Problem
     DataIsIncomplete,
     MembersAreStopped,
     ForceNewClusterIsSet,
+    RevisionsCanRepeat,
 }

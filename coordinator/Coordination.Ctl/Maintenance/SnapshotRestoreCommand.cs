@@ -33,6 +33,7 @@ internal static class SnapshotRestoreCommand
             .. NodeFlags,
             Flag.Number("bump-revision", "skip this number of revisions, so that clients do not see revisions again"),
             Flag.Switch("mark-compacted", "compact the history up to the new revision; needs --bump-revision"),
+            Flag.Switch("raise-revisions", "continue above all revisions of the old cluster, so that fencing tokens grow"),
             Flag.Switch("skip-hash-check", "accept a file without its hash, such as the database of an etcd"),
         ],
     };
@@ -51,11 +52,17 @@ internal static class SnapshotRestoreCommand
             throw new CommandException(ExitCode.Error, "--bump-revision must be a positive number, and --mark-compacted needs it.");
         }
 
+        if (added > 0 && parsed.Is("raise-revisions"))
+        {
+            throw CommandException.BadArguments("--raise-revisions replaces --bump-revision; give only one of them");
+        }
+
         Restore(ReadRequest(parsed, parsed[0]) with
         {
             SkipsDigest = parsed.Is("skip-hash-check"),
             RevisionsAdded = added,
             MarksCompacted = parsed.Is("mark-compacted"),
+            RaisesRevisions = parsed.Is("raise-revisions"),
         });
         return Task.FromResult(ExitCode.Success);
     }

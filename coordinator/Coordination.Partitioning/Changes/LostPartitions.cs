@@ -12,7 +12,7 @@ namespace Coordination.Partitioning.Changes;
 /// </summary>
 internal sealed class LostPartitions(
     PartitionRegistry registry, PartitionMaps maps, PartitionStores stores, ClusterMembers members, IReplicaRequests replicas,
-    EtcdServiceOptions options, TimeProvider time)
+    RevisionRaise raise, EtcdServiceOptions options, TimeProvider time)
 {
     private readonly MapWait _wait = new(maps, options, time);
 
@@ -69,7 +69,7 @@ internal sealed class LostPartitions(
                 var retired = lost with
                 {
                     Stage = PartitionStage.Retired,
-                    Revision = revision + PartitionRepair.RevisionGap,
+                    Revision = raise.ChooseFloor(revision),
                     Leaving = null,
                 };
                 if (!await registry.TryReplaceAsync(map, retired).ConfigureAwait(false))

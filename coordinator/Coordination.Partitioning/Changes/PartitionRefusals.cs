@@ -75,7 +75,8 @@ internal static class PartitionRefusals
         $"partition {partition} has a leader or a majority of its replicas, so nothing has to be lost; retry");
 
     public static RefusedException NeedsNewCluster() => Refuse(
-        RefusalKind.FailedPrecondition, "partition 0 is on every member; if they have lost their majority, use --force-new-cluster");
+        RefusalKind.FailedPrecondition,
+        "partition 0 is on every member; if they have lost their majority, use --force-new-cluster with --raise-revisions");
 
     public static RefusedException NoReplicaLeft(uint partition) => Refuse(
         RefusalKind.FailedPrecondition,

@@ -19,12 +19,6 @@ namespace Coordination.Partitioning.Changes;
 /// </summary>
 internal sealed partial class PartitionRepair
 {
-    /// <summary>
-    /// The distance to the revisions of the lost partition. Clients may have seen later ones than the last replica has, and a revision must
-    /// not get a second meaning. Watches from earlier revisions end as compacted.
-    /// </summary>
-    public const long RevisionGap = 1_000_000_000;
-
     private const int PartKeysMax = 1000;
     private const long PartBytesMax = 512 * 1024;
 
@@ -32,18 +26,20 @@ internal sealed partial class PartitionRepair
     private readonly PartitionRegistry _registry;
     private readonly PartitionStores _stores;
     private readonly PartitionCreation _creation;
+    private readonly RevisionRaise _raise;
     private readonly string _directory;
     private readonly ILogger _logger;
 
     /// <summary>Deletes the copies of repairs that have ended.</summary>
     public PartitionRepair(
         PartitionHost host, PartitionRegistry registry, PartitionMaps maps, PartitionStores stores, PartitionCreation creation,
-        EtcdServiceOptions options, ILogger<PartitionRepair> logger)
+        RevisionRaise raise, EtcdServiceOptions options, ILogger<PartitionRepair> logger)
     {
         _host = host;
         _registry = registry;
         _stores = stores;
         _creation = creation;
+        _raise = raise;
         _directory = Path.Combine(Path.GetFullPath(options.DataDirectory), "repairs");
         _logger = logger;
         HashSet<string> needed =
@@ -86,7 +82,9 @@ internal sealed partial class PartitionRepair
                 .ConfigureAwait(false);
             var target = _stores.For(entry);
             await CopyAsync(source, partition, target).ConfigureAwait(false);
-            var revision = source.View.Revision + RevisionGap;
+
+            // Clients may have seen later revisions than this replica has. Watches from earlier revisions end as compacted.
+            var revision = _raise.ChooseFloor(source.View.Revision);
             await ApplyAsync(target, new ServeCommand(revision, source.View.Ownership.Delegations)).ConfigureAwait(false);
             LogRepaired(partition, PartitionRefusals.NameOf(entry.Prefix), lost.Id, source.View.KeyCount, revision);
         }

@@ -101,7 +101,7 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
     [LoggerMessage(
         3051, LogLevel.Warning,
         "forcing restart member {Member:x} as the only member of cluster {Cluster:x}, with its own data; start it without "
-        + "--force-new-cluster the next time, and add new members")]
+        + "--force-new-cluster and --raise-revisions the next time, and add new members")]
     private partial void LogForced(ulong member, ulong cluster);
 
     [LoggerMessage(

@@ -19,6 +19,7 @@ public static class IdentityFile
     private const string Format = "2";
     private const string FormatOfJoined = "3";
     private const string FormatWithWitness = "4";
+    private const string FormatOfRestored = "5";
     private const string FormatOfOneMember = "1";
     private const string ClusterField = "cluster-id ";
     private const string MemberField = "member-id ";
@@ -26,6 +27,7 @@ public static class IdentityFile
     private const string InitialField = "initial-member ";
     private const string WitnessField = "initial-witness ";
     private const string JoinedLine = "joined";
+    private const string RestoredField = "restored-revision ";
     private const string ChecksumField = "sha256 ";
     private const int LinesMin = 6;
     private const int LengthMax = 64 * 1024;
@@ -67,12 +69,18 @@ public static class IdentityFile
     internal static string Serialize(StoredIdentity identity)
     {
         var content = new StringBuilder();
-        var format = identity.Members.Any(static member => member.IsWitness) ? FormatWithWitness
+        var format = identity.RestoredRevision is not null ? FormatOfRestored
+            : identity.Members.Any(static member => member.IsWitness) ? FormatWithWitness
             : identity.HasJoined ? FormatOfJoined
             : Format;
         content.Append(CultureInfo.InvariantCulture, $"{Title}{format}\n{ClusterField}{identity.ClusterId:x16}\n");
         content.Append(CultureInfo.InvariantCulture, $"{MemberField}{identity.MemberId:x16}\n");
         content.Append(identity.HasJoined ? $"{JoinedLine}\n" : string.Empty);
+        if (identity.RestoredRevision is { } restored)
+        {
+            content.Append(CultureInfo.InvariantCulture, $"{RestoredField}{restored:x16}\n");
+        }
+
         foreach (var member in identity.Members)
         {
             content.Append(member.IsWitness ? WitnessField : InitialField);
@@ -87,11 +95,11 @@ public static class IdentityFile
     {
         var lines = text.Split('\n');
         var format = lines[0].StartsWith(Title, StringComparison.Ordinal) ? lines[0][Title.Length..] : string.Empty;
-        if (format.Length > 0 && format is not (Format or FormatOfJoined or FormatWithWitness or FormatOfOneMember))
+        if (format.Length > 0 && format is not (Format or FormatOfJoined or FormatWithWitness or FormatOfRestored or FormatOfOneMember))
         {
             throw new DataDirectoryException(
                 $"{path}: the data directory has format {format}, and this version knows formats {FormatOfOneMember} to "
-                + $"{FormatWithWitness} only; run the version that wrote it, or give another --data-dir.");
+                + $"{FormatOfRestored} only; run the version that wrote it, or give another --data-dir.");
         }
 
         var end = text.LastIndexOf(ChecksumField, StringComparison.Ordinal);
@@ -99,17 +107,23 @@ public static class IdentityFile
         if (isWhole && TryReadId(lines[1], ClusterField, out var cluster) && TryReadId(lines[2], MemberField, out var member))
         {
             var rest = lines[3..^2];
+            var restored = 0UL;
             var members = (format, rest) switch
             {
                 (FormatOfJoined or FormatWithWitness, [JoinedLine, .. var others]) => ReadMembers(others),
                 (FormatWithWitness, _) => ReadMembers(rest),
+                (FormatOfRestored, [var line, .. var others]) when TryReadId(line, RestoredField, out restored) => ReadMembers(others),
                 (Format, _) => ReadMembers(rest),
                 (FormatOfOneMember, _) => ReadOnlyMember(member, rest),
                 _ => null,
             };
             if (members is not null && members.Any(other => other.Id == member))
             {
-                return new StoredIdentity(cluster, member, members) { HasJoined = rest[0] == JoinedLine };
+                return new StoredIdentity(cluster, member, members)
+                {
+                    HasJoined = rest[0] == JoinedLine,
+                    RestoredRevision = format == FormatOfRestored ? (long)restored : null,
+                };
             }
         }
 

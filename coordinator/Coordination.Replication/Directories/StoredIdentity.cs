@@ -20,4 +20,9 @@ public sealed record StoredIdentity(ulong ClusterId, ulong MemberId, IReadOnlyLi
     /// other members.
     /// </summary>
     public bool HasJoined { get; init; }
+
+    /// <summary>
+    /// Gets the revision of a restored state that the cluster has to raise before this member serves clients; null if there is none.
+    /// </summary>
+    public long? RestoredRevision { get; init; }
 }

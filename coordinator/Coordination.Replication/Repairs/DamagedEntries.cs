@@ -59,7 +59,7 @@ public static class DamagedEntries
                 _ => throw new DataDirectoryException(
                     $"Entry {entry} is intact on this member, so it must not be skipped anywhere. Keep the data of this member, and "
                     + "replace the members that cannot apply the entry. If the cluster has no leader, first start this member with "
-                    + "--force-new-cluster."),
+                    + "--force-new-cluster and --raise-revisions."),
             });
         }
 

@@ -71,7 +71,8 @@ internal sealed partial class SkippedEntryCheck(
                     throw new NodeStartException(
                         $"This member skips the damaged entry {question.Entry}, but member '{question.Member.Name}' has applied it. So "
                         + "only the data of this member are damaged. Remove it from the cluster, and add it again with an empty data "
-                        + $"directory. If the cluster has no leader, first start '{question.Member.Name}' with --force-new-cluster.");
+                        + $"directory. If the cluster has no leader, first start '{question.Member.Name}' with --force-new-cluster and "
+                        + "--raise-revisions.");
                 case (_, string failure):
                     problem = failure;
                     break;
@@ -114,8 +115,8 @@ internal sealed partial class SkippedEntryCheck(
     [LoggerMessage(
         EventId = 5015, Level = LogLevel.Warning,
         Message = "this member starts when all members skip the same damaged entries. Missing: {Problems}. Run coordctl damaged-entries "
-            + "with the same --skip on these members, and start them. If one is lost, start this member with --force-new-cluster. To go "
-            + "back, stop this member, and delete {DataDirectory}/skipped-entries")]
+            + "with the same --skip on these members, and start them. If one is lost, start this member with --force-new-cluster and "
+            + "--raise-revisions. To go back, stop this member, and delete {DataDirectory}/skipped-entries")]
     private partial void LogWaiting(string problems, string dataDirectory);
 
     private sealed record Question(EntryPosition Entry, ClusterMember Member);

@@ -41,6 +41,10 @@ internal static class ClusteringSettings
             static (node, value) => node with { ForceNewCluster = value },
             "Continue with the data of this member as a cluster of one member, after a majority was lost for good. For one start only."),
         Section.Option(
+            "raise-revisions", SettingForms.Boolean, static node => node.RaiseRevisions,
+            static (node, value) => node with { RaiseRevisions = value },
+            "With --force-new-cluster: continue above all revisions that lost writes can have had, so that fencing tokens grow."),
+        Section.Option(
             "max-learners", SettingForms.Int32(1, int.MaxValue), static node => node.LearnersMax,
             static (node, value) => node with { LearnersMax = value },
             "Maximum number of members without a vote."),

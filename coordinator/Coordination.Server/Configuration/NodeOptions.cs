@@ -152,6 +152,12 @@ public sealed record NodeOptions
     public bool ForceNewCluster { get; init; }
 
     /// <summary>
+    /// Gets a value that indicates whether a start with <see cref="ForceNewCluster"/> continues above all revisions that lost writes can
+    /// have had, so that fencing tokens grow. This compacts the history.
+    /// </summary>
+    public bool RaiseRevisions { get; init; }
+
+    /// <summary>
     /// Gets a value that indicates whether a node with other members runs an Orleans silo. The default is true. An application that has a
     /// silo sets it to false, because a process must not have two.
     /// </summary>

@@ -111,8 +111,9 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
 
             // A single member waits only until it has applied its own log.
             progress?.Report(member.Identity.Members.Count > 1 ? StartPhase.Joining : StartPhase.Recovering);
-            await StartStep.RunAsync(
-                stop => AwaitReadAsync(member, store, stop), Task.WhenAny(store.Failed, peers.Removed).Unwrap(), cancellationToken);
+            var ended = Task.WhenAny(store.Failed, peers.Removed).Unwrap();
+            await StartStep.RunAsync(stop => AwaitReadAsync(member, store, stop), ended, cancellationToken);
+            await StartStep.RunAsync(stop => RevisionStart.RunAsync(member, store, stop), ended, cancellationToken);
             return new NodeFoundation(member, network, store, peers);
         }
         catch

@@ -149,6 +149,7 @@ internal static class NodeServices
         services.AddSingleton<PartitionRemoval>();
         services.AddSingleton<PartitionJoin>();
         services.AddSingleton<PartitionRepair>();
+        services.AddSingleton<RevisionRaise>();
         services.AddSingleton<GroupChange>();
         services.AddSingleton<PartitionKeeper>();
         services.AddSingleton<PartitionMover>();

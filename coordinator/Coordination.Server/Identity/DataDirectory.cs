@@ -1,4 +1,5 @@
 using Coordination.Replication.Directories;
+using Coordination.Server.Cluster;
 using Coordination.Storage.Files;
 
 namespace Coordination.Server.Identity;
@@ -42,6 +43,7 @@ internal sealed class DataDirectory : IDisposable
     /// <exception cref="NodeStartException">The directory cannot be used; the message says why.</exception>
     public static DataDirectory Open(NodeOptions options)
     {
+        RevisionStart.Check(options);
         var path = System.IO.Path.GetFullPath(options.DataDirectory);
         IDisposable? held = null;
         try
@@ -85,6 +87,22 @@ internal sealed class DataDirectory : IDisposable
     {
         IdentityFile.Write(RealFileSystem.Instance, Path, identity);
         _identity = identity;
+    }
+
+    /// <summary>Stores that the revision of the restored state has been raised.</summary>
+    /// <exception cref="NodeStartException">The directory cannot be written.</exception>
+    public void FinishRestore()
+    {
+        try
+        {
+            Join(Identity with { RestoredRevision = null });
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new NodeStartException(
+                $"The data directory {Path} cannot be written: {exception.Message.TrimEnd('.')}. Correct that, and start again.",
+                exception);
+        }
     }
 
     /// <inheritdoc/>

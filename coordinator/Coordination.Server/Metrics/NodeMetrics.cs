@@ -85,6 +85,8 @@ internal sealed class NodeMetrics
         Gauge(
             "coordination_force_new_cluster", "Whether the member was started with --force-new-cluster.",
             () => options.ForceNewCluster ? 1 : 0);
+        Gauge(
+            "coordination_raise_revisions", "Whether the member was started with --raise-revisions.", () => options.RaiseRevisions ? 1 : 0);
     }
 
     private void ObserveConsensus(PartitionHost store)

@@ -25,4 +25,5 @@ internal enum CommandKind : byte
     RevocationsFinished = 20,
     RetireWithKeys = 21,
     Join = 22,
+    RaiseRevision = 23,
 }

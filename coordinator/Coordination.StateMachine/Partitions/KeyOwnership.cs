@@ -40,6 +40,7 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
         RetireWithKeysCommand retire => Retire(retire.BytesMax),
         AdoptPrefixCommand adopt => Adopt(adopt),
         JoinCommand join => Join(join),
+        RaiseRevisionCommand raise => Raise(raise),
         _ => throw new InvariantViolationException($"A {command.GetType().Name} cannot be applied."),
     };
 
@@ -182,17 +183,19 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
             return isRepeated ? ApplyResult.Done(null) : ApplyResult.Refused(ApplyError.WrongPartition);
         }
 
-        if (command.Revision < Math.Max(Received.LastRevision, writer.Revision))
+        if (command.Revision < Math.Max(Received.LastRevision, 1))
         {
             return ApplyResult.Refused(ApplyError.FutureRevision);
         }
 
-        writer.SkipTo(command.Revision);
-        writer.CompactRevision = command.Revision;
+        // The revision may have been raised while the keys were received.
+        var revision = Math.Max(command.Revision, writer.Revision);
+        writer.SkipTo(revision);
+        writer.CompactRevision = revision;
 
         // Received keys have one version each and no deletions, so a compaction is unnecessary.
-        compactor.RemovedRevision = command.Revision;
-        Set(Ownership with { Phase = PartitionPhase.Serving, ServedRevision = command.Revision, Delegations = Sorted(command.Inner) });
+        compactor.RemovedRevision = revision;
+        Set(Ownership with { Phase = PartitionPhase.Serving, ServedRevision = revision, Delegations = Sorted(command.Inner) });
         return ApplyResult.Done(null);
     }
 
@@ -284,6 +287,23 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
             Adoptions = Ownership.Adoptions + 1,
         });
         return ApplyResult.Done(null) with { Adopted = adopted };
+    }
+
+    private ApplyResult Raise(RaiseRevisionCommand command)
+    {
+        if (Ownership.Phase == PartitionPhase.Retired || writer.CompactRevision > command.From)
+        {
+            return ApplyResult.Done(null);
+        }
+
+        writer.SkipTo(Math.Max(writer.Revision, command.Revision));
+        if (Ownership.Phase == PartitionPhase.Serving)
+        {
+            writer.CompactRevision = writer.Revision;
+            OnCompacted();
+        }
+
+        return ApplyResult.Done(null);
     }
 
     /// <summary>Splits the delegations into those inside a prefix and the rest.</summary>

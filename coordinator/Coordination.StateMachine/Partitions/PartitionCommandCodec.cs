@@ -54,6 +54,11 @@ internal static class PartitionCommandCodec
                 writer.WriteInt64(join.Revision);
                 Write(ref writer, join.Keys);
                 break;
+            case RaiseRevisionCommand raise:
+                writer.WriteByte((byte)CommandKind.RaiseRevision);
+                writer.WriteInt64(raise.From);
+                writer.WriteInt64(raise.Revision);
+                break;
             default:
                 throw new ArgumentException($"{command.GetType().Name} has no encoding.", nameof(command));
         }
@@ -70,6 +75,7 @@ internal static class PartitionCommandCodec
             reader.ReadBytes().ToArray(), reader.ReadUInt32(), reader.ReadInt64(), DelegationCodec.Read(ref reader)),
         CommandKind.RetireWithKeys => new RetireWithKeysCommand(reader.ReadInt64()),
         CommandKind.Join => new JoinCommand(reader.ReadBytes().ToArray(), reader.ReadUInt32(), reader.ReadInt64(), ReadKeys(ref reader)),
+        CommandKind.RaiseRevision => new RaiseRevisionCommand(reader.ReadInt64(), reader.ReadInt64()),
         _ => throw new FormatException($"There is no command of kind {(byte)kind} about partitions."),
     };
 

@@ -214,6 +214,7 @@ public sealed partial class RepairTests : IAsyncDisposable
             case Problem.ForceNewClusterIsSet:
                 await servers.Stop(member, Cancellation);
                 _patient.Flags[member].Remove("--force-new-cluster");
+                Assert.True(_patient.Flags[member].Remove("--raise-revisions"), "The advice must keep fencing tokens growing.");
                 await servers.Restart(member, Cancellation);
                 break;
             case Problem.CoordinatorRefusesWrites or Problem.CoordinatorStoreIsNearlyFull:

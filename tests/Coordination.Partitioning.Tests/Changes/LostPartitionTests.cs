@@ -28,12 +28,13 @@ public sealed class LostPartitionTests
         await Assert.ThrowsAsync<RpcException>(() => client.PutAsync("b/last"));
         var logged = await replica.FindLogEndAsync() == end ? "" : " b/last";
         var lease = await client.GrantAsync(1000);
+        var clock = ReadClock();
         var repaired = await asked.RepairAsync(1);
 
         Assert.Equal(2u, repaired.Id);
         Assert.Equal($"b/1 b/2{logged} b/leased", await asked.KeysAsync("b/", "b0"));
         Assert.Equal("value", (await client.RangeAsync("b/1")).Kvs[0].Value.ToStringUtf8());
-        Assert.True((await client.PutAsync("b/3", lease: lease)).Header.Revision > 1_000_000_000);
+        Assert.InRange((await client.PutAsync("b/3", lease: lease)).Header.Revision, clock, ReadClock());
         Assert.Null(cluster[last].Foundation.Store.Find(1));
 
         // Both lost members have a majority of the old group, and all its data.
@@ -115,8 +116,9 @@ public sealed class LostPartitionTests
         (var last, var lost) = await LoseMajorityAsync(cluster);
         var client = new PartitionClient(cluster.Channel(last));
 
+        var clock = ReadClock();
         await BusyCluster.DropAsync(client, 1, force: true);
-        await client.TxnAsync(Put("a"), Put("b/new"));
+        Assert.InRange((await client.TxnAsync(Put("a"), Put("b/new"))).Header.Revision, clock, ReadClock());
         await Task.WhenAll(lost.Select(cluster.StartAsync));
 
         foreach (var name in lost)
@@ -140,6 +142,9 @@ public sealed class LostPartitionTests
         await AssertRefusedAsync(StatusCode.FailedPrecondition, Reason, () => client.DropAsync(1, force: true));
         Assert.Equal("b/1", await client.KeysAsync("b/", "b0"));
     }
+
+    /// <summary>Returns the microseconds since 1970. A later restore continues there, so revisions must not be ahead of them.</summary>
+    private static long ReadClock() => (long)(TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds;
 
     /// <summary>Creates partition 1 with keys, and stops two of its three members.</summary>
     private static async Task<(string Last, string[] Lost)> LoseMajorityAsync(EmbeddedCluster cluster, int more = 0)

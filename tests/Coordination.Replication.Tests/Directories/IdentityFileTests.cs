@@ -124,13 +124,31 @@ public sealed class IdentityFileTests : IDisposable
     }
 
     [Fact]
+    public void Restored_member_has_format_5_with_its_revision()
+    {
+        IdentityFile.Write(RealFileSystem.Instance, _folder, Sample with { RestoredRevision = 300 });
+
+        Assert.StartsWith(
+            """
+            coordination data directory, format 5
+            cluster-id cdf818194e3a8c32
+            member-id 8e9e05c52164694d
+            restored-revision 000000000000012c
+            initial-member 0000000000000011 n2
+            """,
+            File.ReadAllText(FilePath), StringComparison.Ordinal);
+        var read = IdentityFile.Find(RealFileSystem.Instance, _folder)!;
+        Assert.Equal((300, 2, false), (read.RestoredRevision, read.Members.Count, read.HasJoined));
+    }
+
+    [Fact]
     public void Another_format_is_refused_with_what_to_do()
     {
-        File.WriteAllText(FilePath, "coordination data directory, format 5\nwhatever\n");
+        File.WriteAllText(FilePath, "coordination data directory, format 6\nwhatever\n");
 
         var refusal = Assert.Throws<DataDirectoryException>(() => IdentityFile.Find(RealFileSystem.Instance, _folder));
 
-        Assert.Contains("has format 5, and this version knows formats 1 to 4 only", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("has format 6, and this version knows formats 1 to 5 only", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

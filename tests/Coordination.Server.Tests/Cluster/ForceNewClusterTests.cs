@@ -32,10 +32,49 @@ public sealed class ForceNewClusterTests
         Assert.Equal([cluster[last].MemberId], cluster[last].Foundation.Store.Default.GetMembers().Voters);
     }
 
-    private static async Task PutAsync(EmbeddedCluster cluster, string asked, string key)
+    [Fact]
+    public async Task Raised_revisions_are_above_those_of_lost_writes_in_all_partitions()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await cluster.UntilAllAnswerAsync("n1");
+        var partitions = new PartitionClient(cluster.Channel("n1"));
+        var holder = (await partitions.CreateAsync("lost/", 1)).Replicas.Single().MemberName;
+        var last = cluster.Names.First(name => name != holder);
+        await cluster.ReplicaAsync(last, (await partitions.CreateAsync("kept/", 3)).Id);
+        await PutAsync(cluster, last, "kept/a");
+        await cluster.StopAsync(last);
+        string[] keys = ["first", "kept/b", "lost/b"];
+        var seen = 0L;
+        foreach (var key in Enumerable.Repeat(keys, 10).SelectMany(static round => round))
+        {
+            seen = Math.Max(seen, await PutAsync(cluster, holder, key));
+        }
+
+        foreach (var name in cluster.Names.Where(name => name != last))
+        {
+            await cluster.StopAsync(name);
+        }
+
+        cluster.Configure = static options => options with { RaiseRevisions = true };
+        await cluster.StartAloneAsync(last);
+
+        foreach (var key in keys)
+        {
+            Assert.InRange(await PutAsync(cluster, last, key), seen + 1, 1L << 53);
+        }
+
+        Assert.Equal(["first", "kept/a", "kept/b", "lost/b"], await ReadKeysAsync(cluster, last));
+        await cluster.StopAsync(last);
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => cluster.StartAsync(last));
+        Assert.StartsWith("--raise-revisions works only with --force-new-cluster", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<long> PutAsync(EmbeddedCluster cluster, string asked, string key)
     {
         var request = new PutRequest { Key = ByteString.CopyFromUtf8(key) };
-        await new KV.KVClient(cluster.Channel(asked)).PutAsync(request, deadline: DateTime.UtcNow.AddSeconds(20), cancellationToken: Token);
+        var response = await new KV.KVClient(cluster.Channel(asked))
+            .PutAsync(request, deadline: DateTime.UtcNow.AddSeconds(20), cancellationToken: Token);
+        return response.Header.Revision;
     }
 
     private static async Task<IEnumerable<string>> ReadKeysAsync(EmbeddedCluster cluster, string asked)

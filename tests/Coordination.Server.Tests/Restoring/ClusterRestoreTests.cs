@@ -1,3 +1,4 @@
+using Coordination.EmbeddedNodes;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication.Directories;
 using Coordination.Snapshots;
@@ -58,6 +59,37 @@ public sealed class ClusterRestoreTests : IDisposable
         using var channel = GrpcChannel.ForAddress(restored.ClientUrl);
         Assert.Equal(1003, (await PutAsync(channel, "a", "2")).Header.Revision);
         Assert.Equal(1002, (await HashAsync(channel)).CompactRevision);
+    }
+
+    [Fact]
+    public async Task Members_raise_the_revision_once_even_if_one_is_restored_much_later()
+    {
+        await SaveOneKeyAsync();
+        await using var cluster = EmbeddedCluster.NotStarted();
+        var members = cluster.Names.ToDictionary(static name => name, IReadOnlyList<Uri> (name) => [cluster.PeerUrl(name)]);
+        Task RestoreAsync(string name)
+        {
+            var identity = InitialCluster.IdentityOf(name, members, NodeOptions.Default.InitialClusterToken);
+            ClusterRestore.Run(new RestoreRequest(Snapshot, cluster.GetDataDirectory(name), identity) { RaisesRevisions = true });
+            return cluster.StartAsync(name);
+        }
+
+        var clock = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() * 1000;
+        await Task.WhenAll(RestoreAsync("n1"), RestoreAsync("n2"));
+        var written = (await PutAsync(cluster.Channel("n1"), "a", "2")).Header.Revision;
+        await RestoreAsync("n3");
+        await cluster.StopAsync("n1");
+        await cluster.StartAsync("n1");
+
+        Assert.InRange(written, clock, 1L << 53);
+        var hashes = await Task.WhenAll(cluster.Names.Select(async name =>
+        {
+            Assert.Equal("a", await new PartitionClient(cluster.Channel(name)).KeysAsync("a", "b"));
+            Assert.Null(cluster[name].Foundation.Directory.Identity.RestoredRevision);
+            var hash = await HashAsync(cluster.Channel(name));
+            return (hash.Hash, hash.Header.Revision, hash.CompactRevision);
+        }));
+        Assert.Equal((hashes[0].Hash, written, written - 1), Assert.Single(hashes.Distinct()));
     }
 
     [Fact]

@@ -7,9 +7,9 @@ namespace Coordination.Ctl.Backups.Restoring;
 /// <summary>The command <c>backup restore</c>.</summary>
 internal static class BackupRestoreCommand
 {
-    /// <summary>Clients and fencing tokens of the old cluster can have revisions after those of the backup.</summary>
+    /// <summary>Without it, revisions continue at the clock: clients and fencing tokens can have later ones than the backup.</summary>
     public static readonly Flag BumpRevision = Flag.Number(
-        "bump-revision", "skip this number of revisions, and compact the history; 0 keeps both", 1_000_000_000);
+        "bump-revision", "skip this number of revisions, and compact the history; 0 keeps both [default: up to the clock]");
 
     public static readonly Command Command = new("restore", "Creates the data directory of a member of a new cluster", RunAsync)
     {
@@ -23,11 +23,21 @@ internal static class BackupRestoreCommand
     /// <exception cref="CommandException">A setting is invalid.</exception>
     public static RestoreRequest ReadRequest(ParsedArguments parsed)
     {
-        var added = parsed.Number(BumpRevision.Name);
-        return added is >= 0 and <= long.MaxValue / 2
-            ? SnapshotRestoreCommand.ReadRequest(parsed, snapshot: "") with { RevisionsAdded = added, MarksCompacted = added > 0 }
-            : throw CommandException.BadArguments($"--{BumpRevision.Name} must be between 0 and {long.MaxValue / 2}");
+        var added = FindRevisionsAdded(parsed);
+        return SnapshotRestoreCommand.ReadRequest(parsed, snapshot: "") with
+        {
+            RevisionsAdded = added ?? 0,
+            MarksCompacted = added > 0,
+            RaisesRevisions = added is null,
+        };
     }
+
+    /// <summary>Returns the value of <see cref="BumpRevision"/>; null if it is not given.</summary>
+    /// <exception cref="CommandException">The value is invalid.</exception>
+    public static long? FindRevisionsAdded(ParsedArguments parsed) =>
+        !parsed.Has(BumpRevision.Name) ? null
+        : parsed.Number(BumpRevision.Name) is >= 0 and <= long.MaxValue / 2 and var added ? added
+        : throw CommandException.BadArguments($"--{BumpRevision.Name} must be between 0 and {long.MaxValue / 2}");
 
     private static async Task<int> RunAsync(Invocation invocation)
     {
