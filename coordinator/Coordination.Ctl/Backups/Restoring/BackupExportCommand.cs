@@ -1,4 +1,6 @@
 using Coordination.Ctl.CommandLine;
+using Coordination.Replication.Repairs;
+using Coordination.Snapshots;
 
 namespace Coordination.Ctl.Backups.Restoring;
 
@@ -9,7 +11,7 @@ internal static class BackupExportCommand
     {
         Arguments = "<place> <filename>",
         ArgumentsMax = 2,
-        Flags = RestorePoint.Flags,
+        Flags = [.. RestorePoint.Flags, BackupRestoreCommand.BumpRevision],
     };
 
     private static async Task<int> RunAsync(Invocation invocation)
@@ -22,9 +24,21 @@ internal static class BackupExportCommand
             throw CommandException.BadArguments($"{path} exists already; name a new file");
         }
 
+        var added = BackupRestoreCommand.FindRevisionsAdded(parsed);
         using var point = await RestorePoint.FindAsync(parsed);
-        File.Move(await point.WriteSnapshotAsync(), path);
+        using var scratch = new ScratchFolder();
+        var snapshot = await point.WriteSnapshotAsync();
+        File.Move(added == 0 ? snapshot : Raise(snapshot, added, scratch), path);
         invocation.Output.Line($"Wrote the state of {point.Time} to {path}.");
         return ExitCode.Success;
+    }
+
+    /// <summary>Returns the path of a copy that has the new revision already, because etcd does not raise it at its start.</summary>
+    private static string Raise(string snapshot, long? added, ScratchFolder scratch)
+    {
+        var path = scratch.NewPath();
+        RaisedSnapshot.Write(
+            snapshot, scratch.NewPath(), path, known => (known + added) ?? RevisionFloor.After(known, TimeProvider.System.GetUtcNow()));
+        return path;
     }
 }

@@ -18,8 +18,24 @@ public sealed class FencingTokenTests
         var first = await WriteAsync(site.Restore());
         var second = await WriteAsync(site.Restore());
         Assert.InRange(second, first + 1, 1L << 53);
-        Assert.InRange(await WriteAsync(RestoreSnapshotAsync(site)), second + 1, 1L << 53);
+        Assert.InRange(await WriteAsync(RestoreSnapshotAsync(site, ServerKind.Coordinator, "--raise-revisions")), second + 1, 1L << 53);
         Assert.InRange(await WriteAsync(site.Restore("--bump-revision=1000")), saved + 1001, saved + 1010);
+    }
+
+    [Theory]
+    [InlineData(ServerKind.Coordinator)]
+    [InlineData(ServerKind.Etcd)]
+    public async Task Exported_snapshot_continues_above_writes_that_it_lacks(ServerKind kind)
+    {
+        await using var site = await BackupSite.Start();
+        await site.Put("a", "saved");
+        await site.Run("save");
+        await site.Put("lost", "1");
+        var lost = (await site.Put("lost", "2")).Revision;
+
+        await site.Run("export", site.PathOf("snapshot.db"));
+
+        Assert.InRange(await WriteAsync(RestoreSnapshotAsync(site, kind)), lost + 1, 1L << 53);
     }
 
     /// <summary>Returns the revision of a write to a restored cluster, and stops the cluster.</summary>
@@ -31,14 +47,18 @@ public sealed class FencingTokenTests
         return (await client.KeyValues.PutAsync("b", "new", cancellationToken: Cancelled)).Revision;
     }
 
-    private static async Task<ServerCluster> RestoreSnapshotAsync(BackupSite site)
+    private static async Task<ServerCluster> RestoreSnapshotAsync(BackupSite site, ServerKind kind, params string[] flags)
     {
         var data = $"--data-dir={site.PathOf("from-snapshot")}";
-        var cluster = new ServerCluster(ServerCommand.Coordinator, size: 1) { FlagsOf = _ => [data] };
+        var cluster = new ServerCluster(await ServerCommand.Find(kind, Cancelled), size: 1) { FlagsOf = _ => [data] };
         var peer = cluster.Ports[0].PeerUrl.GetLeftPart(UriPartial.Authority);
-        await CtlProgram.Run(
-            cluster.Url, "snapshot", "restore", site.PathOf("snapshot.db"), "--raise-revisions", data, "--name=m0",
-            $"--initial-cluster=m0={peer}", $"--initial-advertise-peer-urls={peer}");
+        var run = await CtlProgram.Try(
+            kind == ServerKind.Etcd ? await CtlProgram.EtcdctlPath() : CtlProgram.Path, cluster.Url,
+            [
+                "snapshot", "restore", site.PathOf("snapshot.db"), data, "--name=m0", $"--initial-cluster=m0={peer}",
+                $"--initial-advertise-peer-urls={peer}", .. flags,
+            ]);
+        Assert.True(run.ExitCode == 0, run.Errors);
         await cluster.StartAll(Cancelled);
         return cluster;
     }
