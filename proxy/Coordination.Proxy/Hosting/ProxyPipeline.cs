@@ -15,6 +15,7 @@ internal static class ProxyPipeline
             limited.Use(limited.ApplicationServices.GetRequiredService<Mirroring>().InvokeAsync);
         });
         proxy.UseSessionAffinity();
+        proxy.Use(new SignInAffinity().InvokeAsync);
 
         // Everything below runs once for each attempt.
         proxy.Use(proxy.ApplicationServices.GetRequiredService<RetryMiddleware>().InvokeAsync);

@@ -11,7 +11,9 @@ internal sealed class HedgeSelection(ServiceBalancer balancer, InstanceGuard gua
         var proxied = context.GetReverseProxyFeature();
         if (ClusterPolicy.Of(proxied.Cluster.Config).Hedge is not null)
         {
-            UpstreamCall.Of(context).Hedged = proxied.AvailableDestinations.Count > 1 && IsRead(context)
+            // Only one instance knows a client's sign-in.
+            var call = UpstreamCall.Of(context);
+            call.Hedged = call.SignIn is null && proxied.AvailableDestinations.Count > 1 && IsRead(context)
                 ? new HedgedRequest(context, proxied.AvailableDestinations, balancer, guard, budgets.Of(proxied.Route.Cluster!))
                 : null;
         }

@@ -9,6 +9,9 @@ internal sealed class UpstreamCall
     /// <summary>Gets the mirrored copy; null for none.</summary>
     public MirroredRequest? Mirrored { get; init; }
 
+    /// <summary>Gets or sets the client's private connection; null if the request uses the shared ones.</summary>
+    public SignIn? SignIn { get; set; }
+
     /// <summary>Gets or sets the count of the pending request at its instance; null if pending requests are not limited.</summary>
     public InstanceSlot? Slot { get; set; }
 

@@ -5,8 +5,8 @@ using Yarp.ReverseProxy.Model;
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Wraps YARP's forwarder to add hedging, mirroring and the original spelling of the path. Other requests are offered to the direct
-/// forwarder first, if it is enabled. Any thread.
+/// Wraps YARP's forwarder to add hedging, mirroring, sign-ins and the original spelling of the path. Other requests are offered to the
+/// direct forwarder first, if it is enabled. Any thread.
 /// </summary>
 internal sealed class UpstreamForwarder(IHttpForwarder forwarder, DirectForwarder? direct, Hedging hedging, OutlierEjection outliers)
     : IHttpForwarder
@@ -28,7 +28,7 @@ internal sealed class UpstreamForwarder(IHttpForwarder forwarder, DirectForwarde
     {
         var isGrpc = GrpcReset.Install(context);
         var proxied = context.Features.Get<IReverseProxyFeature>();
-        if (context.Features.Get<UpstreamCall>() is { } call and not { Mirrored: null, Hedged: null })
+        if (context.Features.Get<UpstreamCall>() is { } call and not { Mirrored: null, Hedged: null, SignIn: null })
         {
             httpClient = new Client(httpClient, context, hedging, call);
         }
@@ -53,6 +53,7 @@ internal sealed class UpstreamForwarder(IHttpForwarder forwarder, DirectForwarde
         public override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             call.Mirrored?.Begin(request);
+            call.SignIn?.Attach(request, context.GetReverseProxyFeature().ProxiedDestination);
             return call.Hedged is { } hedged
                 ? hedging.SendAsync(hedged, context, client, request, cancellationToken)
                 : client.SendAsync(request, cancellationToken);

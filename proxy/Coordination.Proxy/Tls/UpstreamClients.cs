@@ -40,8 +40,25 @@ internal sealed class UpstreamClients(
     }
 
     /// <inheritdoc/>
-    protected override HttpMessageHandler WrapHandler(ForwarderHttpClientContext context, HttpMessageHandler handler) =>
-        new AttemptTracingHandler(handler, context.ClusterId);
+    protected override HttpMessageHandler WrapHandler(ForwarderHttpClientContext context, HttpMessageHandler handler)
+    {
+        // Without the old client, which would otherwise never be collected.
+        var settings = new ForwarderHttpClientContext
+        {
+            ClusterId = context.ClusterId,
+            NewConfig = context.NewConfig,
+            NewMetadata = context.NewMetadata,
+        };
+        return new AttemptTracingHandler(new SignInHandler(handler, () => CreatePrivateHandler(settings)), context.ClusterId);
+    }
+
+    private SocketsHttpHandler CreatePrivateHandler(ForwarderHttpClientContext context)
+    {
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false };
+        ConfigureHandler(context, handler);
+        handler.MaxConnectionsPerServer = 1;
+        return handler;
+    }
 
     private static string? ServerNameOf(IReadOnlyDictionary<string, string>? metadata) => ClusterPolicy.Of(metadata).TlsName;
 
