@@ -2,9 +2,7 @@ using System.Security.Cryptography;
 using Coordination.Programs;
 using Coordination.Protocol.Etcd;
 using Coordination.StateMachine;
-using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Apply;
-using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc.Index;
 using Coordination.Storage.State;
 using Google.Protobuf;
@@ -12,24 +10,23 @@ using Google.Protobuf;
 namespace Coordination.Snapshots;
 
 /// <summary>
-/// A snapshot that was restored into an empty store and opened as a member opens it. Tools use it to compare a snapshot with its cluster,
+/// A snapshot that was restored into an empty store and is read as a member reads it. Tools use it to compare a snapshot with its cluster,
 /// and to add later changes to it. The keys are in memory, the values on disk. Not thread-safe.
 /// </summary>
 public sealed class RestoredStore : IDisposable
 {
     private const long CachedValueBytesMax = 1 << 20;
-    private const long UncommittedBytesMax = 1 << 20;
     private const int PageKeysMax = 1000;
     private const long PageBytesMax = 1 << 20;
 
     private readonly RocksDbStateStore _store;
-    private readonly PartitionState _state;
-    private long _uncommittedBytes;
+    private readonly bool _keepsCreateRevisions;
+    private PartitionState? _state;
 
-    private RestoredStore(RocksDbStateStore store)
+    private RestoredStore(RocksDbStateStore store, bool keepsCreateRevisions)
     {
         _store = store;
-        _state = new PartitionState(store, CachedValueBytesMax);
+        _keepsCreateRevisions = keepsCreateRevisions;
     }
 
     /// <summary>Gets the current revision.</summary>
@@ -41,14 +38,9 @@ public sealed class RestoredStore : IDisposable
     /// <summary>Gets the number of existing keys.</summary>
     public long KeyCount => View.KeyCount;
 
-    private StateMachine.Mvcc.StoreView View
-    {
-        get
-        {
-            CommitAbove(0);
-            return _state.View;
-        }
-    }
+    private PartitionState State => _state ??= new PartitionState(_store, CachedValueBytesMax);
+
+    private StateMachine.Mvcc.StoreView View => State.View;
 
     /// <summary>Verifies the digest of a snapshot, and restores it.</summary>
     /// <param name="snapshot">The file.</param>
@@ -62,7 +54,9 @@ public sealed class RestoredStore : IDisposable
         try
         {
             SnapshotRestore.Run(file.Content, store, progress: progress);
-            return new RestoredStore(store);
+            var keepsCreateRevisions = file.Content.Read(SnapshotBuckets.Metadata)
+                .Any(static entry => entry.Key.Span.SequenceEqual(SnapshotBuckets.KeptCreateRevisions));
+            return new RestoredStore(store, keepsCreateRevisions);
         }
         catch
         {
@@ -96,42 +90,25 @@ public sealed class RestoredStore : IDisposable
         }
     }
 
-    /// <summary>Adds a lease, unless the store has it.</summary>
-    /// <exception cref="InvalidDataException">The store refuses the lease.</exception>
-    public void AddLease(long id, long ttlSeconds)
+    /// <summary>Returns whether a lease exists.</summary>
+    public bool HasLease(long id) => State.FindLeasePartitions(id) is not null;
+
+    /// <summary>Adds later changes, which a callback passes to the replay.</summary>
+    public void Replay(Action<ChangeReplay> apply)
     {
-        if (_state.FindLeasePartitions(id) is null)
-        {
-            Apply(new LeaseGrantCommand(id, ttlSeconds), sizeof(long));
-        }
+        ArgumentNullException.ThrowIfNull(apply);
+        _state = null;
+        var replay = new ChangeReplay(_store, _keepsCreateRevisions, isTrial: false);
+        apply(replay);
+        replay.Commit();
     }
 
-    /// <summary>Applies changes of different keys as one new revision.</summary>
-    /// <exception cref="InvalidDataException">The store refuses the changes, for example because a lease is missing.</exception>
-    public void Apply(IReadOnlyList<Event> changes)
-    {
-        Operation[] operations =
-        [
-            .. changes.Select(static change => change.Type == Event.Types.EventType.Delete
-                ? (Operation)new DeleteRangeOperation(KeyRange.OfKey(change.Kv.Key.Span))
-                : new PutOperation(change.Kv.Key.ToByteArray(), change.Kv.Value.Memory, change.Kv.Lease)),
-        ];
-        Apply(new TxnCommand(new TxnOperation([], operations, [])), changes.Sum(static change => (long)change.CalculateSize()));
-    }
-
-    /// <summary>Ends the alarms of the old members, which would refuse changes.</summary>
-    public void DisarmAlarms()
-    {
-        foreach (var alarm in _state.Alarms.ToArray())
-        {
-            Apply(new AlarmCommand(AlarmAction.Deactivate, alarm.Member, alarm.Kind), sizeof(long));
-        }
-    }
+    /// <summary>Returns a replay that only checks later changes. It has the keys without their values, and outlives this store.</summary>
+    public ChangeReplay CreateTrial() => new(_store, _keepsCreateRevisions, isTrial: true);
 
     /// <summary>Writes the store as a snapshot with its digest, to a file that only its owner can read.</summary>
     public void Save(string path)
     {
-        CommitAbove(0);
         using var file = PrivateFile.Create(path);
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var part in new SnapshotWriter(_store, static () => []).Write())
@@ -145,26 +122,4 @@ public sealed class RestoredStore : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _store.Dispose();
-
-    private void Apply(Command command, long bytes)
-    {
-        // The cluster has checked the permissions for these changes. A store with users refuses changes without a caller.
-        var result = _state.Apply(_state.AppliedIndex + 1, _state.AppliedTerm, command with { Caller = CommandCaller.Server });
-        if (result.Error != ApplyError.None)
-        {
-            throw new InvalidDataException($"the change after revision {result.Revision} cannot be applied: {result.Error}");
-        }
-
-        _uncommittedBytes += bytes;
-        CommitAbove(UncommittedBytesMax);
-    }
-
-    private void CommitAbove(long bytes)
-    {
-        if (_uncommittedBytes > bytes)
-        {
-            _state.Commit();
-            _uncommittedBytes = 0;
-        }
-    }
 }

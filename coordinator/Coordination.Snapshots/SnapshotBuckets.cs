@@ -9,6 +9,7 @@ internal static class SnapshotBuckets
     public const string Users = "authUsers";
     public const string Keys = "key";
     public const string Leases = "lease";
+    public const string Members = "members";
     public const string Metadata = "meta";
 
     public static ReadOnlySpan<byte> AccessEnabled => "authEnabled"u8;
@@ -18,6 +19,9 @@ internal static class SnapshotBuckets
     public static ReadOnlySpan<byte> AppliedIndex => "consistent_index"u8;
 
     public static ReadOnlySpan<byte> FinishedCompaction => "finishedCompactRev"u8;
+
+    /// <summary>Gets the mark of a cluster with partitions whose keys have their own create revisions. etcd ignores it.</summary>
+    public static ReadOnlySpan<byte> KeptCreateRevisions => "keptCreateRevisions"u8;
 
     public static ReadOnlySpan<byte> ScheduledCompaction => "scheduledCompactRev"u8;
 

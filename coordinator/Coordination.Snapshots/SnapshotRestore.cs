@@ -3,7 +3,6 @@ using System.Text;
 using Coordination.Protocol.Etcd;
 using Coordination.Snapshots.Bolt;
 using Coordination.StateMachine.Access;
-using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Metadata;
 using Coordination.StateMachine.Mvcc;
 using Coordination.StateMachine.Partitions;
@@ -15,8 +14,8 @@ using StoredLease = Coordination.StateMachine.Store.StoredLease;
 namespace Coordination.Snapshots;
 
 /// <summary>
-/// Fills an empty store from a snapshot of etcd, with history, leases, alarms, users and roles. The members in the snapshot are ignored.
-/// Its content is untrusted: everything that cannot be is an <see cref="InvalidDataException"/>.
+/// Fills an empty store from a snapshot of etcd, with history, leases, users and roles. The old members and their alarms are ignored.
+/// The content is untrusted: everything that cannot be is an <see cref="InvalidDataException"/>.
 /// </summary>
 public sealed class SnapshotRestore
 {
@@ -158,8 +157,8 @@ public sealed class SnapshotRestore
     }
 
     /// <summary>
-    /// Returns the revisions of keys whose lease does not exist. Such keys never expire in etcd, so they are restored without a lease. Only
-    /// the last version of a key counts: older ones can refer to leases that have ended.
+    /// Returns the revisions of keys whose lease does not exist. Only the last version of a key counts: older ones can refer to leases that
+    /// have ended.
     /// </summary>
     private HashSet<Revision> FindOrphans(HashSet<long> leases)
     {
@@ -182,10 +181,13 @@ public sealed class SnapshotRestore
 
     private void AddKeys(HashSet<Revision> orphans, IProgress<long>? progress)
     {
+        // In etcd, whose snapshots have members, keys without their lease never expire, so they are restored without a lease. Earlier
+        // releases of this server saved such keys if the lease was newer than their copy of partition 0. These keys must not stay.
+        var keepsOrphans = _snapshot.Read(SnapshotBuckets.Members).Any();
         long bytes = 0;
         long count = 0;
         var joinedSub = Revision.JoinedSubMin - 1;
-        foreach (var version in ReadVersions())
+        foreach (var version in ReadVersions().Where(version => keepsOrphans || !orphans.Contains(version.Revision)))
         {
             if (version.Revision.Sub > joinedSub)
             {
@@ -241,12 +243,7 @@ public sealed class SnapshotRestore
             .DefaultIfEmpty(-1)
             .Max();
         var revision = Math.Max(Math.Max(_lastRevision, compacted), 1) + revisionsAdded;
-        Alarm[] alarms =
-        [
-            .. _snapshot.Read(SnapshotBuckets.Alarms).Select(static entry => Parse(AlarmMember.Parser, entry.Key))
-                .Select(static alarm => new Alarm(alarm.MemberID, (AlarmKind)alarm.Alarm)).Order(),
-        ];
-        _metadata = _metadata with { Revision = revision, CompactRevision = isCompacted ? revision : compacted, Alarms = alarms };
+        _metadata = _metadata with { Revision = revision, CompactRevision = isCompacted ? revision : compacted };
         Commit();
     }
 

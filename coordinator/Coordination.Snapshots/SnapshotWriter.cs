@@ -30,24 +30,28 @@ public sealed class SnapshotWriter
     /// <summary>Creates a writer.</summary>
     /// <param name="store">The store of partition 0.</param>
     /// <param name="others">
-    /// Returns the keys of the other partitions, the same each time. They have no common history, so they follow the history of the store
-    /// as new keys.
+    /// Returns the keys of the other partitions, the same each time. They have no common history, so they follow the history of the store.
     /// </param>
-    public SnapshotWriter(IStateStore store, Func<IEnumerable<StoredVersion>> others)
+    /// <param name="laterLeases">Leases of these keys that can be newer than the store.</param>
+    /// <param name="isSplit">Whether the cluster has other partitions, with or without keys.</param>
+    public SnapshotWriter(
+        IStateStore store, Func<IEnumerable<StoredVersion>> others, IEnumerable<StoredLease>? laterLeases = null, bool isSplit = false)
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(others);
         var state = store.LoadMetadata();
         var metadata = store.LoadClusterMetadata();
+        var leases = store.LoadLeases().Where(static lease => !lease.IsShadow).Concat(laterLeases ?? [])
+            .DistinctBy(static lease => lease.Id).ToDictionary(static lease => lease.Id);
         _buckets =
         [
             new(SnapshotBuckets.Alarms, [.. state.Alarms.Select(ToEntry).OrderBy(static entry => entry.Key, KeyOrder)]),
             new(SnapshotBuckets.Access, DescribeAccess(AccessRows.GetStatus(metadata))),
             new(SnapshotBuckets.Roles, DescribeRoles(metadata)),
             new(SnapshotBuckets.Users, DescribeUsers(metadata)),
-            new(SnapshotBuckets.Keys, Encode(store.Scan(default, long.MaxValue).Concat(Append(state.Revision, others)))),
-            new(SnapshotBuckets.Leases, DescribeLeases(store)),
-            new(SnapshotBuckets.Metadata, DescribeState(state)),
+            new(SnapshotBuckets.Keys, Encode(store.Scan(default, long.MaxValue).Concat(Append(state.Revision, others, leases)))),
+            new(SnapshotBuckets.Leases, DescribeLeases(leases.Values)),
+            new(SnapshotBuckets.Metadata, DescribeState(state, isSplit)),
         ];
     }
 
@@ -119,8 +123,7 @@ public sealed class SnapshotWriter
             }.ToByteArray())).OrderBy(static entry => entry.Key, KeyOrder),
     ];
 
-    private static IEnumerable<BoltEntry> DescribeLeases(IStateStore store) => store.LoadLeases()
-        .Where(static lease => !lease.IsShadow)
+    private static IEnumerable<BoltEntry> DescribeLeases(IEnumerable<StoredLease> leases) => leases
         .Select(static lease => (Key: BigEndian(lease.Id), Lease: lease))
         .OrderBy(static lease => lease.Key, KeyOrder)
         .Select(static lease => new BoltEntry(lease.Key, ToMessage(lease.Lease).ToByteArray()));
@@ -128,12 +131,17 @@ public sealed class SnapshotWriter
     private static Protocol.Etcd.Records.Lease ToMessage(StoredLease lease) =>
         new() { ID = lease.Id, TTL = lease.TtlSeconds, RemainingTTL = lease.RemainingSeconds };
 
-    private static List<BoltEntry> DescribeState(StoreMetadata state)
+    private static List<BoltEntry> DescribeState(StoreMetadata state, bool isSplit)
     {
         var entries = new List<BoltEntry> { new(SnapshotBuckets.AppliedIndex.ToArray(), BigEndian((long)state.AppliedIndex)) };
         if (state.RemovedRevision > 0)
         {
             entries.Add(new BoltEntry(SnapshotBuckets.FinishedCompaction.ToArray(), Revision(state.RemovedRevision)));
+        }
+
+        if (isSplit)
+        {
+            entries.Add(new BoltEntry(SnapshotBuckets.KeptCreateRevisions.ToArray(), new byte[] { 1 }));
         }
 
         // The restored server finishes a compaction that is in progress.
@@ -147,13 +155,17 @@ public sealed class SnapshotWriter
         return entries;
     }
 
-    /// <summary>Gives keys of other partitions revisions after those of the store.</summary>
-    private static IEnumerable<StoredVersion> Append(long revision, Func<IEnumerable<StoredVersion>> others)
+    /// <summary>
+    /// Gives keys of other partitions revisions after those of the store. They keep their create revisions, by which the clients of a lock
+    /// find their predecessors. A key whose lease has ended is left out, because it would never expire.
+    /// </summary>
+    private static IEnumerable<StoredVersion> Append(
+        long revision, Func<IEnumerable<StoredVersion>> others, Dictionary<long, StoredLease> leases)
     {
-        foreach (var key in others())
+        foreach (var key in others().Where(key => key.Lease == 0 || leases.ContainsKey(key.Lease)))
         {
-            revision++;
-            yield return key with { Revision = new Revision(revision, 0), CreateRevision = revision, Version = 1 };
+            revision = Math.Max(revision + 1, key.Revision.Main);
+            yield return key with { Revision = new Revision(revision, 0) };
         }
     }
 

@@ -48,7 +48,7 @@ public sealed class SnapshotWriterTests : IDisposable
     }
 
     [Fact]
-    public void Keys_of_other_partitions_follow_as_new_ones()
+    public void Keys_of_other_partitions_follow_with_their_create_revisions()
     {
         Apply(Put("a", "1"));
         var other = new StoredVersion(new Revision(900, 3), "b"u8.ToArray(), "2"u8.ToArray(), 800, 5, 0);
@@ -56,9 +56,27 @@ public sealed class SnapshotWriterTests : IDisposable
         var snapshot = Write([other, other with { Key = "c"u8.ToArray() }]);
         KeyValue[] keys = [.. snapshot.Read("key").Select(static entry => KeyValue.Parser.ParseFrom(entry.Value.Span))];
 
-        Assert.Equal([2, 3, 4], keys.Select(static key => key.ModRevision));
-        Assert.Equal([1, 1, 1], keys.Select(static key => key.Version));
+        Assert.Equal([2, 900, 901], keys.Select(static key => key.ModRevision));
+        Assert.Equal([2, 800, 800], keys.Select(static key => key.CreateRevision));
+        Assert.Equal([1, 5, 5], keys.Select(static key => key.Version));
         Assert.Equal(["a", "b", "c"], keys.Select(static key => key.Key.ToStringUtf8()));
+    }
+
+    [Fact]
+    public void Key_of_another_partition_has_its_lease_or_is_left_out()
+    {
+        Apply(new LeaseGrantCommand(7, 60));
+        StoredVersion[] others =
+        [
+            .. new long[] { 7, 8, 9 }.Select(static lease =>
+                new StoredVersion(new Revision(5, 0), new[] { (byte)lease }, default, 5, 1, lease)),
+        ];
+
+        var snapshot = Write(others, [new StoredLease(7, 60, 0), new StoredLease(9, 30, 0)]);
+
+        Assert.Equal([7, 9], snapshot.Read("key").Select(static entry => KeyValue.Parser.ParseFrom(entry.Value.Span).Lease));
+        Assert.Equal(
+            [60, 30], snapshot.Read("lease").Select(static entry => Protocol.Etcd.Records.Lease.Parser.ParseFrom(entry.Value.Span).TTL));
     }
 
     [Fact]
@@ -124,9 +142,9 @@ public sealed class SnapshotWriterTests : IDisposable
             + $"version {key.Version} lease {key.Lease}";
     }
 
-    private BoltReader Write(StoredVersion[] others)
+    private BoltReader Write(StoredVersion[] others, StoredLease[]? laterLeases = null)
     {
-        var writer = new SnapshotWriter(_store, () => others);
+        var writer = new SnapshotWriter(_store, () => others, laterLeases);
         File.WriteAllBytes(_path, [.. writer.Write().SelectMany(static page => page.ToArray())]);
         _file = RealFileSystem.Instance.OpenRead(_path);
         return BoltReader.Open(_file, writer.Length);

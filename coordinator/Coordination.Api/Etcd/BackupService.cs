@@ -84,8 +84,10 @@ internal sealed class BackupService
         var pace = new CopyPace(BytesPerSecondMin, new ProcessorTime().ReadIdle, _time);
         try
         {
-            await CopyAsync(copy, others, pace, cancellationToken).ConfigureAwait(false);
-            await _metrics.SnapshotAsync(() => SendAsync(copy, others, pace, responses, cancellationToken)).ConfigureAwait(false);
+            var isSplit = await CopyAsync(copy, others, pace, cancellationToken).ConfigureAwait(false);
+            var leases = await ReadLeasesAsync(others.Leases).ConfigureAwait(false);
+            SnapshotWriter Describe(IStateStore store) => new(store, others.Read, leases, isSplit);
+            await _metrics.SnapshotAsync(() => SendAsync(copy, Describe, pace, responses, cancellationToken)).ConfigureAwait(false);
         }
         catch (DiskFullException)
         {
@@ -98,12 +100,12 @@ internal sealed class BackupService
     }
 
     private static async Task SendAsync(
-        string copy, SnapshotKeys others, CopyPace pace, IAsyncStreamWriter<SnapshotResponse> responses,
+        string copy, Func<IStateStore, SnapshotWriter> describe, CopyPace pace, IAsyncStreamWriter<SnapshotResponse> responses,
         CancellationToken cancellationToken)
     {
         var options = new StateStoreOptions { BlockCacheBytes = CacheBytes, MemtableBytes = CacheBytes, MergesFiles = false };
         using var store = RocksDbStateStore.Open(copy, options);
-        var snapshot = new SnapshotWriter(store, others.Read);
+        var snapshot = describe(store);
         long measured = 0;
         foreach (var length in snapshot.Measure())
         {
@@ -175,10 +177,10 @@ internal sealed class BackupService
 
     /// <summary>
     /// Copies partition 0, and collects the keys of the others. Repeats that if keys have moved between partitions in the meantime, because
-    /// they could be missing.
+    /// they could be missing. Returns whether there are other partitions.
     /// </summary>
     /// <exception cref="RpcException">A partition has no replica that responds, or its keys are being moved for too long.</exception>
-    private async Task CopyAsync(string copy, SnapshotKeys keys, CopyPace pace, CancellationToken cancellationToken)
+    private async Task<bool> CopyAsync(string copy, SnapshotKeys keys, CopyPace pace, CancellationToken cancellationToken)
     {
         var began = _time.GetTimestamp();
         while (true)
@@ -208,7 +210,7 @@ internal sealed class BackupService
                         throw EtcdErrors.Refuse(EtcdErrors.NoReplicaForSnapshot(unread.Id));
                     }
 
-                    return;
+                    return map.All.Count > 1;
                 }
             }
             else if (_time.GetElapsedTime(began) > _requestTimeout)
@@ -219,6 +221,14 @@ internal sealed class BackupService
             await Task.Delay(MoveInterval, _time, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>
+    /// Reads the leases of collected keys, which can be newer than the copy of partition 0. This replica has them, because it has read the
+    /// latest map after the keys.
+    /// </summary>
+    private async Task<IReadOnlyList<StoredLease>> ReadLeasesAsync(IReadOnlySet<long> ids) => ids.Count == 0
+        ? []
+        : [.. (await _partition.QueryAsync(static state => state.Leases).ConfigureAwait(false)).Where(lease => ids.Contains(lease.Id))];
 
     /// <summary>Reads the latest map if the cluster has its majority. Otherwise the map does not change.</summary>
     private async Task<PartitionMap> ReadMapAsync()

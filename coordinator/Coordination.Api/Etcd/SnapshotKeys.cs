@@ -12,12 +12,21 @@ namespace Coordination.Api.Etcd;
 /// <param name="path">The file, which does not exist yet.</param>
 internal sealed class SnapshotKeys(string path) : IDisposable
 {
-    private const int HeaderBytes = (2 * sizeof(int)) + sizeof(long);
+    private const int LeaseOffset = 2 * sizeof(int);
+    private const int RevisionOffset = LeaseOffset + sizeof(long);
+    private const int CreateRevisionOffset = RevisionOffset + sizeof(long);
+    private const int VersionOffset = CreateRevisionOffset + sizeof(long);
+    private const int HeaderBytes = VersionOffset + sizeof(long);
     private const int BufferBytes = 64 * 1024;
 
     /// <summary>The directory of the file is private, as for all data.</summary>
     private readonly FileStream _file = new(
         path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, BufferBytes, FileOptions.DeleteOnClose);
+
+    private readonly HashSet<long> _leases = [];
+
+    /// <summary>Gets the leases of the keys, also of removed ones.</summary>
+    public IReadOnlySet<long> Leases => _leases;
 
     /// <summary>Gets or sets the end of the keys. Set it to remove the last ones.</summary>
     public long Length
@@ -38,26 +47,35 @@ internal sealed class SnapshotKeys(string path) : IDisposable
         {
             BinaryPrimitives.WriteInt32LittleEndian(header, key.Key.Length);
             BinaryPrimitives.WriteInt32LittleEndian(header[sizeof(int)..], key.Value.Length);
-            BinaryPrimitives.WriteInt64LittleEndian(header[(2 * sizeof(int))..], key.Lease);
+            BinaryPrimitives.WriteInt64LittleEndian(header[LeaseOffset..], key.Lease);
+            BinaryPrimitives.WriteInt64LittleEndian(header[RevisionOffset..], key.ModRevision);
+            BinaryPrimitives.WriteInt64LittleEndian(header[CreateRevisionOffset..], key.CreateRevision);
+            BinaryPrimitives.WriteInt64LittleEndian(header[VersionOffset..], key.Version);
             _file.Write(header);
             _file.Write(key.Key.Span);
             _file.Write(key.Value.Span);
+            if (key.Lease != 0)
+            {
+                _leases.Add(key.Lease);
+            }
         }
     }
 
-    /// <summary>Reads all keys, from the first one on. They have no revisions.</summary>
+    /// <summary>Reads all keys, from the first one on. They have the revisions of their partitions.</summary>
     public IEnumerable<StoredVersion> Read()
     {
         _file.Position = 0;
         var header = new byte[HeaderBytes];
+        long NumberAt(int offset) => BinaryPrimitives.ReadInt64LittleEndian(header.AsSpan(offset));
         while (_file.ReadAtLeast(header, HeaderBytes, throwOnEndOfStream: false) == HeaderBytes)
         {
             var key = new byte[BinaryPrimitives.ReadInt32LittleEndian(header)];
             var value = new byte[BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(sizeof(int)))];
-            var lease = BinaryPrimitives.ReadInt64LittleEndian(header.AsSpan(2 * sizeof(int)));
             _file.ReadExactly(key);
             _file.ReadExactly(value);
-            yield return new StoredVersion(default, key, value, 0, 0, lease);
+            yield return new StoredVersion(
+                new Revision(NumberAt(RevisionOffset), 0), key, value, NumberAt(CreateRevisionOffset), NumberAt(VersionOffset),
+                NumberAt(LeaseOffset));
         }
     }
 

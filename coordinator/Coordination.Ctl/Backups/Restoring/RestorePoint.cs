@@ -61,11 +61,7 @@ internal sealed class RestorePoint : IDisposable
     /// <exception cref="CommandException">A file is damaged, or the key is missing or wrong.</exception>
     public async Task<string> WriteSnapshotAsync()
     {
-        if (_last.Kind == BackupFileKind.Snapshot)
-        {
-            return await _archive.ReadAsync(_last, _scratch, Verify, CancellationToken.None);
-        }
-
+        // A snapshot without changes is written again, too, so that an etcd gets neither alarms nor keys without their lease.
         using var store = await OpenStoreAsync();
         var path = _scratch.NewPath();
         store.Save(path);
@@ -89,10 +85,15 @@ internal sealed class RestorePoint : IDisposable
         var store = await _archive.ReadAsync(file, _scratch, Restore, CancellationToken.None);
         try
         {
-            store.DisarmAlarms();
-            foreach (var next in changes)
+            if (changes.Count > 0)
             {
-                _archive.Explain(next.File, () => ChangeFile.Read(next.Path, lease => store.AddLease(lease.ID, lease.TTL), store.Apply));
+                store.Replay(replay =>
+                {
+                    foreach (var next in changes)
+                    {
+                        _archive.Explain(next.File, () => ChangeFile.Read(next.Path, replay.AddLease, replay.Apply));
+                    }
+                });
             }
 
             return store;
@@ -120,11 +121,5 @@ internal sealed class RestorePoint : IDisposable
         var store = RestoredStore.Open(path, _scratch.NewPath(), new ProgressLines(TimeProvider.System));
         File.Delete(path);
         return store;
-    }
-
-    private string Verify(string path)
-    {
-        SnapshotFile.Open(path, _scratch.NewPath(), skipsDigest: false).Dispose();
-        return path;
     }
 }

@@ -57,9 +57,11 @@ internal sealed record BackupComparison(PartitionLayout Layout, Dictionary<uint,
     {
         await foreach ((var saved, var current) in slice.JoinAsync(connection, store, cancellationToken))
         {
-            if (current?.ModRevision <= Revisions[slice.Partition] && saved?.Value != current.Value)
+            // The keys of a lease outlive it for a moment in their partitions. A snapshot leaves them out.
+            if (current?.ModRevision <= Revisions[slice.Partition] && (saved?.Value != current.Value || saved?.Lease != current.Lease)
+                && (current.Lease == 0 || store.HasLease(current.Lease)))
             {
-                return $"the key {GoText.Quote(current.Key.ToStringUtf8())} is missing or has another value";
+                return $"the key {GoText.Quote(current.Key.ToStringUtf8())} is missing or has another value or lease";
             }
         }
 
