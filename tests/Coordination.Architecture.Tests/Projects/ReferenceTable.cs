@@ -113,7 +113,7 @@ internal static class ReferenceTable
                 "Coordination.Client", "Coordination.Recipes", "Coordination.Certificates", "Coordination.WebConsole.Hosting",
                 "Coordination.Primitives", "Coordination.Programs", "Coordination.Consul", "Coordination.Storage",
             ],
-            ["AWSSDK.S3"]),
+            ["AWSSDK.S3", "AWSSDK.SecurityToken"]),
 
         // What the server, the proxy and coordctl have in common as programs.
         ["Coordination.Programs"] = new("programs", [], ["YamlDotNet"]),

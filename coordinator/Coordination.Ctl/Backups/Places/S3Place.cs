@@ -1,7 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Amazon.SecurityToken;
 using Coordination.Ctl.CommandLine;
 
 namespace Coordination.Ctl.Backups.Places;
@@ -28,6 +31,12 @@ internal sealed class S3Place(AmazonS3Client client, string bucket, string prefi
     /// <param name="endpoint">The URL of the server; empty for AWS.</param>
     /// <param name="region">The region; empty for the default.</param>
     /// <exception cref="CommandException">An argument is invalid.</exception>
+    /// <remarks>
+    /// To assume a role, the SDK creates a client of STS by reflection, so a native program must keep these constructors. A registered
+    /// factory would not work for profiles, because it does not get their source credentials.
+    /// </remarks>
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceClient))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceConfig))]
     public static S3Place Open(string address, string endpoint, string region)
     {
         var parts = address[Scheme.Length..].TrimEnd('/').Split('/', 2);
@@ -65,13 +74,21 @@ internal sealed class S3Place(AmazonS3Client client, string bucket, string prefi
         RunAsync("write", name, async silence =>
         {
             void OnProgress(object? sender, StreamTransferProgressArgs progress) => silence.CancelAfter(SilenceMax);
-            if (new FileInfo(path).Length > PartBytes)
+            var length = new FileInfo(path).Length;
+            if (length > PartBytes)
             {
                 await UploadPartsAsync(path, prefix + name, OnProgress, silence.Token);
                 return;
             }
 
-            var request = new PutObjectRequest { BucketName = bucket, Key = prefix + name, FilePath = path, UseChunkEncoding = false };
+            var request = new PutObjectRequest
+            {
+                BucketName = bucket,
+                Key = prefix + name,
+                FilePath = path,
+                UseChunkEncoding = false,
+                MD5Digest = ComputeDigest(path, 0, length),
+            };
             request.StreamTransferProgress += OnProgress;
             await client.PutObjectAsync(request, silence.Token);
         }, cancellationToken);
@@ -116,6 +133,23 @@ internal sealed class S3Place(AmazonS3Client client, string bucket, string prefi
         };
     }
 
+    /// <summary>Returns the header Content-MD5. A bucket with Object Lock needs a checksum, and every server knows this one.</summary>
+    private static string ComputeDigest(string path, long position, long length)
+    {
+        using var file = File.OpenRead(path);
+        using var digest = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
+        file.Position = position;
+        var buffer = new byte[64 * 1024];
+        for (var rest = length; rest > 0; rest -= buffer.Length)
+        {
+            var part = buffer.AsSpan(0, (int)Math.Min(rest, buffer.Length));
+            file.ReadExactly(part);
+            digest.AppendData(part);
+        }
+
+        return Convert.ToBase64String(digest.GetHashAndReset());
+    }
+
     /// <summary>Uploads a large file. The SDK's TransferUtility uses AWS's chunked encoding, which some servers do not decode.</summary>
     private async Task UploadPartsAsync(
         string path, string key, EventHandler<StreamTransferProgressArgs> onProgress, CancellationToken cancellationToken)
@@ -126,6 +160,7 @@ internal sealed class S3Place(AmazonS3Client client, string bucket, string prefi
             var end = new CompleteMultipartUploadRequest { BucketName = bucket, Key = key, UploadId = upload, PartETags = [] };
             for ((var position, var length) = (0L, new FileInfo(path).Length); position < length; position += PartBytes)
             {
+                var size = Math.Min(PartBytes, length - position);
                 var part = new UploadPartRequest
                 {
                     BucketName = bucket,
@@ -134,8 +169,9 @@ internal sealed class S3Place(AmazonS3Client client, string bucket, string prefi
                     PartNumber = end.PartETags.Count + 1,
                     FilePath = path,
                     FilePosition = position,
-                    PartSize = Math.Min(PartBytes, length - position),
+                    PartSize = size,
                     UseChunkEncoding = false,
+                    MD5Digest = ComputeDigest(path, position, size),
                 };
                 part.StreamTransferProgress += onProgress;
                 end.AddPartETags(await client.UploadPartAsync(part, cancellationToken));
@@ -162,8 +198,10 @@ internal sealed class S3Place(AmazonS3Client client, string bucket, string prefi
             await run(silence);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested && failure
-            is AmazonServiceException or AmazonClientException or HttpRequestException or OperationCanceledException or TimeoutException)
+            is AmazonServiceException or AmazonClientException or HttpRequestException or OperationCanceledException or TimeoutException
+            or InvalidOperationException)
         {
+            // The SDK reports an unreadable file with a web identity as an invalid operation.
             var reason = failure is OperationCanceledException ? "The server does not respond" : failure.Message.TrimEnd('.');
             throw new IOException(
                 $"Cannot {verb} {Address}/{name}: {reason}. Check the bucket, --s3-endpoint and the credentials.", failure);
