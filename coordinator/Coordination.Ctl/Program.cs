@@ -1,3 +1,4 @@
+using Coordination.Certificates;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
 using Grpc.Core;
@@ -9,6 +10,12 @@ internal static class Program
     public static async Task<int> Main(string[] arguments)
     {
         HomeDirectory.Ensure();
+        if (Console.IsInputRedirected)
+        {
+            // The input can be a file with a password.
+            Console.SetIn(new KeyTextReader(Console.OpenStandardInput, Console.InputEncoding));
+        }
+
         try
         {
             return await RunAsync(arguments);

@@ -15,9 +15,9 @@ internal static class PemFiles
     /// <exception cref="CryptographicException">The file has no certificate, or the key does not match it.</exception>
     public static OwnCertificate ReadCertificate(string certificateFile, string? keyFile)
     {
-        var certificates = File.ReadAllText(certificateFile);
+        var certificates = KeyTextReader.ReadFile(certificateFile);
         var all = ReadAll(certificates, certificateFile);
-        var keys = keyFile is null ? certificates : File.ReadAllText(keyFile);
+        var keys = keyFile is null ? certificates : KeyTextReader.ReadFile(keyFile);
         using var made = Join(all[0], keys, certificateFile, keyFile ?? certificateFile);
 
         // On some platforms a key that was read from PEM can only be used for TLS after a conversion to PKCS #12.
@@ -34,7 +34,7 @@ internal static class PemFiles
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">Access to the file is denied.</exception>
     /// <exception cref="CryptographicException">The file has no valid certificate.</exception>
-    public static X509Certificate2Collection ReadAuthorities(string file) => ReadAll(File.ReadAllText(file), file);
+    public static X509Certificate2Collection ReadAuthorities(string file) => ReadAll(KeyTextReader.ReadFile(file), file);
 
     /// <summary>Returns the reason why something cannot be read; null if it can.</summary>
     public static string? FindError(Func<object> read)

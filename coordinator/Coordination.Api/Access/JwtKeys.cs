@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Coordination.Certificates;
 using Microsoft.IdentityModel.Tokens;
 
 namespace Coordination.Api.Access;
@@ -43,6 +44,7 @@ internal sealed record JwtKeys(SecurityKey Verifying, SecurityKey? Signing)
             throw new InvalidDataException($"{settings.SignMethod} needs the option priv-key with the file of the secret");
         }
 
+        // The secret is bytes, not text: etcd and earlier releases sign with the whole file.
         var secret = File.ReadAllBytes(settings.PrivateKeyFile);
         var bytesMin = int.Parse(settings.SignMethod.AsSpan(2), provider: null) / BitsPerByte;
         return secret.Length >= bytesMin
@@ -53,7 +55,7 @@ internal sealed record JwtKeys(SecurityKey Verifying, SecurityKey? Signing)
 
     private static JsonWebKey Read(string file, string method, bool isPrivate)
     {
-        var pem = File.ReadAllText(file);
+        var pem = KeyTextReader.ReadFile(file);
         JsonWebKey key;
         try
         {

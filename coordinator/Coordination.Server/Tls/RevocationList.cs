@@ -3,7 +3,7 @@ using System.Formats.Asn1;
 using System.Numerics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
+using Coordination.Certificates;
 
 namespace Coordination.Server.Tls;
 
@@ -28,7 +28,7 @@ internal sealed class RevocationList
         var content = File.ReadAllBytes(file);
         try
         {
-            List<byte[]> lists = [.. FindPem(Encoding.UTF8.GetString(content))];
+            List<byte[]> lists = [.. FindPem(KeyTextReader.Decode(content))];
             return new RevocationList((lists.Count > 0 ? lists : [content]).SelectMany(ReadSerialNumbers));
         }
         catch (AsnContentException invalid)

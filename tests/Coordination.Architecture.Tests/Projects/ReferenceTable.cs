@@ -80,7 +80,7 @@ internal static class ReferenceTable
             [
                 "Coordination.Partitioning", "Coordination.Storage", "Coordination.StateMachine", "Coordination.Transport",
                 "Coordination.Replication", "Coordination.Silo", "Coordination.Protocol", "Coordination.Client", "Coordination.Recipes",
-                "Coordination.Metrics", "Coordination.Primitives", "Coordination.Snapshots",
+                "Coordination.Metrics", "Coordination.Primitives", "Coordination.Snapshots", "Coordination.Certificates",
             ],
             ["BCrypt.Net-Next", "Microsoft.IdentityModel.JsonWebTokens", .. Grpc]),
 

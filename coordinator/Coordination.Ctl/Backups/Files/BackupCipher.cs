@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Coordination.Certificates;
 using Coordination.Ctl.CommandLine;
 
 namespace Coordination.Ctl.Backups.Files;
@@ -35,7 +36,7 @@ internal sealed class BackupCipher(byte[] key)
 
         using var file = File.OpenRead(path);
         var content = new byte[KeyFileBytesMax];
-        var text = Encoding.UTF8.GetString(content, 0, file.ReadAtLeast(content, content.Length, throwOnEndOfStream: false)).Trim();
+        var text = KeyTextReader.Decode(content.AsSpan(0, file.ReadAtLeast(content, content.Length, throwOnEndOfStream: false))).Trim();
         return text.Length == 2 * KeyBytes && text.All(char.IsAsciiHexDigit)
             ? new BackupCipher(Convert.FromHexString(text))
             : throw CommandException.BadArguments($"the key file '{path}' must have 64 hexadecimal digits; {Advice}");
