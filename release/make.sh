@@ -12,7 +12,7 @@ Parts (all by default):
   packages             NuGet packages, .NET tools and templates
   programs             coordinator and coordctl, compiled natively for Linux, as archives and Debian packages; needs dpkg-deb,
                        and gcc for each architecture
-  images               container images of the coordinator and the proxy, as files for `docker load`
+  images               container images of the coordinator, coordctl and the proxy, as files for `docker load`
 
 Options:
   --output FOLDER      the default is artifacts/release
@@ -78,13 +78,14 @@ make_programs() {
 make_images() {
     for architecture in "${architectures[@]}"; do
         make_image coordinator/Coordination.Server coordinator "$architecture"
+        make_image coordinator/Coordination.Ctl coordctl "$architecture"
         make_image proxy/Coordination.Proxy coordination-proxy "$architecture"
     done
 }
 
 make_image() {
     dotnet publish "$1" "${build[@]}" --runtime "linux-$3" -target:PublishContainer --property:PublishDir="$work/$2-image-$3/" \
-        --property:ContainerArchiveOutputPath="$output/images/$2-$version-linux-$3.tar"
+        --property:PublishSingleFile=false --property:ContainerArchiveOutputPath="$output/images/$2-$version-linux-$3.tar"
 }
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)

@@ -19,11 +19,12 @@ install -D -t "$root/usr/lib/coordinator" "$1"/{coordinator,coordctl}
 install -m 644 "$1/librocksdb.so" "$root/usr/lib/coordinator"
 install -d "$root/usr/bin"
 ln -s -t "$root/usr/bin" ../lib/coordinator/{coordinator,coordctl}
-install -D -m 644 -t "$root/lib/systemd/system" "$here/../coordinator.service"
+install -D -m 644 -t "$root/lib/systemd/system" "$here"/../coordinator{,-backup}.service
 install -D -m 644 "$here/settings" "$root/etc/default/coordinator"
+install -D -m 600 "$here/backup-settings" "$root/etc/default/coordinator-backup"
 install -D -m 644 "$here/../../../LICENSE" "$root/usr/share/doc/coordinator/copyright"
 install -D -t "$root/DEBIAN" "$here"/{postinst,prerm,postrm}
-echo /etc/default/coordinator > "$root/DEBIAN/conffiles"
+printf '%s\n' /etc/default/coordinator{,-backup} > "$root/DEBIAN/conffiles"
 cat > "$root/DEBIAN/control" <<END
 Package: coordinator
 Version: $version

@@ -12,20 +12,7 @@ public sealed class ContainerTests(Release release)
     [Fact]
     public async Task Image_of_the_coordinator_starts_it_for_clients_in_other_containers()
     {
-        await using var registry = await BaseImageRegistry.StartAsync(Token);
-        var archive = Path.Combine(release.Folder, "coordinator.tar");
-
-        // The image contains the files of the last build, because compiling the server for one platform takes minutes.
-        await release.RunAsync(
-            "dotnet", "publish", RepositoryFile.Find("coordinator/Coordination.Server"), "-t:PublishContainer",
-            "--no-build", "--configuration", Release.Configuration, "-p:UseCurrentRuntimeIdentifier=false", "-p:PublishReadyToRun=false",
-            $"-p:PublishDir={release.Folder}/coordinator-image/", $"-p:ContainerBaseImage={registry.Image}",
-            $"-p:ContainerArchiveOutputPath={archive}");
-
-        var files = ReadFiles(File.OpenRead(archive));
-        var image = JsonSerializer.Deserialize<JsonElement>(files["manifest.json"])[0];
-        var configuration = files[image.GetProperty("Config").GetString()!];
-        var settings = JsonSerializer.Deserialize<JsonElement>(configuration).GetProperty("config");
+        var (settings, files) = await PublishAsync("coordinator/Coordination.Server", "coordinator");
         var ports = settings.GetProperty("ExposedPorts").EnumerateObject().Select(static port => port.Name);
         var variables = Texts(settings.GetProperty("Env")).Select(static variable => variable.Split('=', 2))
             .ToDictionary(static variable => variable[0], static variable => variable[1]);
@@ -36,9 +23,18 @@ public sealed class ContainerTests(Release release)
         Assert.Equal(["2379/tcp", "2380/tcp"], ports.Order());
         Assert.Equal("http://0.0.0.0:2379", variables["ETCD_LISTEN_CLIENT_URLS"]);
         Assert.Equal("/home/app", Path.GetDirectoryName(variables["ETCD_DATA_DIR"]));
+        Assert.Contains("app/coordinator.dll", files);
+    }
 
-        var layer = files[Texts(image.GetProperty("Layers")).Last()];
-        Assert.Contains("app/coordinator.dll", ReadFiles(new GZipStream(new MemoryStream(layer), CompressionMode.Decompress)).Keys);
+    [Fact]
+    public async Task Image_of_coordctl_runs_its_arguments_and_has_the_libraries_of_backups()
+    {
+        var (settings, files) = await PublishAsync("coordinator/Coordination.Ctl", "coordctl", "-p:PublishSingleFile=false");
+
+        Assert.Equal("1654", settings.GetProperty("User").GetString());
+        Assert.Equal(["dotnet", "/app/coordctl.dll"], Texts(settings.GetProperty("Entrypoint")));
+        Assert.Contains("app/AWSSDK.SecurityToken.dll", files);
+        Assert.Contains(files, static file => file.EndsWith("/librocksdb.so", StringComparison.Ordinal));
     }
 
     private static IEnumerable<string> Texts(JsonElement array) => array.EnumerateArray().Select(static item => item.GetString()!);
@@ -55,5 +51,29 @@ public sealed class ContainerTests(Release release)
         }
 
         return files;
+    }
+
+    /// <summary>Returns the settings of an image, and the files of its last layer.</summary>
+    private async Task<(JsonElement Settings, string[] Files)> PublishAsync(string project, string name, params string[] properties)
+    {
+        await using var registry = await BaseImageRegistry.StartAsync(Token);
+        var archive = Path.Combine(release.Folder, $"{name}.tar");
+
+        // The image contains the files of the last build, because compiling a program for one platform takes minutes.
+        await release.RunAsync(
+            "dotnet",
+            [
+                "publish", RepositoryFile.Find(project), "-t:PublishContainer", "--no-build", "--configuration", Release.Configuration,
+                "-p:UseCurrentRuntimeIdentifier=false", "-p:PublishReadyToRun=false", $"-p:PublishDir={release.Folder}/{name}-image/",
+                $"-p:ContainerBaseImage={registry.Image}", $"-p:ContainerArchiveOutputPath={archive}", .. properties,
+            ]);
+
+        var files = ReadFiles(File.OpenRead(archive));
+        var image = JsonSerializer.Deserialize<JsonElement>(files["manifest.json"])[0];
+        var configuration = files[image.GetProperty("Config").GetString()!];
+        var layer = files[Texts(image.GetProperty("Layers")).Last()];
+        return (
+            JsonSerializer.Deserialize<JsonElement>(configuration).GetProperty("config"),
+            [.. ReadFiles(new GZipStream(new MemoryStream(layer), CompressionMode.Decompress)).Keys]);
     }
 }
