@@ -72,6 +72,9 @@ public sealed class ServerCluster : IAsyncDisposable
     /// <summary>Returns whether a member was started, and was not stopped or killed since.</summary>
     public bool IsStarted(int member) => _processes[member] is not null;
 
+    /// <summary>Returns the data directory of a member, unless its flags name another one.</summary>
+    public string DataDirectoryOf(int member) => Path.Combine(_folder.FullName, NameOf(member), "data");
+
     /// <summary>Starts a server or a cluster. All members serve when this returns.</summary>
     /// <param name="kind">The server.</param>
     /// <param name="size">The number of members.</param>

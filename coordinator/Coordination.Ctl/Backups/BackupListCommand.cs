@@ -29,6 +29,14 @@ internal static class BackupListCommand
                 var last = files.LastOrDefault(other => other.Backup == file.Backup && other.Kind == BackupFileKind.Changes);
                 Add(listing, await archive.ReadDescriptionAsync(file, CancellationToken.None), last?.Time);
             }
+
+            var newest = files.LastOrDefault(static file => file.Kind == BackupFileKind.Description)?.Backup;
+            foreach (var file in files.Where(static file => file.Kind == BackupFileKind.Gap))
+            {
+                var gap = await archive.ReadGapAsync(file, CancellationToken.None);
+                await Console.Error.WriteLineAsync(
+                    $"{(file.Backup == newest ? "warning" : "note")}: failed at {BackupTime.Show(gap.Time)}: {gap.Error}");
+            }
         }
         else if ((await BackupStateKey.ReadAsync(invocation.Connection)).State is { } state)
         {

@@ -24,8 +24,9 @@ internal static class BackupChecks
         if (Min("coordination_backup_failing") > 0)
         {
             var finding = Finding.Warning(
-                Problem.CoordinatorBackupsFail, "", "The last attempt to save a backup or changes failed.",
-                "'coordctl backup list' shows the error.");
+                Problem.CoordinatorBackupsFail, "",
+                "The last attempt to save a backup or changes failed or was refused, so the backups can lack recent changes.",
+                "'coordctl backup list' shows the reason.");
             yield return finding with { Page = Page };
         }
     }

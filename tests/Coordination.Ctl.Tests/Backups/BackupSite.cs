@@ -124,6 +124,14 @@ internal sealed class BackupSite : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>Returns the warnings of <c>backup list</c>, which reads the cluster, or the place if it is given.</summary>
+    public async Task<string> ListWarnings(params string[] place) =>
+        (await CtlProgram.Try(CtlProgram.Path, Cluster.Url, ["backup", "list", .. place])).Errors;
+
+    /// <summary>Returns the findings of <c>doctor</c>.</summary>
+    public async Task<string> Examine() =>
+        (await CtlProgram.Try(CtlProgram.Path, Cluster.Url, ["doctor", "--observe=100ms"])).Output;
+
     /// <summary>Returns the lines of the metrics of backups.</summary>
     public async Task<string[]> ReadMetrics()
     {

@@ -1,5 +1,7 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Coordination.Ctl.Backups.Places;
+using Coordination.Ctl.Backups.Saving;
 using Coordination.Ctl.CommandLine;
 
 namespace Coordination.Ctl.Backups.Files;
@@ -7,7 +9,7 @@ namespace Coordination.Ctl.Backups.Files;
 /// <summary>The files of the backups in a place. Encrypts and decrypts them if it has a key.</summary>
 internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : IDisposable
 {
-    private const int DescriptionBytesMax = 64 * 1024;
+    private const int DocumentBytesMax = 64 * 1024;
 
     public string Address => place.Address;
 
@@ -74,18 +76,47 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
         }
     }
 
-    public async Task WriteDescriptionAsync(BackupDescription backup, ScratchFolder scratch, CancellationToken cancellationToken)
+    public Task WriteDescriptionAsync(BackupDescription backup, CancellationToken cancellationToken) =>
+        WriteAsync(BackupFile.Description(backup.Time), backup, BackupJson.Default.BackupDescription, cancellationToken);
+
+    /// <exception cref="CommandException">The file is damaged.</exception>
+    public async Task<BackupDescription> ReadDescriptionAsync(BackupFile file, CancellationToken cancellationToken) =>
+        await ReadAsync(file, BackupJson.Default.BackupDescription, cancellationToken) with { Place = Address };
+
+    /// <summary>Stores why nothing follows a backup. A failure is only a warning, because the cluster gets the reason too.</summary>
+    public async Task NoteGapAsync(DateTime backup, BackupFailure reason, CancellationToken cancellationToken)
     {
-        var path = scratch.NewPath();
-        var json = JsonSerializer.Serialize(backup, BackupJson.Default.BackupDescription);
-        await File.WriteAllTextAsync(path, $"{json}\n", cancellationToken);
-        await UploadAsync(path, BackupFile.Description(backup.Time), cancellationToken);
+        try
+        {
+            await WriteAsync(BackupFile.Gap(backup), reason, BackupJson.Default.BackupFailure, cancellationToken);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            await Console.Error.WriteLineAsync($"warning: the list of {Address} will not show the gap: {failure.Message}");
+        }
     }
 
     /// <exception cref="CommandException">The file is damaged.</exception>
-    public async Task<BackupDescription> ReadDescriptionAsync(BackupFile file, CancellationToken cancellationToken)
+    public Task<BackupFailure> ReadGapAsync(BackupFile file, CancellationToken cancellationToken) =>
+        ReadAsync(file, BackupJson.Default.BackupFailure, cancellationToken);
+
+    public Task DeleteAsync(BackupFile file, CancellationToken cancellationToken) => place.DeleteAsync(file.Name, cancellationToken);
+
+    public void Dispose() => place.Dispose();
+
+    private static FileStream OpenLocal(string path) => new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+
+    private async Task WriteAsync<T>(BackupFile file, T document, JsonTypeInfo<T> type, CancellationToken cancellationToken)
     {
-        var content = new byte[DescriptionBytesMax];
+        using var scratch = new ScratchFolder();
+        var path = scratch.NewPath();
+        await File.WriteAllTextAsync(path, $"{JsonSerializer.Serialize(document, type)}\n", cancellationToken);
+        await UploadAsync(path, file, cancellationToken);
+    }
+
+    private async Task<T> ReadAsync<T>(BackupFile file, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    {
+        var content = new byte[DocumentBytesMax];
         using var target = new MemoryStream(content);
         try
         {
@@ -96,15 +127,7 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
             throw new CommandException(ExitCode.Error, $"{Address}/{file.Name} cannot be used: it is too large for a description.");
         }
 
-        var backup = Explain(file, () =>
-            JsonSerializer.Deserialize(content.AsSpan(0, (int)target.Position), BackupJson.Default.BackupDescription)
-            ?? throw new InvalidDataException("it is empty"));
-        return backup with { Place = Address };
+        return Explain(file, () =>
+            JsonSerializer.Deserialize(content.AsSpan(0, (int)target.Position), type) ?? throw new InvalidDataException("it is empty"));
     }
-
-    public Task DeleteAsync(BackupFile file, CancellationToken cancellationToken) => place.DeleteAsync(file.Name, cancellationToken);
-
-    public void Dispose() => place.Dispose();
-
-    private static FileStream OpenLocal(string path) => new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
 }

@@ -8,4 +8,12 @@ namespace Coordination.Ctl.Backups.Files;
 /// <param name="Encrypted">Whether its files are encrypted.</param>
 /// <param name="Place">The folder or bucket.</param>
 /// <param name="Host">The machine that made it.</param>
-internal sealed record BackupDescription(DateTime Time, long Revision, long Keys, long Bytes, bool Encrypted, string Place, string Host);
+/// <param name="Origin">Its cluster; null in the files of earlier releases.</param>
+internal sealed record BackupDescription(
+    DateTime Time, long Revision, long Keys, long Bytes, bool Encrypted, string Place, string Host, BackupOrigin? Origin = null);
+
+/// <summary>What identifies the cluster of a backup and its history.</summary>
+/// <param name="Cluster">The id of the cluster, in hexadecimal digits.</param>
+/// <param name="Revision">The greatest revision of its partitions. Creating, joining and dropping partitions never lowers it.</param>
+/// <param name="KnewBackups">Whether the cluster had a record of an earlier backup.</param>
+internal sealed record BackupOrigin(string Cluster, long Revision, bool KnewBackups);

@@ -20,6 +20,8 @@ internal sealed partial record BackupFile(string Name, BackupFileKind Kind, Date
     public static BackupFile Description(DateTime backup) =>
         new($"{BackupTime.ToName(backup)}.json", BackupFileKind.Description, backup, backup);
 
+    public static BackupFile Gap(DateTime backup) => new($"{BackupTime.ToName(backup)}.gap", BackupFileKind.Gap, backup, backup);
+
     /// <summary>Reads a name; null if it is the name of a file that does not belong to backups.</summary>
     public static BackupFile? Parse(string name)
     {
@@ -34,6 +36,7 @@ internal sealed partial record BackupFile(string Name, BackupFileKind Kind, Date
         var kind = name.EndsWith(FolderPlace.Unfinished, StringComparison.Ordinal) ? BackupFileKind.Unfinished
             : changes.Success ? BackupFileKind.Changes
             : name.EndsWith(".json", StringComparison.Ordinal) ? BackupFileKind.Description
+            : name.EndsWith(".gap", StringComparison.Ordinal) ? BackupFileKind.Gap
             : BackupFileKind.Snapshot;
         return new BackupFile(name, kind, backup, time);
     }
@@ -43,6 +46,6 @@ internal sealed partial record BackupFile(string Name, BackupFileKind Kind, Date
         $"{BackupTime.ToName(Backup)}.{BackupTime.ToName(time)}.changes{(IsEncrypted ? Encrypted : "")}",
         BackupFileKind.Changes, Backup, time);
 
-    [GeneratedRegex(@"^(?<backup>[0-9T.]{19}Z)\.(json|(db|(?<time>[0-9T.]{19}Z)\.changes)(\.enc)?)(\.part)?\z")]
+    [GeneratedRegex(@"^(?<backup>[0-9T.]{19}Z)\.(json|gap|(db|(?<time>[0-9T.]{19}Z)\.changes)(\.enc)?)(\.part)?\z")]
     private static partial Regex Pattern();
 }

@@ -12,6 +12,9 @@ internal enum BackupFileKind
     /// <summary>A <see cref="ChangeFile"/>.</summary>
     Changes,
 
+    /// <summary>The reason why the changes of a backup end, or why no backup follows it. Only people read it.</summary>
+    Gap,
+
     /// <summary>The rest of an interrupted upload.</summary>
     Unfinished,
 }

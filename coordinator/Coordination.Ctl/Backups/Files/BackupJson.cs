@@ -9,5 +9,6 @@ namespace Coordination.Ctl.Backups.Files;
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(BackupDescription))]
+[JsonSerializable(typeof(BackupFailure))]
 [JsonSerializable(typeof(BackupState))]
 internal sealed partial class BackupJson : JsonSerializerContext;

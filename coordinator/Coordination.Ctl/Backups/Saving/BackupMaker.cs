@@ -1,3 +1,4 @@
+using System.Globalization;
 using Coordination.Ctl.Backups.Files;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
@@ -27,17 +28,23 @@ internal sealed class BackupMaker(BackupArchive archive, RetentionRules rules, F
     /// <summary>The time that a server can take to read its whole store.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>Makes a backup, and returns the position from which its changes can be saved.</summary>
+    /// <summary>Gets a value that indicates whether a cluster is accepted that does not continue the backups of the place.</summary>
+    public bool AcceptsCluster { get; init; }
+
+    /// <summary>Gets a value that indicates whether the caller saves the changes after each backup.</summary>
+    public bool IsContinued { get; init; }
+
+    /// <summary>Makes a backup. If it <see cref="IsContinued"/>, returns the position from which its changes can be saved.</summary>
     /// <param name="every">The planned time to the next backup; null if none is planned.</param>
     /// <param name="cancellationToken">Cancels the backup.</param>
-    /// <exception cref="CommandException">The backup is damaged, or differs from the cluster.</exception>
-    public async Task<SavedPosition> RunAsync(TimeSpan? every, CancellationToken cancellationToken)
+    /// <exception cref="CommandException">The cluster is refused, or the backup is damaged or differs from the cluster.</exception>
+    public async Task<SavedPosition?> RunAsync(TimeSpan? every, CancellationToken cancellationToken)
     {
         // An unusable place is noticed before the cluster does any work.
-        await archive.ListAsync(cancellationToken);
+        var files = await archive.ListAsync(cancellationToken);
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            if (await TryMakeAsync(cancellationToken) is var (backup, position))
+            if (await TryMakeAsync(files, cancellationToken) is var (backup, position))
             {
                 await RecordAsync(backup, every, cancellationToken);
                 return position;
@@ -71,18 +78,20 @@ internal sealed class BackupMaker(BackupArchive archive, RetentionRules rules, F
             silence.Token);
     }
 
-    private async Task<(BackupDescription, SavedPosition)?> TryMakeAsync(CancellationToken cancellationToken)
+    private async Task<(BackupDescription, SavedPosition?)?> TryMakeAsync(
+        IReadOnlyList<BackupFile> files, CancellationToken cancellationToken)
     {
         using var scratch = new ScratchFolder();
         using var connection = connect();
         var comparison = await BackupComparison.BeginAsync(connection, SilenceMax);
+        var origin = await CheckOriginAsync(connection, comparison, files, cancellationToken);
         var path = scratch.NewPath();
         var time = await ReceiveAsync(connection, path, cancellationToken);
         var bytes = new FileInfo(path).Length;
         var file = BackupFile.Snapshot(time, archive.IsEncrypted);
         await archive.UploadAsync(path, file, cancellationToken);
 
-        BackupDescription? backup = null;
+        var isGood = false;
         try
         {
             var progress = new Cancellation(cancellationToken);
@@ -94,21 +103,44 @@ internal sealed class BackupMaker(BackupArchive archive, RetentionRules rules, F
                 return null;
             }
 
-            backup = new(time, store.Revision, store.KeyCount, bytes, archive.IsEncrypted, archive.Address, Environment.MachineName);
-            await archive.WriteDescriptionAsync(backup, scratch, cancellationToken);
-
             // The snapshot of several partitions does not have their revisions. Changes that it has already are repeated in a restore.
             var revisions = comparison.Layout.IsSplit ? comparison.Revisions : new() { [0] = store.Revision };
-            return (backup, new SavedPosition(file, comparison.Layout, revisions));
+            var position = IsContinued
+                ? new SavedPosition(file, comparison.History.Header.ClusterId, comparison.Layout, revisions, store.CreateTrial())
+                : null;
+            var good = new BackupDescription(
+                time, store.Revision, store.KeyCount, bytes, archive.IsEncrypted, archive.Address, Environment.MachineName, origin);
+
+            // The place can have the description even if its upload fails, so the snapshot stays from here on.
+            isGood = true;
+            await archive.WriteDescriptionAsync(good, cancellationToken);
+            return (good, position);
         }
         finally
         {
-            if (backup is null)
+            if (!isGood)
             {
                 // If this fails too, the retention rules delete the file later.
                 await archive.DeleteAsync(file, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
+    }
+
+    private async Task<BackupOrigin> CheckOriginAsync(
+        Connection connection, BackupComparison cluster, IReadOnlyList<BackupFile> files, CancellationToken cancellationToken)
+    {
+        var state = (await BackupStateKey.ReadAsync(connection)).State ?? new BackupState([]);
+        var origin = new BackupOrigin(
+            cluster.History.Header.ClusterId.ToString("x", CultureInfo.InvariantCulture), cluster.Revisions.Values.Max(),
+            KnewBackups: state.Backups.Count > 0);
+
+        // While keys move, the revision of a partition can be hidden. The comparison rejects such a backup anyway.
+        if (!AcceptsCluster && !cluster.Layout.IsChanging)
+        {
+            await new OriginCheck(archive, connect).RunAsync(files, origin, state, cancellationToken);
+        }
+
+        return origin;
     }
 
     private async Task RecordAsync(BackupDescription backup, TimeSpan? every, CancellationToken cancellationToken)
@@ -119,7 +151,8 @@ internal sealed class BackupMaker(BackupArchive archive, RetentionRules rules, F
                 .. state.Backups.Where(other => other.Time != backup.Time && !deleted.Contains(other.Time))
                     .Prepend(backup).Take(KnownBackupsMax),
             ],
-            every?.TotalSeconds ?? state.EverySeconds));
+            every?.TotalSeconds ?? state.EverySeconds,
+            Refused: state.Refused));
         output.Line(
             $"Backup {BackupTime.Show(backup.Time)} in {archive.Address} was restored and compared: revision {backup.Revision}, "
             + $"{backup.Keys} keys, {ByteSize.Format(backup.Bytes)}.");

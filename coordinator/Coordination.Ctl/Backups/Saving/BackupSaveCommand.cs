@@ -16,6 +16,7 @@ internal static class BackupSaveCommand
         Flags =
         [
             .. ArchiveFlags.All,
+            Flag.Switch(OriginCheck.FlagName, "confirm a cluster with another id or a lower revision than the last backup"),
             Flag.Duration("changes-every", "with --every: the time between saves of the latest changes; 0s for none", "1m"),
             Flag.Duration("every", "the time between backups; 0s for a single one", "0s"),
             Flag.Duration("keep-changes", "how long saved changes are kept, with their backups", "24h"),
@@ -38,13 +39,20 @@ internal static class BackupSaveCommand
             throw CommandException.BadArguments("--changes-every needs --every");
         }
 
+        var accepts = parsed.Is(OriginCheck.FlagName);
+        if (accepts && every > TimeSpan.Zero)
+        {
+            throw CommandException.BadArguments($"--{OriginCheck.FlagName} confirms a cluster once; use it without --every");
+        }
+
         using var archive = ArchiveFlags.Open(parsed);
         using var signals = new ProcessSignals();
         try
         {
             await (every > TimeSpan.Zero
                 ? new BackupWorker(invocation, archive, rules, every, changesEvery).RunAsync(signals.Stopping)
-                : new BackupMaker(archive, rules, () => invocation.Connect(), invocation.Output).RunAsync(null, signals.Stopping));
+                : new BackupMaker(archive, rules, () => invocation.Connect(), invocation.Output) { AcceptsCluster = accepts }
+                    .RunAsync(null, signals.Stopping));
         }
         catch (Exception failure) when (BackupWorker.IsExpected(failure) && signals.Stopping.IsCancellationRequested)
         {

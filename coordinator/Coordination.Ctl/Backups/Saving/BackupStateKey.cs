@@ -48,7 +48,13 @@ internal static class BackupStateKey
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
                 (var state, var revision) = await ReadAsync(connection);
-                var value = JsonSerializer.SerializeToUtf8Bytes(change(state ?? new BackupState([])), BackupJson.Default.BackupState);
+                var changed = change(state ?? new BackupState([]));
+                if (changed == state)
+                {
+                    return true;
+                }
+
+                var value = JsonSerializer.SerializeToUtf8Bytes(changed, BackupJson.Default.BackupState);
                 var request = new TxnRequest
                 {
                     Compare = { new Compare { Key = Key, Target = Compare.Types.CompareTarget.Mod, ModRevision = revision } },

@@ -11,7 +11,8 @@ namespace Coordination.Ctl.Backups.Saving;
 
 /// <summary>
 /// Makes backups and saves the changes between them, while this process leads the election of the place. Each leader begins with a backup,
-/// and adds changes only to its own backups. So a former leader that still runs cannot damage the files of the next one.
+/// and adds changes only to its own backups. So a former leader that still runs cannot damage the files of the next one. Backups and
+/// changes have separate schedules: while backups fail, the changes continue the last good one.
 /// </summary>
 /// <param name="invocation">The command.</param>
 /// <param name="archive">The place.</param>
@@ -30,9 +31,20 @@ internal sealed class BackupWorker(
     private static readonly ElectionOptions Options = new() { TimeToLive = TimeSpan.FromSeconds(15) };
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMinutes(5);
 
-    private int _failures;
+    private readonly long _started = Stopwatch.GetTimestamp();
+    private SavedPosition? _position;
+    private TimeSpan _lastBackup;
+    private TimeSpan _backupDue;
+    private TimeSpan _changesDue;
+    private int _backupFailures;
+    private int _otherFailures;
     private int _firstServer;
+
+    /// <summary>A failed backup or a gap. Only the next good backup ends it.</summary>
+    private BackupFailure? _lastingFailure;
     private bool _isFailureRecorded;
+
+    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     /// <summary>Returns the reason of a failure for people.</summary>
     public static string Describe(Exception failure) => failure is RpcException error ? ErrorText.Of(error) : failure.Message;
@@ -57,85 +69,133 @@ internal sealed class BackupWorker(
             }
             catch (Exception failure) when (!stopping.IsCancellationRequested && IsExpected(failure))
             {
-                _failures++;
+                _otherFailures++;
                 await Console.Error.WriteLineAsync($"warning: this process is not the worker: {Describe(failure)}");
             }
 
-            await Task.Delay(GetRetryDelay(), stopping);
+            // A process that can save changes waits only for the attempts of the other candidates.
+            await Task.Delay(
+                GetRetryDelay(_position is { Gap: null } ? _otherFailures : Math.Max(_otherFailures, _backupFailures)), stopping);
         }
     }
+
+    private static TimeSpan GetRetryDelay(int failures) =>
+        TimeSpan.FromSeconds(Math.Min(Math.Pow(2, failures - 1), RetryDelayMax.TotalSeconds));
 
     /// <summary>Works until the token is cancelled, or until another process should try.</summary>
     private async Task LeadAsync(CancellationToken cancellationToken)
     {
-        var maker = new BackupMaker(archive, rules, Connect, invocation.Output);
-        SavedPosition? position = null;
-        long began = 0;
-        var due = TimeSpan.Zero;
+        if (_position is not null && !await IsNewestAsync(_position.File.Backup))
+        {
+            (_position, _lastingFailure) = (null, null);
+        }
+
+        _backupDue = _position is { Gap: null } && _backupFailures > 0 ? _backupDue : Now;
         while (true)
         {
-            var round = Stopwatch.GetTimestamp();
-            try
+            if (_position is not null && Now >= _changesDue && !await TrySaveChangesAsync(_position, cancellationToken)
+                && _otherFailures % FailuresMax == 0)
             {
-                if (Stopwatch.GetElapsedTime(began) >= due)
-                {
-                    position = await maker.RunAsync(every, cancellationToken);
-                    (began, due, _isFailureRecorded) = (round, every, false);
-                }
-                else if (position is not null && changesEvery > TimeSpan.Zero)
-                {
-                    position = await SaveChangesAsync(position, cancellationToken);
-                    due = position is null ? every / EarlyBackupsMax : due;
-                }
-
-                _failures = 0;
-            }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested && IsExpected(failure))
-            {
-                await OnFailedAsync(failure);
-                if (position is null || _failures >= FailuresMax)
-                {
-                    return;
-                }
+                return;
             }
 
-            var untilBackup = due - Stopwatch.GetElapsedTime(began);
-            var untilChanges = changesEvery > TimeSpan.Zero ? changesEvery - Stopwatch.GetElapsedTime(round) : untilBackup;
-            var delay = TimeSpan.FromTicks(Math.Max(0, Math.Min(untilBackup.Ticks, untilChanges.Ticks)));
-            await Task.Delay(_failures > 0 ? GetRetryDelay() : delay, cancellationToken);
+            if (Now >= _backupDue && !await TryMakeBackupAsync(cancellationToken)
+                && (_position is not { Gap: null } || _backupFailures % FailuresMax == 0))
+            {
+                return;
+            }
+
+            var due = _position is not null && _changesDue < _backupDue ? _changesDue : _backupDue;
+            await Task.Delay(TimeSpan.FromTicks(Math.Max(0, (due - Now).Ticks)), cancellationToken);
         }
     }
 
-    private async Task<SavedPosition?> SaveChangesAsync(SavedPosition position, CancellationToken cancellationToken)
+    /// <summary>Returns false if another process has made a later backup, or if the cluster was replaced.</summary>
+    private async Task<bool> IsNewestAsync(DateTime backup)
     {
         using var connection = Connect();
-        var next = await new ChangeRecorder(archive, connection, position).RunAsync(cancellationToken);
-        if (next is null)
+        var state = (await BackupStateKey.ReadAsync(connection)).State;
+        return state?.Backups.FirstOrDefault(known => known.Place == archive.Address)?.Time == backup;
+    }
+
+    private async Task<bool> TryMakeBackupAsync(CancellationToken cancellationToken)
+    {
+        var began = Now;
+        try
         {
-            await Console.Error.WriteLineAsync(
-                $"warning: the changes after {BackupTime.Show(position.File.Time)} cannot be saved, because the cluster has compacted "
-                + "them or changed its partitions. The next backup comes early.");
+            var maker = new BackupMaker(archive, rules, Connect, invocation.Output) { IsContinued = changesEvery > TimeSpan.Zero };
+            _position = await maker.RunAsync(every, cancellationToken);
+            (_lastBackup, _backupDue, _changesDue) = (began, began + every, began + changesEvery);
+            (_backupFailures, _otherFailures, _lastingFailure, _isFailureRecorded) = (0, 0, null, false);
+            return true;
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested && IsExpected(failure))
+        {
+            var changes = _position is { Gap: null } ? "Changes continue the last good backup." : "No changes are saved.";
+            _lastingFailure = await OnFailedAsync($"{Describe(failure).TrimEnd('.')}. {changes}");
+            _backupDue = Now + GetRetryDelay(++_backupFailures);
+            return false;
+        }
+    }
+
+    private async Task<bool> TrySaveChangesAsync(SavedPosition position, CancellationToken cancellationToken)
+    {
+        _changesDue = Now + changesEvery;
+        try
+        {
+            if (position.Gap is null)
+            {
+                using var connection = Connect();
+                _position = await new ChangeRecorder(archive, connection, position).RunAsync(cancellationToken);
+                if (_position.Gap is not null)
+                {
+                    await OnGapAsync(_position, cancellationToken);
+                }
+            }
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested && IsExpected(failure))
+        {
+            await OnFailedAsync(Describe(failure));
+            _changesDue = Now + GetRetryDelay(++_otherFailures);
+            return false;
+        }
+
+        // A lasting failure is written again if that has failed, or if a backup of another command has removed it.
+        _otherFailures = 0;
+        if (_lastingFailure is { } lasting)
+        {
+            await BackupStateKey.TryChangeAsync(Connect, state => state with { Failure = state.Failure ?? lasting });
         }
         else if (_isFailureRecorded)
         {
             _isFailureRecorded = !await BackupStateKey.TryChangeAsync(Connect, static state => state with { Failure = null });
         }
 
-        return next;
+        return true;
     }
 
-    private async Task OnFailedAsync(Exception failure)
+    private async Task OnGapAsync(SavedPosition position, CancellationToken cancellationToken)
+    {
+        var gap = BackupFailure.Now(
+            $"The changes after {BackupTime.Show(position.File.Time)} cannot be saved, because {position.Gap}. "
+            + "The next backup comes early.");
+        _lastingFailure = gap;
+        _backupDue = TimeSpan.FromTicks(Math.Min(_backupDue.Ticks, (_lastBackup + (every / EarlyBackupsMax)).Ticks));
+        await BackupStateKey.TryChangeAsync(Connect, state => state with { Failure = gap });
+        await archive.NoteGapAsync(position.File.Backup, gap, cancellationToken);
+        await Console.Error.WriteLineAsync($"warning: {gap.Error}");
+    }
+
+    private async Task<BackupFailure> OnFailedAsync(string error)
     {
         // The next attempt begins with another server, because this one may accept connections without serving.
-        _failures++;
         _firstServer++;
-        await Console.Error.WriteLineAsync($"warning: saving to {archive.Address} failed, and is retried: {Describe(failure)}");
-        var record = new BackupFailure(BackupTime.Now(), Environment.MachineName, Describe(failure));
+        await Console.Error.WriteLineAsync($"warning: saving to {archive.Address} failed, and is retried: {error}");
+        var record = BackupFailure.Now(error);
         await BackupStateKey.TryChangeAsync(Connect, state => state with { Failure = record });
         _isFailureRecorded = true;
+        return record;
     }
 
     private Connection Connect() => invocation.Connect(_firstServer);
-
-    private TimeSpan GetRetryDelay() => TimeSpan.FromSeconds(Math.Min(Math.Pow(2, _failures - 1), RetryDelayMax.TotalSeconds));
 }

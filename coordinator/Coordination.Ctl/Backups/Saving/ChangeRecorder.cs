@@ -1,5 +1,6 @@
 using Coordination.Client;
 using Coordination.Ctl.Backups.Files;
+using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
 using Coordination.Ctl.Partitioning;
 using Coordination.Protocol.Etcd;
@@ -9,7 +10,8 @@ namespace Coordination.Ctl.Backups.Saving;
 
 /// <summary>
 /// Saves the changes since a position as one file. It reads the current revision of each partition, and then the history up to there. So
-/// each file ends with whole transactions, and the time in its name does not depend on how long the reading takes. Used once.
+/// each file ends with whole transactions, and the time in its name does not depend on how long the reading takes. The file is then fetched
+/// again and replayed as in a restore. Used once.
 /// </summary>
 internal sealed class ChangeRecorder(BackupArchive archive, Connection connection, SavedPosition position)
 {
@@ -21,21 +23,31 @@ internal sealed class ChangeRecorder(BackupArchive archive, Connection connectio
 
     private readonly HashSet<long> _leases = [];
 
-    /// <summary>Returns the new position; null if the changes are compacted or the partitions have changed.</summary>
-    public async Task<SavedPosition?> RunAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the new position, or the old one with a <see cref="SavedPosition.Gap"/>.</summary>
+    public async Task<SavedPosition> RunAsync(CancellationToken cancellationToken)
     {
         var revisions = await position.Layout.ReadRevisionsAsync(connection);
         var now = BackupTime.Now();
-        if (!position.Layout.IsSameAs(await PartitionLayout.ReadAsync(connection))
-            || revisions.Any(partition => partition.Value < position.Revisions[partition.Key]))
+        if (!position.Layout.IsSameAs(await PartitionLayout.ReadAsync(connection)))
         {
-            return null;
+            return position with { Gap = "the cluster has changed its partitions" };
+        }
+
+        if (revisions.Any(partition => partition.Value < position.Revisions[partition.Key]))
+        {
+            return position with { Gap = "the cluster has a lower revision than the saved one" };
         }
 
         KeySlice[] changed = [.. position.Layout.Slices.Where(slice => revisions[slice.Partition] > position.Revisions[slice.Partition])];
         if (changed.Length == 0)
         {
             return position;
+        }
+
+        (var cluster, var keyCount) = await CountKeysAsync(revisions);
+        if (cluster != position.Cluster)
+        {
+            return position with { Gap = "the cluster has another id" };
         }
 
         // The watches use the server that has just responded. If one breaks, the whole attempt fails, because the file has a part of it.
@@ -48,7 +60,7 @@ internal sealed class ChangeRecorder(BackupArchive archive, Connection connectio
             {
                 if (!await TryCopyAsync(server, headers, slice, revisions[slice.Partition], changes, cancellationToken))
                 {
-                    return null;
+                    return position with { Gap = "the cluster has compacted them" };
                 }
             }
 
@@ -58,9 +70,85 @@ internal sealed class ChangeRecorder(BackupArchive archive, Connection connectio
         // The order of the files stays correct if the clock is set back.
         var file = position.File.Next(now > position.File.Time ? now : position.File.Time.AddMilliseconds(1));
         await archive.UploadAsync(path, file, cancellationToken);
-        await archive.ReadAsync(file, scratch, static copy => ChangeFile.Read(copy), cancellationToken);
-        return position with { File = file, Revisions = revisions };
+        return await CheckAsync(file, scratch, keyCount, cancellationToken) is { } problem
+            ? position with { Gap = problem }
+            : position with { File = file, Revisions = revisions };
     }
+
+    /// <summary>Returns the id of the cluster, and its number of keys at the revisions; null if one of them is compacted already.</summary>
+    private async Task<(ulong Cluster, long? KeyCount)> CountKeysAsync(Dictionary<uint, long> revisions)
+    {
+        (var cluster, var count) = (position.Cluster, 0L);
+        try
+        {
+            foreach (var slice in position.Layout.Slices)
+            {
+                var request = new RangeRequest
+                {
+                    Key = slice.Start,
+                    RangeEnd = slice.End,
+                    Revision = revisions[slice.Partition],
+                    CountOnly = true,
+                };
+                var response = await connection.CallAsync((server, call) => server.KeyValues.RangeAsync(request, call));
+                (cluster, count) = (response.Header.ClusterId, count + response.Count);
+            }
+
+            return (cluster, count);
+        }
+        catch (RpcException error) when (error.StatusCode == StatusCode.OutOfRange)
+        {
+            return (cluster, null);
+        }
+    }
+
+    /// <summary>Replays a stored file. Returns what is wrong with it; null if nothing is.</summary>
+    private async Task<string?> CheckAsync(BackupFile file, ScratchFolder scratch, long? keyCount, CancellationToken cancellationToken)
+    {
+        string? problem;
+        try
+        {
+            // A damaged file fails the attempt before it changes the trial, so the next attempt can repeat these changes.
+            problem = Replay(await archive.ReadAsync(file, scratch, Verify, cancellationToken), keyCount);
+        }
+        catch (CommandException)
+        {
+            await DiscardAsync(file);
+            throw;
+        }
+
+        if (problem is not null)
+        {
+            await DiscardAsync(file);
+        }
+
+        return problem;
+
+        static string Verify(string path)
+        {
+            ChangeFile.Read(path);
+            return path;
+        }
+    }
+
+    private string? Replay(string path, long? keyCount)
+    {
+        try
+        {
+            ChangeFile.Read(path, position.Trial.AddLease, position.Trial.Apply);
+            return keyCount is null || keyCount == position.Trial.KeyCount
+                ? null
+                : $"a restore would have {position.Trial.KeyCount} keys instead of {keyCount}";
+        }
+        catch (Exception failure) when (failure is InvalidDataException or IOException)
+        {
+            return $"a restore would fail: {failure.Message.TrimEnd('.')}";
+        }
+    }
+
+    /// <summary>Deletes a bad file, which a restore would take as the newest one. The caller reports the first failure.</summary>
+    private async Task DiscardAsync(BackupFile file) =>
+        await archive.DeleteAsync(file, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Copies the changes of a slice up to a revision. Returns false if they are compacted.</summary>
     private async Task<bool> TryCopyAsync(

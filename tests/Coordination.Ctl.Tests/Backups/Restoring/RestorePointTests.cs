@@ -134,7 +134,7 @@ public sealed class RestorePointTests
         }
 
         await site.CreatePartition("b/");
-        await worker.Prints("cannot be saved, because the cluster has compacted them or changed its partitions");
+        await worker.Prints("cannot be saved, because the cluster has changed its partitions");
         var first = Directory.GetFiles(site.Place, "*.changes").Min(StringComparer.Ordinal)!;
         File.Delete(first);
 

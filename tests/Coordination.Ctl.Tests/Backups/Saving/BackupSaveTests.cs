@@ -105,6 +105,7 @@ public sealed class BackupSaveTests
     [InlineData("--keep-last must be between 1 and", "save", "unused", "--keep-last=0")]
     [InlineData("--every must be between 0s and 744h", "save", "unused", "--every=-1h")]
     [InlineData("--changes-every needs --every", "save", "unused", "--changes-every=1s")]
+    [InlineData("use it without --every", "save", "unused", "--every=1h", "--accept-cluster")]
     [InlineData("does not exist; create one with", "save", "unused", "--encryption-key-file=")]
     [InlineData("is not a time with a zone", "restore", "unused", "--at=2026-01-31T12:00")]
     [InlineData("has no good backup", "restore", "unused")]
