@@ -39,8 +39,8 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     /// <summary>Gets the network. Serve it on the peer port, and add the peers to it.</summary>
     public PeerNetwork Network => _network;
 
-    /// <summary>Gets the members whose votes or acknowledgements have arrived here.</summary>
-    public Participants Participants { get; } = new();
+    /// <summary>Gets the members whose votes or acknowledgements have arrived here. By default, they are only in memory.</summary>
+    public Participants Participants { get; init; } = new([], static _ => true);
 
     /// <summary>
     /// Gets or sets the action for a member whose process has ended. It is repeated every second until the member runs again, and must not
@@ -141,8 +141,10 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     public void Receive(MemberId sender, PartitionId partition, Message message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        Participants.Observe(message);
-        _host?.Receive(partition, message);
+        if (Participants.TryObserve(message))
+        {
+            _host?.Receive(partition, message);
+        }
     }
 
     /// <inheritdoc/>

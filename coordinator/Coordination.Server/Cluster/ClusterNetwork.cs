@@ -45,7 +45,7 @@ internal sealed class ClusterNetwork : IAsyncDisposable
     }
 
     /// <summary>Opens the peer ports, if any, and starts to connect to the other members.</summary>
-    /// <exception cref="NodeStartException">A port cannot be opened.</exception>
+    /// <exception cref="NodeStartException">A port cannot be opened, or the data directory cannot be read.</exception>
     public static async Task<ClusterNetwork> StartAsync(LocalMember local)
     {
         var identity = local.Identity;
@@ -58,7 +58,8 @@ internal sealed class ClusterNetwork : IAsyncDisposable
             AcceptsDirectConnections = true,
             Security = tls is null ? null : tls.SecureAsync,
         };
-        var replicas = new ReplicaNetwork(self, local.Loggers, TimeProvider.System);
+        var participants = new ParticipantFiles(local.Directory, members, local.Loggers.CreateLogger<ParticipantFiles>()).Open();
+        var replicas = new ReplicaNetwork(self, local.Loggers, TimeProvider.System) { Participants = participants };
         var watches = new PeerWatches(replicas.Network, members, TimeProvider.System);
         var witnesses = new WitnessAdmission(members, TimeProvider.System);
         var skipped = new SkippedEntryAnswers(members, local.Directory.Path);

@@ -32,6 +32,37 @@ public sealed class UnpublishedMemberTests : IDisposable
     }
 
     [Fact]
+    public async Task A_vote_is_remembered_after_all_other_members_have_restarted()
+    {
+        await using var cluster = EmbeddedCluster.NotStarted();
+        cluster.Configure = options => options.Name == "n2" ? OnTakenPort(options) : options;
+        var first = cluster.StartAsync("n1");
+        await AssertCannotListenAsync(cluster.StartAsync("n2"));
+        await Task.WhenAll(first, cluster.StartAsync("n3"));
+
+        await cluster.StopAsync("n1");
+        await cluster.StopAsync("n3");
+        await Task.WhenAll(cluster.StartAsync("n1"), cluster.StartAsync("n3"));
+
+        await AssertRefusedWithoutDataAsync(cluster, "n2", InitialClusterState.New);
+    }
+
+    [Fact]
+    public async Task A_member_that_cannot_store_votes_still_follows_members_that_have_published_their_urls()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await new PartitionClient(cluster.Channel("n3")).KeysAsync("a", "b");
+        await cluster.StopAsync("n3");
+        var folder = Path.Combine(cluster.GetDataDirectory("n3"), "participants");
+        Directory.Delete(folder, recursive: true);
+        await File.WriteAllTextAsync(folder, "not a folder", TestContext.Current.CancellationToken);
+
+        await cluster.StartAsync("n3");
+
+        Assert.Equal(2, (await new PartitionClient(cluster.Channel("n3")).PutAsync("a")).Header.Revision);
+    }
+
+    [Fact]
     public async Task An_added_member_that_has_acknowledged_entries_does_not_come_back_empty()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
