@@ -227,8 +227,18 @@ public sealed class KeyCache : IAsyncDisposable
                     ShowsProgress = true,
                     HasHistory = HasHistoryAsync,
                 };
+                var last = 0L;
                 await foreach (var batch in _watches.WatchRangeAsync(Range, options, cancellationToken).ConfigureAwait(false))
                 {
+                    if (batch.Events.Count > 0 && batch.Revision <= last)
+                    {
+                        // The keys are in several partitions now, and the snapshot would skip these changes. The server refuses the next
+                        // watch, which ends the cache with the reason.
+                        await ReloadAsync(cancellationToken).ConfigureAwait(false);
+                        break;
+                    }
+
+                    last = batch.Revision;
                     _states.Apply(batch);
                 }
             }

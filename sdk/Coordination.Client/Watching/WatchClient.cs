@@ -200,6 +200,11 @@ public sealed class WatchClient
             return CallFailure.Refusal(new Status(status, detail), cause: null);
         }
 
+        if (reason.Contains("cannot span partitions", StringComparison.Ordinal))
+        {
+            return new RequestRefusedException(CoordinationError.NotSupported, reason, cause: null);
+        }
+
         return reason.StartsWith("mvcc: ", StringComparison.Ordinal)
             ? new RequestRefusedException(CoordinationError.InvalidRequest, reason, cause: null)
             : null;

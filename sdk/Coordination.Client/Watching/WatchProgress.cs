@@ -8,6 +8,7 @@ internal sealed class WatchProgress(KeyPrefix prefix, long startRevision)
 {
     private readonly List<WatchEvent> _events = [];
     private long _revision;
+    private long _startOfStream = startRevision;
 
     /// <summary>
     /// Gets the revision from which to resume: the first one that was not returned completely. 0 until the server has created the watch.
@@ -18,7 +19,11 @@ internal sealed class WatchProgress(KeyPrefix prefix, long startRevision)
     public long ReachedRevision { get; private set; }
 
     /// <summary>Discards the fragments of a revision: a new stream delivers it again from <see cref="NextRevision"/>.</summary>
-    public void Restart() => _events.Clear();
+    public void Restart()
+    {
+        _events.Clear();
+        _startOfStream = NextRevision;
+    }
 
     /// <summary>The server created the watch at a revision.</summary>
     public void Created(long revision)
@@ -36,9 +41,10 @@ internal sealed class WatchProgress(KeyPrefix prefix, long startRevision)
     {
         foreach (var change in response.Events)
         {
-            if (change.Kv.ModRevision < NextRevision)
+            if (change.Kv.ModRevision < _startOfStream)
             {
-                // Returned before: a server may start earlier than requested.
+                // Returned before: a server may start earlier than requested. Within a stream, a smaller revision is no repetition: it
+                // belongs to another partition.
                 continue;
             }
 
@@ -74,8 +80,8 @@ internal sealed class WatchProgress(KeyPrefix prefix, long startRevision)
     {
         var batch = new WatchBatch(_revision, [.. _events]);
         _events.Clear();
-        NextRevision = _revision + 1;
-        ReachedRevision = _revision;
+        NextRevision = Math.Max(NextRevision, _revision + 1);
+        ReachedRevision = NextRevision - 1;
         return batch;
     }
 

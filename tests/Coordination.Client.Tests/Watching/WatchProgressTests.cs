@@ -37,7 +37,16 @@ public sealed class WatchProgressTests
     public void Changes_that_were_returned_are_not_returned_again()
     {
         Assert.Equal(["6:a"], Accept(isPart: false, ("x", 4), ("a", 6)));
+        _progress.Restart();
         Assert.Equal(["7:b"], Accept(isPart: false, ("a", 6), ("b", 7)));
+    }
+
+    [Fact]
+    public void Changes_of_a_partition_with_smaller_revisions_are_returned()
+    {
+        Assert.Equal(["9:a"], Accept(isPart: false, ("a", 9)));
+        Assert.Equal(["6:b", "9:c"], Accept(isPart: false, ("b", 6), ("c", 9)));
+        Assert.Equal(10, _progress.NextRevision);
     }
 
     [Fact]
