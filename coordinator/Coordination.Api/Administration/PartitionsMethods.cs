@@ -1,4 +1,5 @@
 using Coordination.Api.Access;
+using Coordination.Api.Administration.Conflicts;
 using Coordination.Api.Calls;
 using Coordination.Api.Json;
 using Coordination.Protocol.V1;
@@ -7,7 +8,7 @@ using Grpc.AspNetCore.Server.Model;
 namespace Coordination.Api.Administration;
 
 /// <summary>The Partitions service's methods by their names in the protocol, and their routes.</summary>
-internal sealed class PartitionsMethods(PartitionsService service, CallSetup calls) : IServiceMethods
+internal sealed class PartitionsMethods(PartitionsService service, PartitionCheck check, CallSetup calls) : IServiceMethods
 {
     private const string All = HttpRoutes.Prefix + "/partitions";
     private const string One = All + "/{partition_id}";
@@ -25,11 +26,17 @@ internal sealed class PartitionsMethods(PartitionsService service, CallSetup cal
             "CreatePartition", CreatePartitionRequest.Parser, CreatePartitionResponse.Parser,
             MethodAccess.Root, service.CreatePartitionAsync, HttpRoute.Post(All));
         methods.Unary(
+            "CheckPartition", CheckPartitionRequest.Parser, CheckPartitionResponse.Parser,
+            check.CheckAsync, HttpRoute.Get(All + "/conflicts"));
+        methods.Unary(
             "MoveReplica", MoveReplicaRequest.Parser, MoveReplicaResponse.Parser,
             MethodAccess.Root, service.MoveReplicaAsync, HttpRoute.Post(One + "/replicas"));
         methods.Unary(
             "CompactPartition", CompactPartitionRequest.Parser, CompactPartitionResponse.Parser,
             MethodAccess.Root, service.CompactPartitionAsync, HttpRoute.Post(One + "/compaction"));
+        methods.Unary(
+            "GetSelfCompaction", GetSelfCompactionRequest.Parser, GetSelfCompactionResponse.Parser,
+            MethodAccess.User, service.GetSelfCompactionAsync, HttpRoute.Get(All + "/self-compaction"));
         methods.Unary(
             "RepairPartition", RepairPartitionRequest.Parser, RepairPartitionResponse.Parser,
             MethodAccess.Root, service.RepairPartitionAsync, HttpRoute.Post(One + "/repair"));

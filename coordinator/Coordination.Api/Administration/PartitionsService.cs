@@ -11,7 +11,7 @@ namespace Coordination.Api.Administration;
 /// <summary>What the cluster is made of: its partitions, and their replicas on all members. From any thread.</summary>
 internal sealed class PartitionsService(
     PartitionMaps maps, PartitionPictures pictures, PartitionChanges changes, LostPartitions losses, LeaderMoves moves,
-    PartitionStores stores)
+    PartitionStores stores, EtcdServiceOptions options)
 {
     public async ValueTask<ListPartitionsResponse> ListPartitionsAsync(ListPartitionsRequest request)
     {
@@ -51,6 +51,11 @@ internal sealed class PartitionsService(
             ? new CompactPartitionResponse { Revision = revision }
             : throw EtcdErrors.Refuse(Refusals.Of(outcome.Error));
     }
+
+    public ValueTask<GetSelfCompactionResponse> GetSelfCompactionAsync(GetSelfCompactionRequest request) => new(
+        options.SelfCompactionAge is { } age
+            ? new GetSelfCompactionResponse { Enabled = true, KeptSeconds = (long)Math.Ceiling(age.TotalSeconds) }
+            : new GetSelfCompactionResponse());
 
     public async ValueTask<RepairPartitionResponse> RepairPartitionAsync(RepairPartitionRequest request)
     {

@@ -51,6 +51,10 @@ internal sealed class RevisionTimeline
     public DateTime? FindTime(long revision) =>
         CountWhile(sample => sample.Revision < revision) is > 0 and var count && count < _samples.Count ? _samples[count].Time : null;
 
+    /// <summary>Returns a time at which a revision certainly did not exist yet; null if it is not newer than the first sample.</summary>
+    public DateTime? FindTimeBefore(long revision) =>
+        CountWhile(sample => sample.Revision < revision) is > 0 and var count ? _samples[count - 1].Time : null;
+
     /// <summary>Returns whether a revision is newer than all samples.</summary>
     public bool IsAhead(long revision) => revision > _samples[^1].Revision;
 

@@ -51,6 +51,25 @@ internal sealed class RevisionTimes : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the revisions that replicas had before partition 0 reached a revision, as far as they are known.</summary>
+    public List<(PartitionReplica Replica, long Revision)> FindRevisionsBefore(long revisionOfDefault)
+    {
+        List<(PartitionReplica, long)> found = [];
+        lock (_lock)
+        {
+            var time = _partitions.TryGetValue(0, out var home) ? home.Timeline.FindTimeBefore(revisionOfDefault) : null;
+            foreach (var (replica, timeline) in _partitions.Values)
+            {
+                if (time is not null && timeline.FindRevision(time.Value) is { } revision)
+                {
+                    found.Add((replica, revision));
+                }
+            }
+        }
+
+        return found;
+    }
+
     /// <summary>Returns the error for a time whose revision is unknown.</summary>
     public RpcException Refuse(uint partition)
     {

@@ -19,7 +19,7 @@ internal static class AuditedMethods
     private static readonly FrozenSet<string> Others = new[]
     {
         "Range", "LeaseGrant", "LeaseKeepAlive", "LeaseTimeToLive", "LeaseLeases", "MemberList", "Status", "Hash", "HashKV", "AuthStatus",
-        "UserGet", "UserList", "RoleGet", "RoleList", "ListPartitions",
+        "UserGet", "UserList", "RoleGet", "RoleList", "ListPartitions", "CheckPartition", "GetSelfCompaction",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>The fields that say what a request is about. Only these are logged, so passwords and values never are.</summary>

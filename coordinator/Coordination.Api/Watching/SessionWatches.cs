@@ -9,7 +9,7 @@ namespace Coordination.Api.Watching;
 
 /// <summary>
 /// The watches of a session. Handles the requests of the client and the notices of partitions, and collects the responses. It never waits.
-/// Only the session's loop uses it.
+/// Only the session's loop uses it, except for <see cref="FindOpen"/>.
 /// </summary>
 /// <remarks>
 /// Clients expect the responses to creations in the order of their requests. Creations in partition 0 are sent without waiting, because the
@@ -21,6 +21,8 @@ internal sealed class SessionWatches
     /// <summary>The number of creations that can be incomplete before further requests wait.</summary>
     private const int CreatingMax = 200;
 
+    /// <summary>Protects changes of the watches from readers on other threads.</summary>
+    private readonly Lock _lock = new();
     private readonly Dictionary<long, ClientWatch> _watches = [];
     private readonly Queue<ClientWatch> _creating = [];
     private readonly ArrayBufferWriter<WatchDelivery> _responses = new();
@@ -49,6 +51,15 @@ internal sealed class SessionWatches
 
     /// <summary>Gets the responses to send.</summary>
     public ReadOnlyMemory<WatchDelivery> Responses => _responses.WrittenMemory;
+
+    /// <summary>Returns the requests of the open watches. Thread-safe.</summary>
+    public WatchCreation[] FindOpen()
+    {
+        lock (_lock)
+        {
+            return [.. _watches.Values.Select(static watch => watch.Creation)];
+        }
+    }
 
     /// <summary>Removes the responses. They must have been sent.</summary>
     public void ClearResponses() => _responses.Clear();
@@ -185,7 +196,11 @@ internal sealed class SessionWatches
 
         var watch = new ClientWatch(creation.WatchId ?? NextId(), creation, startsLate: _delayStart is not null);
         var subscription = new Subscription(watch, null, creation.Range) { NextRevision = creation.StartRevision };
-        _watches.Add(watch.Id, watch);
+        lock (_lock)
+        {
+            _watches.Add(watch.Id, watch);
+        }
+
         _creating.Enqueue(watch);
         watch.Subscriptions.Add(subscription);
         _feeds.Place(subscription);
@@ -221,7 +236,11 @@ internal sealed class SessionWatches
 
     private void End(ClientWatch watch)
     {
-        _watches.Remove(watch.Id);
+        lock (_lock)
+        {
+            _watches.Remove(watch.Id);
+        }
+
         _client.Limits?.Close();
         _feeds.Cancel(watch);
     }

@@ -18,6 +18,12 @@ internal sealed record WatchOwner(bool NeedsLeader)
     /// </summary>
     public bool ListensLate { get; init; }
 
+    /// <summary>Gets the address and the user of the client, for messages.</summary>
+    public string Name { get; init; } = "the server's own services";
+
+    /// <summary>Gets a value that indicates whether the client has a watch for each partition, and notices new partitions.</summary>
+    public bool KnowsPartitions { get; init; }
+
     /// <summary>Gets the function that returns why the client may not watch a range, or null if it may.</summary>
     public Func<KeyRange, Status?> FindRefusal { get; init; } = static _ => null;
 
@@ -39,6 +45,7 @@ internal sealed record WatchOwner(bool NeedsLeader)
         {
             FindRefusal = findRefusal,
             ListensLate = headers.UserAgent.ToString().Contains(UserAgentOfNode, StringComparison.Ordinal),
+            KnowsPartitions = headers["knows-partitions"] == "true",
             Counters = counters,
         };
 

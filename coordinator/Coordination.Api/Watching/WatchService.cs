@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using Coordination.Api.Access;
 using Coordination.Api.Audit;
@@ -5,6 +6,7 @@ using Coordination.Api.Calls;
 using Coordination.Api.Gateway;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication.Watching;
 using Coordination.StateMachine.Mvcc.Index;
 using Grpc.Core;
 
@@ -24,6 +26,8 @@ internal sealed class WatchService(
     IHostApplicationLifetime lifetime)
     : Watch.WatchBase
 {
+    private readonly ConcurrentDictionary<WatchSession, WatchOwner> _sessions = new();
+
     /// <summary>Gets the counters for calls of clients.</summary>
     public MethodCounters Counters { get; } = metrics.Add(
         ServiceNames.Watches, nameof(Watch), MethodType.DuplexStreaming);
@@ -64,10 +68,15 @@ internal sealed class WatchService(
         var origin = audit.IsOn ? AuditOrigin.Of(GatewayWatch.Method, http.Features) : null;
         return WatchOwner.Of(http.Request.Headers, findRefusal, Counters) with
         {
+            Name = $"{(caller?.User is { } user ? $"the user {user} at " : "")}{http.Connection.RemoteIpAddress?.ToString() ?? "a socket"}",
             Limits = caller is null ? null : limits.FindWatches(caller),
             OnRefused = (request, status) => OnRefused(request, status, caller, origin),
         };
     }
+
+    /// <summary>Returns the open watches of the clients that know nothing of partitions.</summary>
+    public IEnumerable<(WatchCreation Watch, string Client)> FindOpen() => _sessions.Where(static each => !each.Value.KnowsPartitions)
+        .SelectMany(static each => each.Key.FindOpen().Select(watch => (watch, each.Value.Name)));
 
     private void OnRefused(WatchCreateRequest request, Status status, Caller? caller, AuditOrigin? origin)
     {
@@ -111,7 +120,17 @@ internal sealed class WatchService(
         }
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(left, lost, lifetime.ApplicationStopping);
-        await new WatchSession(feeds, requests, responses, identity, client, time, ending).RunAsync().ConfigureAwait(false);
+        var session = new WatchSession(feeds, requests, responses, identity, client, time, ending);
+        try
+        {
+            _sessions[session] = client;
+            await session.RunAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _sessions.TryRemove(session, out _);
+        }
+
         if (lost.IsCancellationRequested)
         {
             throw EtcdErrors.Refuse(EtcdErrors.NoLeader);

@@ -65,6 +65,9 @@ internal sealed class WatchSession
             : null);
     }
 
+    /// <inheritdoc cref="SessionWatches.FindOpen"/>
+    public WatchCreation[] FindOpen() => _watches.FindOpen();
+
     /// <summary>Runs the session until it is canceled, the client has left, or the replica of partition 0 has stopped.</summary>
     /// <exception cref="RpcException">A request could not be read.</exception>
     public async Task RunAsync()

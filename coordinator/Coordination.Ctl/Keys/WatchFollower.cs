@@ -13,14 +13,20 @@ internal static class WatchFollower
     /// Returns the responses with events, and the progress notifications that the request asks for. The last one says why the server has
     /// ended the watch.
     /// </summary>
+    public static IAsyncEnumerable<WatchResponse> FollowAsync(
+        Connection connection, WatchCreateRequest request, CancellationToken cancellationToken = default) =>
+        FollowAsync(connection, request, static headers => headers, cancellationToken);
+
+    /// <summary>Does the same with changed metadata.</summary>
     public static async IAsyncEnumerable<WatchResponse> FollowAsync(
-        Connection connection, WatchCreateRequest request, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        Connection connection, WatchCreateRequest request, Func<Metadata, Metadata> changeHeaders,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         request = request.Clone();
         while (true)
         {
             using var stream = await connection.OpenAsync(
-                (server, headers) => OpenAsync(server, headers, request, cancellationToken), cancellationToken);
+                (server, headers) => OpenAsync(server, changeHeaders(headers), request, cancellationToken), cancellationToken);
             while (await ReadAsync(stream, cancellationToken) is { } response)
             {
                 var isProgress = request.ProgressNotify && !response.Created && response.Events.Count == 0;

@@ -18,11 +18,13 @@ internal static class DivideCommand
         ArgumentsMax = 1,
         Description = "Name a prefix whose folders are independent, such as tenants/ for tenants/a/ and tenants/b/; '' for the top level.\n"
             + "The keys of a folder stay together. Transactions and watches from a revision cannot span partitions.\n"
+            + "A partition that would break open watches or recent requests of clients is created only with --force.\n"
             + "Only partitions that this command has created are joined, when they are small and quiet.",
         Flags =
         [
             Flag.Switch("apply", "makes the proposed changes"),
             Flag.Duration("every", "the time between checks; 0s for a single one", "0s"),
+            ClientConflicts.Force,
             Flag.Duration("join-after", "how long all checks must find a partition small and quiet before it is joined", "24h"),
             Flag.Number("max-bytes", "the size that a partition should not exceed", 1_000_000_000),
             Flag.Number("max-writes", "the writes per second that a partition should not exceed", 10_000),
@@ -86,15 +88,22 @@ internal static class DivideCommand
             .ProposeAsync(parsed.Duration("observe"), stopping);
 
         var listing = new Listing("partition", "load", "new prefix", "remark");
-        proposals.ForEach(proposal => listing.Add(proposal.Partition, proposal.Load, proposal.Prefix?.ToStringUtf8(), proposal.Remark));
+        proposals.ForEach(proposal => listing.Add(
+            proposal.Partition, proposal.Load, proposal.Prefix?.ToStringUtf8(),
+            proposal.Conflicts is [var first, ..] ? $"{proposal.Remark}, but {first.Description}" : proposal.Remark));
         invocation.Output.Write(listing.ToReply("No partition is too large or too busy."));
 
-        ByteString[] prefixes = [.. proposals.Select(static proposal => proposal.Prefix).OfType<ByteString>()];
+        Division.Proposal[] refused = [.. proposals.Where(proposal => proposal.Conflicts.Count > 0 && !parsed.Is("force"))];
+        ByteString[] prefixes = [.. proposals.Except(refused).Select(static proposal => proposal.Prefix).OfType<ByteString>()];
         uint[] joined = [.. proposals.Where(static proposal => proposal.IsJoined).Select(static proposal => proposal.Partition)];
         if (parsed.Is("apply"))
         {
             await CreateAsync(connection, prefixes, stopping);
             await JoinAsync(connection, joined, stopping);
+            if (refused.Length > 0)
+            {
+                throw ClientConflicts.Refuse(refused.Select(static each => ClientConflicts.Describe(each.Prefix!, each.Conflicts)));
+            }
         }
         else if (prefixes.Length + joined.Length > 0)
         {

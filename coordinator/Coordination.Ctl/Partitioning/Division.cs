@@ -68,7 +68,27 @@ internal sealed class Division(Connection connection, string parent, long bytesM
 
         var rates = after.ToDictionary(static each => each.Key, each => (each.Value - before[each.Key]) / seconds);
         proposals.AddRange(await ProposeJoinsAsync(layout, all.Partitions, rates, after, cancellationToken));
+        for (var i = 0; i < proposals.Count; i++)
+        {
+            proposals[i] = await CheckClientsAsync(proposals[i], all.Partitions);
+        }
+
         return proposals;
+    }
+
+    /// <summary>Adds the conflicts with clients. Drops the last slash if a client reads the revision at the folder's name.</summary>
+    private async Task<Proposal> CheckClientsAsync(Proposal proposal, IReadOnlyList<Partition> all)
+    {
+        if (proposal.Prefix is not { } prefix)
+        {
+            return proposal;
+        }
+
+        var conflicts = await ClientConflicts.FindAsync(connection, prefix);
+        var shorter = ByteString.CopyFrom(prefix.Span[..^1]);
+        return conflicts is [{ Kind: ConflictKind.RevisionRead }] && all.All(partition => partition.Prefix != shorter)
+            ? proposal with { Prefix = shorter, Conflicts = await ClientConflicts.FindAsync(connection, shorter) }
+            : proposal with { Conflicts = conflicts };
     }
 
     private async Task<List<Proposal>> ProposeJoinsAsync(
@@ -193,6 +213,9 @@ internal sealed class Division(Connection connection, string parent, long bytesM
     {
         /// <summary>Gets a value that indicates whether the partition is to be joined now.</summary>
         public bool IsJoined { get; init; }
+
+        /// <summary>Gets what the new partition would break.</summary>
+        public IReadOnlyList<PartitionConflict> Conflicts { get; init; } = [];
     }
 
     private sealed record Load(FolderLoad Folders, long Total, long Limit, Func<long, string> Describe);

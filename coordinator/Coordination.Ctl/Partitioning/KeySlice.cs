@@ -17,6 +17,9 @@ internal sealed record KeySlice(uint Partition, ByteString Start, ByteString End
     private const int PageKeysMax = 1000;
     private const long PageBytes = 4 << 20;
 
+    /// <summary>Returns the metadata for watching slices. Such a watch does not keep <c>partitions create</c> from dividing them.</summary>
+    public static Metadata HeadersOfWatch(Metadata headers) => [.. headers, new Metadata.Entry("knows-partitions", "true")];
+
     /// <summary>Returns each key that a restored store or the cluster has, in order, as it is in both.</summary>
     /// <exception cref="RpcException">The cluster refused a request, or did not respond.</exception>
     public async IAsyncEnumerable<(KeyValue? Saved, KeyValue? Current)> JoinAsync(

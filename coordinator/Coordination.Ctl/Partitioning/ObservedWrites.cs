@@ -25,7 +25,7 @@ internal sealed class ObservedWrites(ByteString parent)
         var request = new WatchCreateRequest { Key = slice.Start, RangeEnd = slice.End, StartRevision = revision };
         try
         {
-            await foreach (var response in WatchFollower.FollowAsync(connection, request, end))
+            await foreach (var response in WatchFollower.FollowAsync(connection, request, KeySlice.HeadersOfWatch, end))
             {
                 if (response.Canceled)
                 {

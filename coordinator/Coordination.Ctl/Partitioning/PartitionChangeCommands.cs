@@ -17,7 +17,12 @@ internal static class PartitionChangeCommands
     [
         Define("create", "Creates a partition for the keys with a prefix", "<prefix>", CreateAsync) with
         {
-            Flags = [Flag.Number("replicas", "the number of replicas; 0 for three, or one for each member of a smaller cluster")],
+            Description = "Refuses if the prefix separates keys that open watches or recent requests of clients use together.",
+            Flags =
+            [
+                ClientConflicts.Force,
+                Flag.Number("replicas", "the number of replicas; 0 for three, or one for each member of a smaller cluster"),
+            ],
         },
         Define("join", "Moves the keys of a small partition to the surrounding one, and drops it", "<partition>", JoinAsync) with
         {
@@ -65,6 +70,11 @@ internal static class PartitionChangeCommands
                 ? (uint)replicas
                 : throw CommandException.BadArguments($"a partition cannot have {replicas} replicas"),
         };
+        if (!invocation.Parsed.Is("force") && await ClientConflicts.FindAsync(invocation.Connection, request.Prefix) is [_, ..] conflicts)
+        {
+            throw ClientConflicts.Refuse([ClientConflicts.Describe(request.Prefix, conflicts)]);
+        }
+
         var response = await CallAsync(
             invocation, (partitions, call) => partitions.CreatePartitionAsync(request, call));
         return $"partition {response.Partition.Id} created";

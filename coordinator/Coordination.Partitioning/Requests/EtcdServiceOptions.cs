@@ -38,6 +38,9 @@ internal sealed record EtcdServiceOptions
     /// <summary>Size in bytes from which on the store refuses to grow (<c>--quota-backend-bytes</c>); null for never.</summary>
     public long? QuotaBytes { get; init; } = QuotaBytesDefault;
 
+    /// <summary>Gets the age from which history is compacted when space is short; null if that never happens.</summary>
+    public TimeSpan? SelfCompactionAge { get; init; }
+
     /// <summary>From what duration on a unary request is logged as slow.</summary>
     public TimeSpan WarningUnaryRequestDuration { get; init; } = TimeSpan.FromMilliseconds(300);
 

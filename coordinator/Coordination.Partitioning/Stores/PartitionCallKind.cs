@@ -49,4 +49,10 @@ internal enum PartitionCallKind : byte
     /// A range at a revision, like <see cref="Range"/>, but the replica limits the size of the response.
     /// </summary>
     Part = 15,
+
+    /// <summary>How the clients of the member use the keys of a prefix. Concerns no partition.</summary>
+    MemberUse = 16,
+
+    /// <summary>A client has compacted partition 0, and the partitions that the member leads follow.</summary>
+    FollowCompaction = 17,
 }

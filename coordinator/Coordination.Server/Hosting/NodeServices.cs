@@ -138,7 +138,7 @@ internal static class NodeServices
         services.AddSingleton<MemberDrain>();
         services.AddSingleton<MemberReplacement>();
         services.AddSingleton<PartitionCalls>();
-        services.AddSingleton<IPartitionCalls, AuditCalls>();
+        services.AddMemberCalls();
         services.AddSingleton<LeaseRevocations>();
         services.AddSingleton<WatchFeeds>();
         services.AddSingleton<PartitionChanges>();

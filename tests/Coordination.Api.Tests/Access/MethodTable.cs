@@ -96,8 +96,12 @@ internal static class MethodTable
             Partitions.Descriptor, "MoveLeader", new V1.MoveLeaderRequest { PartitionId = 1, MemberId = 1 },
             $"POST {Partition}/leader"),
         Row(Partitions.Descriptor, "CreatePartition", new CreatePartitionRequest { Prefix = Key }, "POST /v1/partitions"),
+        Row(Partitions.Descriptor, "CheckPartition", new CheckPartitionRequest { Prefix = Key }, "GET /v1/partitions/conflicts"),
         Row(Partitions.Descriptor, "MoveReplica", new MoveReplicaRequest { PartitionId = 1 }, $"POST {Partition}/replicas"),
         Row(Partitions.Descriptor, "CompactPartition", new CompactPartitionRequest { PartitionId = 1 }, $"POST {Partition}/compaction"),
+        Row(
+            Partitions.Descriptor, "GetSelfCompaction", new GetSelfCompactionRequest(), MethodNeed.User,
+            "GET /v1/partitions/self-compaction"),
         Row(Partitions.Descriptor, "RepairPartition", new RepairPartitionRequest { PartitionId = 1 }, $"POST {Partition}/repair"),
         Row(Partitions.Descriptor, "JoinPartition", new JoinPartitionRequest { PartitionId = 1 }, $"POST {Partition}/join"),
         Row(Partitions.Descriptor, "DropPartition", new DropPartitionRequest { PartitionId = 1 }, $"DELETE {Partition}"),

@@ -1,0 +1,46 @@
+using Coordination.Api.Administration.Conflicts;
+using Coordination.Api.Audit;
+using Coordination.Api.Etcd;
+using Coordination.Partitioning.Requests;
+using Coordination.Partitioning.Stores;
+using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
+using Coordination.Replication.Network;
+using Google.Protobuf;
+
+namespace Coordination.Api.Administration;
+
+/// <summary>
+/// Answers the calls of <see cref="OtherMembers"/>, and passes all others on. The sender has checked the permissions. Thread-safe.
+/// </summary>
+/// <param name="services">The services that answer. They are created with their first call, since peers can call before clients.</param>
+/// <param name="next">Answers the other calls.</param>
+internal sealed class MemberCalls(IServiceProvider services, AuditCalls next) : IPartitionCalls
+{
+    /// <inheritdoc/>
+    public ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
+        uint partition, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
+        request.Span is [(byte)PartitionCallKind.MemberUse or (byte)PartitionCallKind.FollowCompaction, ..]
+            ? AnswerAsync((PartitionCallKind)request.Span[0], request[1..])
+            : next.AnswerAsync(partition, request, cancellationToken);
+
+    private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PartitionCallKind kind, ReadOnlyMemory<byte> payload)
+    {
+        try
+        {
+            if (kind == PartitionCallKind.MemberUse)
+            {
+                var prefix = CheckPartitionRequest.Parser.ParseFrom(payload.Span).Prefix;
+                return PartitionCallCodec.Answer(services.GetRequiredService<MemberConflicts>().Find(prefix.ToByteArray()));
+            }
+
+            var revision = CompactionRequest.Parser.ParseFrom(payload.Span).Revision;
+            await services.GetRequiredService<CompactionService>().FollowAsync(revision).ConfigureAwait(false);
+            return PartitionCallCodec.Answer(new CompactionResponse());
+        }
+        catch (InvalidProtocolBufferException malformed)
+        {
+            return PartitionCallCodec.Answer(new Refusal(RefusalKind.InvalidArgument, malformed.Message));
+        }
+    }
+}
