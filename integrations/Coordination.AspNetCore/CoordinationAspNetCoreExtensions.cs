@@ -22,6 +22,7 @@ public static class CoordinationAspNetCoreExtensions
             StoreOf(host), host.GetRequiredService<IOptions<CoordinationOutputCacheOptions>>().Value, TimeOf(host)));
         return services.AddOptions<CoordinationOutputCacheOptions>()
             .Validate(static options => TimeLimits.IsValid(options.Timeout), $"The Timeout of the output cache {TimeLimits.Rule}.")
+            .Validate(static options => options.StoreBytesMax >= StoredSize.LimitMin, $"Output cache: {StoredSize.Rule}.")
             .ValidateOnStart();
     }
 
@@ -36,6 +37,7 @@ public static class CoordinationAspNetCoreExtensions
         builder.Services.AddOptions<CoordinationBackplaneOptions>()
             .Configure(options => configure?.Invoke(options))
             .Validate(static options => TimeLimits.IsValid(options.AckTimeout), $"The AckTimeout of the backplane {TimeLimits.Rule}.")
+            .Validate(static options => options.StoreBytesMax >= StoredSize.LimitMin, $"Backplane: {StoredSize.Rule}.")
             .ValidateOnStart();
         return builder;
     }

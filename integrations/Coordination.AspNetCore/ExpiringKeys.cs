@@ -6,7 +6,8 @@ namespace Coordination.AspNetCore;
 /// </summary>
 /// <param name="store">The store.</param>
 /// <param name="lifetimeMin">The time for which a key stays at least.</param>
-internal sealed class ExpiringKeys(CoordinationNamespace store, TimeSpan lifetimeMin)
+/// <param name="limit">The limit for the size of the keys.</param>
+internal sealed class ExpiringKeys(CoordinationNamespace store, TimeSpan lifetimeMin, SizeLimit limit)
 {
     private static readonly TimeSpan SharedFor = TimeSpan.FromSeconds(10);
 
@@ -14,9 +15,16 @@ internal sealed class ExpiringKeys(CoordinationNamespace store, TimeSpan lifetim
 
     /// <summary>Writes a key if its last change has a revision, which is 0 for a missing key.</summary>
     /// <returns>Whether the key was written, and its value and revision after the call. A missing key has an empty value.</returns>
+    /// <exception cref="SizeLimitException">The limit is reached.</exception>
     public async Task<(bool IsWritten, Value Value, long Revision)> TryPutAsync(
         Key key, Value value, long revision, CancellationToken cancellationToken)
     {
+        var bytes = revision == 0 ? StoredSize.OfKey(key, value.Bytes.Length) : StoredSize.OfChange(key, value.Bytes.Length);
+        if (!await limit.TryTakeAsync(bytes, cancellationToken).ConfigureAwait(false))
+        {
+            throw new SizeLimitException(limit);
+        }
+
         TransactionResult result;
         try
         {
@@ -28,12 +36,18 @@ internal sealed class ExpiringKeys(CoordinationNamespace store, TimeSpan lifetim
             _lease = null;
             result = await CommitAsync().ConfigureAwait(false);
         }
+        catch (CoordinationException failure) when (failure is not OutcomeUnknownException)
+        {
+            limit.Return(bytes);
+            throw;
+        }
 
         if (result.Succeeded)
         {
             return (true, value, result.Revision);
         }
 
+        limit.Return(bytes);
         return ((GetResult)result.Results[0]).KeyValue is { } found ? (false, found.Value, found.ModRevision) : (false, default, 0);
 
         async Task<TransactionResult> CommitAsync() => await store.KeyValues

@@ -46,6 +46,10 @@ internal sealed class StoreBreaker(CoordinationNamespace store, Key probeKey, Ti
         {
             Warn(refusal.Message);
         }
+        catch (SizeLimitException)
+        {
+            // The limit has logged it.
+        }
 
         return null;
     }

@@ -10,8 +10,9 @@ namespace Coordination.Caching;
 /// <param name="Content">The content.</param>
 internal readonly record struct CacheEntry(DateTimeOffset? AbsoluteExpiration, CacheExpiry Expiry, ReadOnlyMemory<byte> Content)
 {
+    public const int HeaderLength = 2 + sizeof(long);
+
     private const byte Version = 1;
-    private const int HeaderLength = 2 + sizeof(long);
 
     /// <summary>Reads an entry; null if the value was not written by a cache.</summary>
     public static CacheEntry? Read(Value value)

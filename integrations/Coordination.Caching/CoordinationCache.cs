@@ -12,10 +12,28 @@ namespace Coordination.Caching;
 /// <param name="time">The clock; null for the system's.</param>
 public sealed class CoordinationCache(CoordinationNamespace store, string prefix = "cache/", TimeProvider? time = null) : IDistributedCache
 {
+    internal const long StoreBytesMaxDefault = 128 * 1024 * 1024;
+
     /// <summary>Leases have a limit of 285 years.</summary>
     private static readonly TimeSpan Forever = TimeSpan.FromDays(36_500);
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private SizeLimit? _limit;
+
+    /// <summary>
+    /// Gets the size that the entries and their history may take in the store, for all instances together. Beyond it, a new entry is
+    /// evicted immediately: <see cref="SetAsync"/> removes the old one, stores nothing, and logs a warning.
+    /// </summary>
+    /// <value>The default is 128 MiB.</value>
+    /// <exception cref="ArgumentOutOfRangeException">The value is below 64 KiB.</exception>
+    public long StoreBytesMax
+    {
+        get;
+        init => field = value >= StoredSize.LimitMin ? value : throw new ArgumentOutOfRangeException(nameof(value), value, StoredSize.Rule);
+    } = StoreBytesMaxDefault;
+
+    private SizeLimit Limit => _limit ?? LazyInitializer.EnsureInitialized(
+        ref _limit, () => new SizeLimit(store, prefix, StoreBytesMax, _time, store.LoggerFactory.CreateLogger("Coordination.Caching")));
 
     /// <inheritdoc/>
     public byte[]? Get(string key) => Blocking.Wait(() => GetAsync(key));
@@ -63,6 +81,14 @@ public sealed class CoordinationCache(CoordinationNamespace store, string prefix
                 nameof(options), options.AbsoluteExpiration, "The absolute expiration must be in the future.");
         }
 
+        Key storedKey = prefix + key;
+        var length = CacheEntry.HeaderLength + value.Length;
+        if (!await Limit.TryTakeAsync(StoredSize.OfKey(storedKey, length), token).ConfigureAwait(false))
+        {
+            await RemoveAsync(key, token).ConfigureAwait(false);
+            return;
+        }
+
         left = left < Forever ? left : null;
         var sliding = options.SlidingExpiration < Forever && !(left <= options.SlidingExpiration) ? options.SlidingExpiration : null;
         var lease = (sliding ?? left) is { } duration
@@ -77,7 +103,8 @@ public sealed class CoordinationCache(CoordinationNamespace store, string prefix
 
         var entry = new CacheEntry(now + left, expiry, value);
         var written = await store.KeyValues.PutAsync(
-            prefix + key, entry.Write(), new PutOptions { Lease = lease, ReturnPrevious = true }, token).ConfigureAwait(false);
+            storedKey, entry.Write(), new PutOptions { Lease = lease, ReturnPrevious = true }, token).ConfigureAwait(false);
+        Limit.Return(written.Previous is null ? 0 : StoredSize.OfKey(storedKey, length) - StoredSize.OfChange(storedKey, length));
         await RevokeAsync(written.Previous, token).ConfigureAwait(false);
     }
 

@@ -5,10 +5,18 @@ namespace Coordination.Integrations.Tests;
 /// <summary>An empty coordinator with a client. It is a process of its own, so that the tests also run on older frameworks.</summary>
 public sealed class Store : IAsyncLifetime
 {
-    private readonly ServerCluster _server =
-        new(new ServerCommand(CoordinatorExecutable.Find()), size: 1) { FlagsOf = static _ => ["--unsafe-no-fsync"] };
+    private readonly ServerCluster _server;
 
-    public Store() => Client = new CoordinationClient(Endpoint);
+    public Store()
+        : this([])
+    {
+    }
+
+    private Store(string[] flags)
+    {
+        _server = new(new ServerCommand(CoordinatorExecutable.Find()), size: 1) { FlagsOf = _ => ["--unsafe-no-fsync", .. flags] };
+        Client = new CoordinationClient(Endpoint);
+    }
 
     public Uri Url => _server.Ports[0].ClientUrl;
 
@@ -19,9 +27,9 @@ public sealed class Store : IAsyncLifetime
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     /// <summary>Starts a store for one test.</summary>
-    public static async Task<Store> Start()
+    public static async Task<Store> Start(params string[] flags)
     {
-        var store = new Store();
+        var store = new Store(flags);
         await store.InitializeAsync();
         return store;
     }

@@ -14,4 +14,11 @@ public sealed class CoordinationOutputCacheOptions
     /// <summary>Gets or sets the size of the largest response that is cached. The store's <c>--max-request-bytes</c> limits it.</summary>
     /// <value>The default is 1 MiB.</value>
     public int ResponseBytesMax { get; set; } = 1024 * 1024;
+
+    /// <summary>
+    /// Gets or sets the size that the keys with the prefix and their history may take in the store, for all instances together.
+    /// Further responses are not cached.
+    /// </summary>
+    /// <value>The default is 128 MiB.</value>
+    public long StoreBytesMax { get; set; } = 128 * 1024 * 1024;
 }

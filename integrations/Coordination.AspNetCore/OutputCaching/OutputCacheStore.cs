@@ -19,6 +19,7 @@ internal sealed class OutputCacheStore(CoordinationNamespace store, Coordination
     private static readonly TimeSpan ValidityMax = TimeSpan.FromDays(36_500);
 
     private readonly StoreBreaker _breaker = new(store, options.Prefix + "entries/", options.Timeout, "The output cache");
+    private readonly SizeLimit _limit = new(store, options.Prefix, options.StoreBytesMax, time, Log.Of(store));
 
     public async ValueTask<byte[]?> GetAsync(string key, CancellationToken cancellationToken)
     {
@@ -62,6 +63,13 @@ internal sealed class OutputCacheStore(CoordinationNamespace store, Coordination
     private async Task<TransactionResult> WriteAsync(
         string key, byte[] value, string[] tags, TimeSpan validFor, CancellationToken cancellationToken)
     {
+        string[] tagKeys = [.. tags.Select(tag => TagPrefix(tag) + EscapedName.Escape(key)).Distinct(StringComparer.Ordinal)];
+        var bytes = StoredSize.OfKey(EntryKey(key), HeaderLength + value.Length) + tagKeys.Sum(static tag => StoredSize.OfKey(tag, 0));
+        if (!await _limit.TryTakeAsync(bytes, cancellationToken).ConfigureAwait(false))
+        {
+            throw new SizeLimitException(_limit);
+        }
+
         var entry = new byte[HeaderLength + value.Length];
         entry[0] = Version;
         BinaryPrimitives.WriteInt64LittleEndian(entry.AsSpan(1), (time.GetUtcNow() + validFor).ToUnixTimeMilliseconds());
@@ -69,7 +77,6 @@ internal sealed class OutputCacheStore(CoordinationNamespace store, Coordination
 
         var lease = await store.Leases.GrantAsync(validFor, cancellationToken: cancellationToken).ConfigureAwait(false);
         var leased = new PutOptions { Lease = lease.Id };
-        var tagKeys = tags.Select(tag => TagPrefix(tag) + EscapedName.Escape(key)).Distinct(StringComparer.Ordinal);
         return await store.KeyValues.When()
             .Then([Operation.Put(EntryKey(key), entry, leased), .. tagKeys.Select(tagKey => Operation.Put(tagKey, string.Empty, leased))])
             .CommitAsync(cancellationToken).ConfigureAwait(false);

@@ -4,7 +4,7 @@ namespace Coordination.AspNetCore;
 public sealed class CoordinationRateLimiterOptions
 {
     internal const string Rule =
-        $"PermitLimit must be above zero, Window between a millisecond and 366 days, and Timeout {TimeLimits.Rule}.";
+        $"PermitLimit must be above zero, Window between a millisecond and 366 days, and Timeout {TimeLimits.Rule}. {StoredSize.Rule}.";
 
     /// <summary>Gets or sets the number of permits in each window, for all instances together.</summary>
     public int PermitLimit { get; set; }
@@ -24,6 +24,13 @@ public sealed class CoordinationRateLimiterOptions
     /// <value>The default is false: each instance then applies the limit to its own requests.</value>
     public bool RejectsWithoutStore { get; set; }
 
+    /// <summary>
+    /// Gets or sets the size that the keys with the prefix and their history may take in the store, for all instances together.
+    /// Beyond it, the limiter decides without the store.
+    /// </summary>
+    /// <value>The default is 128 MiB.</value>
+    public long StoreBytesMax { get; set; } = 128 * 1024 * 1024;
+
     internal bool IsValid => PermitLimit > 0 && Window >= TimeSpan.FromMilliseconds(1) && Window <= TimeSpan.FromDays(366)
-        && TimeLimits.IsValid(Timeout);
+        && TimeLimits.IsValid(Timeout) && StoreBytesMax >= StoredSize.LimitMin;
 }

@@ -15,7 +15,7 @@ internal sealed class RateCounters
         Options = options.IsValid ? options : throw new ArgumentException(CoordinationRateLimiterOptions.Rule, nameof(options));
         Time = time;
         _prefix = $"{options.Prefix}{EscapedName.Escape(name)}/";
-        _keys = new ExpiringKeys(store, options.Window);
+        _keys = new ExpiringKeys(store, options.Window, new SizeLimit(store, options.Prefix, options.StoreBytesMax, time, Log.Of(store)));
         _breaker = new StoreBreaker(store, _prefix, options.Timeout, $"The rate limiter '{name}'");
     }
 

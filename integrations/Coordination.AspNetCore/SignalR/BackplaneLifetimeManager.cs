@@ -26,7 +26,7 @@ internal sealed class BackplaneLifetimeManager<THub> : HubLifetimeManager<THub>,
 
     public BackplaneLifetimeManager(
         CoordinationClient client, IOptions<CoordinationBackplaneOptions> options, IHubProtocolResolver protocols,
-        IOptions<HubOptions> allHubs, IOptions<HubOptions<THub>> thisHub, ILoggerFactory loggers)
+        IOptions<HubOptions> allHubs, IOptions<HubOptions<THub>> thisHub, ILoggerFactory loggers, TimeProvider? time = null)
     {
         var hub = typeof(THub).ToString();
         var prefix = $"{options.Value.Prefix}{EscapedName.Escape(hub)}/";
@@ -35,7 +35,8 @@ internal sealed class BackplaneLifetimeManager<THub> : HubLifetimeManager<THub>,
         _protocols = new HubProtocols(
             [.. protocols.AllProtocols.Where(protocol => supported?.Contains(protocol.Name, StringComparer.OrdinalIgnoreCase) ?? true)]);
         _logger = Log.Of(client.Root);
-        _publisher = new CommandPublisher(client.Root, ownKey);
+        var limit = new SizeLimit(client.Root, options.Value.Prefix, options.Value.StoreBytesMax, time ?? TimeProvider.System, _logger);
+        _publisher = new CommandPublisher(client.Root, ownKey, limit);
         _subscriber = new CommandSubscriber(client.Root, hub, prefix, ownKey, Receive);
         _executor = new CommandExecutor(_connections, _publisher, hub, _logger);
         _calls = new RemoteCalls(_publisher, _subscriber, options.Value.AckTimeout);

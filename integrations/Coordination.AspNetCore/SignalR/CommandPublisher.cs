@@ -23,9 +23,9 @@ internal sealed class CommandPublisher
     private long _batches;
     private long _revision;
 
-    public CommandPublisher(CoordinationNamespace store, Key key)
+    public CommandPublisher(CoordinationNamespace store, Key key, SizeLimit limit)
     {
-        _keys = new ExpiringKeys(store, KeyLifetimeMin);
+        _keys = new ExpiringKeys(store, KeyLifetimeMin, limit);
         _key = key;
         _ = RunAsync();
     }
@@ -93,7 +93,7 @@ internal sealed class CommandPublisher
             {
                 lost = failure;
             }
-            catch (UnavailableException) when (lost is not null)
+            catch (Exception failure) when (failure is UnavailableException or SizeLimitException && lost is not null)
             {
                 throw lost;
             }

@@ -13,4 +13,11 @@ public sealed class CoordinationBackplaneOptions
     /// </summary>
     /// <value>The default is 10 seconds.</value>
     public TimeSpan AckTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Gets or sets the size that the keys with the prefix and their history may take in the store, for all instances together.
+    /// Further messages to other instances throw an <see cref="IOException"/>.
+    /// </summary>
+    /// <value>The default is 256 MiB.</value>
+    public long StoreBytesMax { get; set; } = 256 * 1024 * 1024;
 }

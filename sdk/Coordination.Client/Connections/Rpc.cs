@@ -43,6 +43,8 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
 
     public static Rpc Status { get; } = new("etcdserverpb.Maintenance", "Status", OperationClass.Repeatable);
 
+    public static Rpc GetSelfCompaction { get; } = new("coordination.v1.Partitions", "GetSelfCompaction", OperationClass.Repeatable);
+
     /// <summary>Gets the service and method.</summary>
     public string Name { get; } = $"{Service}/{Method}";
 

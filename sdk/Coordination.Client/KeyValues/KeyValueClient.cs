@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using V1 = Coordination.Protocol.V1;
 
 namespace Coordination.Client;
 
@@ -167,6 +168,28 @@ public sealed class KeyValueClient
     /// <exception cref="UnavailableException">No server responded in time; nothing was changed.</exception>
     public Task CompactPhysicallyAsync(long revision, CancellationToken cancellationToken = default) =>
         SendAsync(new Etcd.CompactionRequest { Revision = revision, Physical = true }, cancellationToken);
+
+    /// <summary>
+    /// Returns the age from which the store compacts history by itself when it needs the space. Returns null if the store does not do so:
+    /// it has a fixed retention, is an earlier release, or is etcd.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="UnavailableException">No server responded in time.</exception>
+    public async Task<TimeSpan?> FindSelfCompactionAsync(CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            var response = await _caller.CallAsync(
+                Rpc.GetSelfCompaction,
+                static (endpoint, call) => new V1.Partitions.PartitionsClient(endpoint.Calls).GetSelfCompactionAsync(new(), call),
+                cancellationToken).ConfigureAwait(false);
+            return response.Enabled ? TimeSpan.FromSeconds(response.KeptSeconds) : null;
+        }
+        catch (RequestRefusedException unknown) when (unknown.Error == CoordinationError.NotSupported)
+        {
+            return null;
+        }
+    }
 
     internal async Task<TransactionResult> CommitAsync(Transaction transaction, CancellationToken cancellationToken)
     {

@@ -44,8 +44,8 @@ internal sealed record WebStore(
         static (services, ports) =>
         {
             services.AddSingleton(_ => new CoordinationClient(ports.ClientUrl.ToString()));
-            services.AddCoordinationOutputCache();
-            services.AddSignalR().AddCoordinationBackplane();
+            services.AddCoordinationOutputCache().Configure(static cache => cache.StoreBytesMax = long.MaxValue);
+            services.AddSignalR().AddCoordinationBackplane(static backplane => backplane.StoreBytesMax = long.MaxValue);
             foreach (var (name, limit) in WebInstance.Limits)
             {
                 services.AddCoordinationRateLimiter(name, limit, Window);

@@ -11,6 +11,8 @@ public sealed class OutputCacheTests(Store store)
 
     private readonly string _space = NewNamespace();
 
+    private KeyRange Responses => KeyRange.Between($"{_space}output-cache/entries/", $"{_space}output-cache/tags0");
+
     [Fact]
     public async Task A_response_of_one_instance_is_served_by_another_until_its_tag_is_evicted()
     {
@@ -83,5 +85,5 @@ public sealed class OutputCacheTests(Store store)
     private static IOutputCacheStore CacheOf(WebInstance instance) => instance.Services.GetRequiredService<IOutputCacheStore>();
 
     private async Task<long> CountKeys() =>
-        (await store.Client.KeyValues.GetRangeAsync(KeyRange.Prefix(_space), cancellationToken: Token)).Count;
+        (await store.Client.KeyValues.GetRangeAsync(Responses, cancellationToken: Token)).Count;
 }

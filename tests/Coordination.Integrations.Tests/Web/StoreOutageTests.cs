@@ -34,7 +34,7 @@ public sealed class StoreOutageTests
         await Eventually(async () =>
         {
             await instance.Http.GetStringAsync($"/limited?customer={Guid.NewGuid()}", Token);
-            return (await cluster.Client.KeyValues.GetRangeAsync(KeyRange.Prefix("rate-limits/"), cancellationToken: Token)).Count > 0;
+            return (await cluster.Client.KeyValues.GetRangeAsync(KeyRange.Prefix("rate-limits/api/"), cancellationToken: Token)).Count > 0;
         });
     }
 
