@@ -156,7 +156,7 @@ internal sealed class ChangeRecorder(BackupArchive archive, Connection connectio
     {
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         silence.CancelAfter(SilenceMax);
-        using var stream = server.Watches.Watch(headers, cancellationToken: silence.Token);
+        using var stream = server.Watches.Watch(KeySlice.HeadersOfWatch(headers), cancellationToken: silence.Token);
         var first = position.Revisions[slice.Partition] + 1;
         var request = new WatchCreateRequest { Key = slice.Start, RangeEnd = slice.End, StartRevision = first };
         await stream.RequestStream.SendAsync(new WatchRequest { CreateRequest = request }, silence.Token);
