@@ -39,7 +39,7 @@ public sealed class SignInTests(TestStore store) : IClassFixture<TestStore>
     [Fact]
     public async Task A_client_stays_with_its_instance_and_signs_in_again_after_a_retry_at_another()
     {
-        (string, string) inTurn = ("proxy.balancing", "round-robin");
+        var inTurn = ("proxy.balancing", "round-robin");
         await using var one = await Backend.StartAsync("pair-1", _instance.RespondAsync);
         await using var other = await Backend.StartAsync("pair-2", _instance.RespondAsync);
         await using var first = await Register(one.Of("pair", inTurn));
