@@ -20,7 +20,9 @@ internal sealed class MemberKeys(ClusterMetadata metadata, ulong member) : IDisp
 
     private const string RowsBegin = "access-keys/";
 
-    private readonly ECDsa _own = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+    /// <summary>Created for the first token: a node without users needs no key, and some systems cannot create one.</summary>
+    private readonly Lazy<ECDsa> _own = new(static () => ECDsa.Create(ECCurve.NamedCurves.nistP256));
+
     private readonly SemaphoreSlim _publishing = new(1);
     private volatile bool _isPublished;
 
@@ -33,11 +35,11 @@ internal sealed class MemberKeys(ClusterMetadata metadata, ulong member) : IDisp
             await PublishAsync().ConfigureAwait(false);
         }
 
-        return _own.SignData(data, HashAlgorithmName.SHA256);
+        return _own.Value.SignData(data, HashAlgorithmName.SHA256);
     }
 
     /// <summary>Gets the name of the key of this process.</summary>
-    public byte[] Name { get => field ??= NameOf(_own.ExportSubjectPublicKeyInfo()); }
+    public byte[] Name { get => field ??= NameOf(_own.Value.ExportSubjectPublicKeyInfo()); }
 
     /// <summary>Verifies a signature of any member.</summary>
     /// <param name="name">The name of the key.</param>
@@ -65,7 +67,11 @@ internal sealed class MemberKeys(ClusterMetadata metadata, ulong member) : IDisp
     /// <inheritdoc/>
     public void Dispose()
     {
-        _own.Dispose();
+        if (_own.IsValueCreated)
+        {
+            _own.Value.Dispose();
+        }
+
         _publishing.Dispose();
     }
 
@@ -92,7 +98,7 @@ internal sealed class MemberKeys(ClusterMetadata metadata, ulong member) : IDisp
             {
                 metadata.Current.Rows.TryGetValue(row, out var known);
                 var earlier = Split(known?.Value ?? default).Take(KeysMax - 1);
-                byte[] keys = [.. _own.ExportSubjectPublicKeyInfo(), .. earlier.SelectMany(static key => key)];
+                byte[] keys = [.. _own.Value.ExportSubjectPublicKeyInfo(), .. earlier.SelectMany(static key => key)];
                 var condition = known is null ? MetadataCondition.Absent : MetadataCondition.AtVersion(known.Version);
                 _isPublished = await metadata.WriteAsync([new MetadataWrite(row, condition, keys)]).ConfigureAwait(false);
             }

@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Coordination.Server.Hosting;
 
 /// <summary>Tells Linux how the process uses its memory. The system can ignore it.</summary>
+[SupportedOSPlatform("linux")]
 internal static partial class MemoryAdvice
 {
     /// <summary>The pages are not needed for now. Those of files are read again when they are used.</summary>

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Coordination.Server.Hosting;
 
@@ -11,6 +12,7 @@ namespace Coordination.Server.Hosting;
 internal static partial class MemoryExhaustion
 {
     private const int StandardError = 2;
+    private const int WindowsStandardError = -12;
     private const int Failed = 1;
 
     private static readonly byte[] Message =
@@ -24,9 +26,8 @@ internal static partial class MemoryExhaustion
         // Compile and link everything now, because both take memory.
         EventHandler<FirstChanceExceptionEventArgs> handler = OnException;
         RuntimeHelpers.PrepareDelegate(handler);
-        Action<int> exit = ImmediateExit.Run;
-        Marshal.Prelink(exit.Method);
-        _ = Write(StandardError, in Message[0], 0);
+        ImmediateExit.Prepare();
+        WriteMessage(0);
         AppDomain.CurrentDomain.FirstChanceException += handler;
     }
 
@@ -34,11 +35,32 @@ internal static partial class MemoryExhaustion
     {
         if (thrown.Exception is OutOfMemoryException)
         {
-            _ = Write(StandardError, in Message[0], Message.Length);
+            WriteMessage(Message.Length);
             ImmediateExit.Run(Failed);
         }
     }
 
+    private static void WriteMessage(int length)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            _ = WriteFile(GetStdHandle(WindowsStandardError), in Message[0], length, out _, 0);
+        }
+        else
+        {
+            _ = Write(StandardError, in Message[0], length);
+        }
+    }
+
+    [UnsupportedOSPlatform("windows")]
     [LibraryImport("libc", EntryPoint = "write")]
     private static partial nint Write(int file, in byte bytes, nint count);
+
+    [SupportedOSPlatform("windows")]
+    [LibraryImport("kernel32")]
+    private static partial nint GetStdHandle(int number);
+
+    [SupportedOSPlatform("windows")]
+    [LibraryImport("kernel32")]
+    private static partial int WriteFile(nint file, in byte bytes, int count, out int written, nint overlapped);
 }

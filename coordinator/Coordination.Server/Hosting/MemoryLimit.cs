@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Coordination.Server.Hosting;
 
@@ -42,7 +43,7 @@ internal static partial class MemoryLimit
 
         if (limit < TrimmedBytesMax && OperatingSystem.IsLinux())
         {
-            _trimming = new Timer(static _ => _ = Trim(0), null, TrimInterval, TrimInterval);
+            _trimming = StartTrimming();
         }
     }
 
@@ -67,6 +68,10 @@ internal static partial class MemoryLimit
     private static long FindContainerHeap() =>
         GC.GetConfigurationVariables().TryGetValue(HeapLimitKey, out var heap) ? Convert.ToInt64(heap, provider: null) : 0;
 
+    [SupportedOSPlatform("linux")]
+    private static Timer StartTrimming() => new(static _ => _ = Trim(0), null, TrimInterval, TrimInterval);
+
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", EntryPoint = "malloc_trim")]
     private static partial int Trim(nint kept);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.Versioning;
 
 namespace Coordination.Server.Hosting;
 
@@ -12,11 +13,12 @@ internal static class StartPages
     /// <summary>The time after the node is ready.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(5);
 
+    [SupportedOSPlatform("linux")]
     private const string MappingsFile = "/proc/self/smaps";
 
     /// <summary>Removes the pages once. Dispose the timer before the process ends.</summary>
-    public static ITimer ReleaseLater(TimeProvider time) => time.CreateTimer(
-        static _ => Release(), null, OperatingSystem.IsLinux() ? Delay : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    public static ITimer? ReleaseLater(TimeProvider time) =>
+        OperatingSystem.IsLinux() ? time.CreateTimer(Release, null, Delay, Timeout.InfiniteTimeSpan) : null;
 
     /// <summary>
     /// Returns the mappings of files that are neither writable nor have pages that differ from the file, such as those of a debugger.
@@ -56,7 +58,8 @@ internal static class StartPages
         return (start, nint.Parse(range.AsSpan(dash + 1), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture) - start);
     }
 
-    private static void Release()
+    [SupportedOSPlatform("linux")]
+    private static void Release(object? state)
     {
         try
         {

@@ -1,15 +1,11 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using System.Globalization;
 
 namespace Coordination.Server.Metrics;
 
 /// <summary>The metrics of the process, with Prometheus' names. Values that the system does not provide are omitted.</summary>
 internal sealed class ProcessMetrics
 {
-    private const string DescriptorsFolder = "/proc/self/fd";
-    private const string LimitsFile = "/proc/self/limits";
-
     public ProcessMetrics(IMeterFactory meters)
     {
         var meter = meters.Create(NodeMetrics.MeterName);
@@ -22,10 +18,10 @@ internal sealed class ProcessMetrics
         meter.CreateObservableGauge(
             "coordination_clock_seconds", static () => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() / 1000.0, null,
             "The time of this machine, in seconds since 1970.");
-        if (Directory.Exists(DescriptorsFolder))
+        if (ProcessFiles.CountOpen() > 0)
         {
-            meter.CreateObservableGauge("process_open_fds", CountDescriptors, null, "Files and sockets that are open.");
-            meter.CreateObservableGauge("os_fd_used", CountDescriptors, null, "Files and sockets that are open.");
+            meter.CreateObservableGauge("process_open_fds", ProcessFiles.CountOpen, null, "Files and sockets that are open.");
+            meter.CreateObservableGauge("os_fd_used", ProcessFiles.CountOpen, null, "Files and sockets that are open.");
         }
 
         if (FindDescriptorLimit() is { } limit)
@@ -34,8 +30,6 @@ internal sealed class ProcessMetrics
             meter.CreateObservableGauge("os_fd_limit", () => limit, null, "Files and sockets that may be open.");
         }
     }
-
-    private static int CountDescriptors() => Directory.EnumerateFileSystemEntries(DescriptorsFolder).Count();
 
     private static long ReadVirtualMemory()
     {
@@ -49,16 +43,6 @@ internal sealed class ProcessMetrics
         return Math.Round((process.StartTime.ToUniversalTime() - DateTime.UnixEpoch).TotalSeconds, 2);
     }
 
-    /// <summary>The soft limit, from a line such as <c>Max open files   1024   4096   files</c>.</summary>
-    internal static long? FindDescriptorLimit()
-    {
-        if (!File.Exists(LimitsFile))
-        {
-            return null;
-        }
-
-        var line = File.ReadLines(LimitsFile).FirstOrDefault(text => text.StartsWith("Max open files", StringComparison.Ordinal));
-        var words = line?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
-        return words.Length > 3 && long.TryParse(words[3], NumberStyles.None, CultureInfo.InvariantCulture, out var limit) ? limit : null;
-    }
+    /// <summary>Returns the number of files that the process may open; null if the system reports no limit.</summary>
+    internal static long? FindDescriptorLimit() => ProcessFiles.FindMax() is < int.MaxValue and var limit ? limit : null;
 }

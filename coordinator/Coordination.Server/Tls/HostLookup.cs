@@ -14,7 +14,9 @@ internal sealed class HostLookup(
 {
     /// <summary>Gets the lookup with the configuration of the system, which may change.</summary>
     public static HostLookup System { get; } =
-        new("/etc/hosts", Dns.GetHostEntryAsync, static () => new DnsLookup(DnsConfiguration.ReadSystem()));
+        new(
+            OperatingSystem.IsWindows() ? Path.Combine(Environment.SystemDirectory, "drivers", "etc", "hosts") : "/etc/hosts",
+            Dns.GetHostEntryAsync, static () => new DnsLookup(DnsConfiguration.ReadSystem()));
 
     /// <summary>Returns the addresses of a name; empty if it cannot be resolved.</summary>
     public async Task<IReadOnlyList<IPAddress>> FindAddressesAsync(string name, CancellationToken cancellationToken) =>

@@ -8,8 +8,6 @@ namespace Coordination.Storage.Backups;
 /// </summary>
 public sealed class ProcessorTime
 {
-    private const string StatisticsPath = "/proc/stat";
-
     /// <summary>The times in the first line: user, nice, system, idle, waiting for disks, interrupts, soft interrupts, stolen.</summary>
     private const int FieldCount = 8;
 
@@ -48,6 +46,7 @@ public sealed class ProcessorTime
     /// <summary>Returns zeros on systems without this file, whose processors then count as idle.</summary>
     private static (long Idle, long Total) ReadMachine()
     {
+        const string StatisticsPath = "/proc/stat";
         if (!OperatingSystem.IsLinux() || !File.Exists(StatisticsPath))
         {
             return default;

@@ -6,6 +6,7 @@ namespace Coordination.Storage.Files;
 public static class DirectoryLock
 {
     private const string FileName = "node.lock";
+    private const int WindowsSharingViolation = unchecked((int)0x80070020);
 
     /// <summary>
     /// Takes the lock of a directory. Returns null if another process has it. The system releases the lock when the process ends, even
@@ -24,6 +25,6 @@ public static class DirectoryLock
         }
     }
 
-    /// <summary>The runtime returns the system's error code, which is EWOULDBLOCK for a lock that is taken.</summary>
-    private static bool IsHeld(IOException exception) => exception.HResult is 11 or 35;
+    /// <summary>The runtime returns the system's error code, which on Unix is EWOULDBLOCK for a lock that is taken.</summary>
+    private static bool IsHeld(IOException exception) => exception.HResult is 11 or 35 or WindowsSharingViolation;
 }

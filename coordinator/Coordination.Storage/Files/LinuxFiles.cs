@@ -105,21 +105,27 @@ internal static partial class LinuxFiles
             ? new DiskFullException($"{path}: {call} failed: {Marshal.GetPInvokeErrorMessage(error)}.")
             : new IOException($"{path}: {call} failed: {Marshal.GetPInvokeErrorMessage(error)}.", error);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fdatasync(SafeFileHandle file);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fsync(SafeFileHandle file);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fallocate(SafeFileHandle file, int mode, long offset, long length);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int statx(int directory, string path, int flags, uint mask, [Out] byte[] status);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int chown(string path, uint user, uint group);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial SafeFileHandle open(string path, int flags);
 }

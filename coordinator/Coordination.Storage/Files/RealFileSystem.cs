@@ -61,9 +61,9 @@ public sealed class RealFileSystem : IFileSystem
             var disk = new DriveInfo(directory);
             return disk.TotalSize > 0 ? disk.AvailableFreeSpace : long.MaxValue;
         }
-        catch (IOException)
+        catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            // Only writing shows whether there is space.
+            // Only writing shows whether there is space. On Windows, the path of a network share is no valid argument.
             return long.MaxValue;
         }
     }
@@ -85,10 +85,14 @@ public sealed class RealFileSystem : IFileSystem
     /// <inheritdoc/>
     public void SyncDirectory(string path)
     {
-        // Other systems cannot sync a directory. Their file systems journal names in order.
+        // Other systems rely on the journal of their file system.
         if (OperatingSystem.IsLinux())
         {
             LinuxFiles.SyncDirectory(path);
+        }
+        else if (OperatingSystem.IsWindows())
+        {
+            WindowsFiles.SyncDirectory(path);
         }
     }
 

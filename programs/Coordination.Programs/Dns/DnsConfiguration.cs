@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Net;
+using System.Net.NetworkInformation;
 
 namespace Coordination.Programs;
 
-/// <summary>How the system looks up names, as <c>/etc/resolv.conf</c> says (resolv.conf(5)).</summary>
+/// <summary>How the system looks up names, as <c>/etc/resolv.conf</c> says (resolv.conf(5)), or the network adapters of Windows.</summary>
 /// <param name="Servers">The DNS servers, which are tried in turn.</param>
 internal sealed record DnsConfiguration(IReadOnlyList<IPEndPoint> Servers)
 {
-    private const string SystemFile = "/etc/resolv.conf";
     private const int Port = 53;
     private const int MinDotsMax = 15;
 
@@ -18,7 +18,11 @@ internal sealed record DnsConfiguration(IReadOnlyList<IPEndPoint> Servers)
     public int MinDots { get; private init; } = 1;
 
     /// <summary>Reads the configuration of the system.</summary>
-    public static DnsConfiguration ReadSystem() => Parse(File.Exists(SystemFile) ? File.ReadLines(SystemFile) : []);
+    public static DnsConfiguration ReadSystem()
+    {
+        const string SystemFile = "/etc/resolv.conf";
+        return Parse(OperatingSystem.IsWindows() ? DescribeAdapters() : File.Exists(SystemFile) ? File.ReadLines(SystemFile) : []);
+    }
 
     /// <summary>Reads the lines of a file. As in the C library, the last list of domains applies.</summary>
     public static DnsConfiguration Parse(IEnumerable<string> lines)
@@ -60,6 +64,17 @@ internal sealed record DnsConfiguration(IReadOnlyList<IPEndPoint> Servers)
 
         var extended = SearchDomains.Select(domain => $"{name}.{domain}");
         return name.Count(static character => character == '.') >= MinDots ? extended.Prepend(name) : extended.Append(name);
+    }
+
+    /// <summary>Returns the settings of the adapters as lines of the file. IPv6 adapters without a server name site-local ones.</summary>
+    private static IEnumerable<string> DescribeAdapters()
+    {
+        var adapters = NetworkInterface.GetAllNetworkInterfaces()
+            .Where(static adapter => adapter.OperationalStatus == OperationalStatus.Up)
+            .Select(static adapter => adapter.GetIPProperties()).ToArray();
+        return adapters.SelectMany(static adapter => adapter.DnsAddresses).Where(static server => !server.IsIPv6SiteLocal).Distinct()
+            .Select(static server => $"nameserver {server}")
+            .Append($"search {string.Join(' ', adapters.Select(static adapter => adapter.DnsSuffix).Distinct())}");
     }
 
     private static int? FindMinDots(string option) =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Coordination.Programs;
 
@@ -33,6 +34,7 @@ internal static partial class IgnoredSignals
     }
 
     /// <summary>Returns a set with a bit for each ignored signal. The lowest one is for signal 1.</summary>
+    [SupportedOSPlatform("linux")]
     private static ulong ReadIgnored()
     {
         const string Name = "SigIgn:";
@@ -43,6 +45,7 @@ internal static partial class IgnoredSignals
             : 0;
     }
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc")]
     private static partial nint signal(int number, nint handler);
 }

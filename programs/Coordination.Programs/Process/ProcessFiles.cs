@@ -9,7 +9,7 @@ internal static class ProcessFiles
     public static int CountOpen()
     {
         const string Files = "/proc/self/fd";
-        return Directory.Exists(Files) ? Directory.GetFileSystemEntries(Files).Length : 0;
+        return OperatingSystem.IsLinux() && Directory.Exists(Files) ? Directory.GetFileSystemEntries(Files).Length : 0;
     }
 
     /// <summary>Returns the number of files that this process can open.</summary>
@@ -17,7 +17,7 @@ internal static class ProcessFiles
     {
         const string Limits = "/proc/self/limits";
         const string OpenFiles = "Max open files";
-        string? line = File.Exists(Limits)
+        string? line = OperatingSystem.IsLinux() && File.Exists(Limits)
             ? File.ReadLines(Limits).FirstOrDefault(static line => line.StartsWith(OpenFiles, StringComparison.Ordinal))
             : null;
         return line?[OpenFiles.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var soft, ..]

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Coordination.Client;
 
@@ -20,12 +21,19 @@ internal static partial class BootClock
     public static bool IsSupported { get; } = (OperatingSystem.IsLinux() || OperatingSystem.IsMacOS()) && TryGetTime();
 
     /// <summary>Returns the nanoseconds since the system started.</summary>
+    /// <exception cref="PlatformNotSupportedException">The system has no such clock.</exception>
     public static long GetNanoseconds()
     {
+        if (OperatingSystem.IsWindows())
+        {
+            throw new PlatformNotSupportedException();
+        }
+
         _ = GetTime(ClockId, out var time);
         return ((long)time.Seconds * 1_000_000_000) + time.Nanoseconds;
     }
 
+    [UnsupportedOSPlatform("windows")]
     private static bool TryGetTime()
     {
         try
@@ -39,6 +47,7 @@ internal static partial class BootClock
     }
 
     /// <summary>Usually needs no system call, and is then faster than the transition for the garbage collector would be.</summary>
+    [UnsupportedOSPlatform("windows")]
     [LibraryImport("libc", EntryPoint = "clock_gettime")]
     [SuppressGCTransition]
     private static partial int GetTime(int clock, out Timespec time);
