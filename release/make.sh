@@ -12,6 +12,7 @@ Parts (all by default):
   packages             NuGet packages, .NET tools and templates
   programs             coordinator and coordctl, compiled natively for Linux, as archives and Debian packages; needs dpkg-deb,
                        and gcc for each architecture
+  windows              coordinator, coordctl and the proxy for Windows on x64, with .NET in them, as an archive
   images               container images of the coordinator, coordctl and the proxy, as files for `docker load`
 
 Options:
@@ -46,6 +47,11 @@ tools_of() { if [ "$1" = x64 ]; then echo x86_64-linux-gnu; else echo aarch64-li
 
 is_foreign() { [ "$(tools_of "$1")" != "$(uname -m)-linux-gnu" ]; }
 
+archive() {
+    tar --create --directory "$work" --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner \
+        --mode=go=rX "$1" | gzip --no-name > "$output/$2/$1.tar.gz"
+}
+
 make_packages() {
     local projects
     projects=$(grep -lE '<(IsPackable>true|ToolPackageId>)|PublicAPI.Shipped' {consul,coordinator,discovery,integrations}/*/*.csproj \
@@ -69,10 +75,23 @@ make_programs() {
         mkdir "$work/$name"
         cp LICENSE "$work/Coordination.Server-$architecture"/{coordinator,librocksdb.so} "$work/Coordination.Ctl-$architecture/coordctl" \
             "$work/$name"
-        tar --create --directory "$work" --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner \
-            --mode=go=rX "$name" | gzip --no-name > "$output/programs/$name.tar.gz"
+        archive "$name" programs
         coordinator/packaging/debian/make.sh "$work/$name" "$version" "$output/programs"
     done
+}
+
+# Native programs for Windows can be compiled only there. Each program is a folder, because Wine 8 cannot start .NET's single files.
+make_windows() {
+    local name=coordination-$version-win-x64
+    make_windows_program coordinator/Coordination.Server "$name/coordinator"
+    make_windows_program coordinator/Coordination.Ctl "$name/coordctl"
+    make_windows_program proxy/Coordination.Proxy "$name/coordination-proxy"
+    cp LICENSE "$work/$name"
+    archive "$name" windows
+}
+
+make_windows_program() {
+    dotnet publish "$1" "${build[@]}" --runtime win-x64 --self-contained --property:PublishSingleFile=false --output "$work/$2"
 }
 
 make_images() {
@@ -99,14 +118,14 @@ while [ $# -gt 0 ]; do
             architectures=("$2") && shift
             ;;
         --no-build) is_built=true ;;
-        packages | programs | images) parts+=("$1") ;;
+        packages | programs | windows | images) parts+=("$1") ;;
         --help | -h) usage && exit ;;
         *) usage >&2 && exit 2 ;;
     esac
     shift
 done
 
-[ ${#parts[@]} -gt 0 ] || parts=(packages programs images)
+[ ${#parts[@]} -gt 0 ] || parts=(packages programs windows images)
 if $is_built && [ "${parts[*]}" != packages ]; then fail "--no-build works only with the part 'packages'."; fi
 for architecture in "${architectures[@]}"; do
     if [[ ${parts[*]} == *programs* ]] && is_foreign "$architecture" && ! command -v "$(tools_of "$architecture")-gcc" > /dev/null; then
@@ -147,5 +166,5 @@ done
 cp CHANGELOG.md "$output"
 cd "$output"
 shopt -s nullglob
-sha256sum CHANGELOG.md {images,packages,programs}/* > SHA256SUMS
+sha256sum CHANGELOG.md {images,packages,programs,windows}/* > SHA256SUMS
 echo "Release $version is in $output."
