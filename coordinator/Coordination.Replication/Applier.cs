@@ -23,6 +23,9 @@ namespace Coordination.Replication;
 internal sealed class Applier(
     PartitionState initial, LeaseTimers leases, WatchHub watches, PartitionReplicaOptions options, ILogger logger)
 {
+    /// <summary>The number of changed keys at which a batch is committed in parts. A few short entries can delete all keys.</summary>
+    private const int UncommittedChangesMax = 10_000;
+
     private readonly List<(PendingProposal Proposal, ApplyResult Result)> _answers = [];
     private List<AppliedWrite> _writes = [];
     private ulong _publishedIndex = initial.AppliedIndex;
@@ -69,8 +72,14 @@ internal sealed class Applier(
 
         // A proposal leaves the tracker when it gets here, so adding it must not fail.
         _answers.EnsureCapacity(entries.Length);
+        _state.ResultBytesMax = options.ResultBytesMax;
         foreach (var entry in entries)
         {
+            if (_state.UncommittedChanges >= UncommittedChangesMax)
+            {
+                Commit();
+            }
+
             var command = entry.Kind == EntryKind.Command ? proposals.FindCommand(entry) : null;
             if (entry.Kind == EntryKind.Command && command is null && !TryDecode(entry, out command, out unreadable))
             {
@@ -82,34 +91,7 @@ internal sealed class Applier(
             AppliedBytes += entry.SizeBytes;
         }
 
-        if (options.MemoryShare is { } share)
-        {
-            _state.CachedValueBytesMax = share();
-        }
-
-        var committing = Stopwatch.GetTimestamp();
-        _state.Commit();
-        options.StateCommitted?.Invoke(Stopwatch.GetElapsedTime(committing));
-        Volatile.Write(ref _publishedIndex, _state.AppliedIndex);
-        MetadataChanges.Publish(View.Metadata.Version);
-        if (_writes.Count > 0)
-        {
-            watches.Publish(_writes);
-            _writes = [];
-        }
-
-        if (!ReferenceEquals(_publishedOwnership, View.Ownership))
-        {
-            _publishedOwnership = View.Ownership;
-            watches.OwnershipChanged();
-        }
-
-        foreach (var (proposal, result) in _answers)
-        {
-            proposal.TrySetResult(new ProposalOutcome(ProposalEnd.Applied, result, _state.AppliedTerm));
-        }
-
-        _answers.Clear();
+        Commit();
         var took = Stopwatch.GetElapsedTime(began);
         if (took > options.WarningApplyDuration)
         {
@@ -155,6 +137,39 @@ internal sealed class Applier(
 
         _answers.Clear();
         MetadataChanges.Stop();
+    }
+
+    /// <summary>Commits the applied commands, and notifies readers, watches and proposers.</summary>
+    private void Commit()
+    {
+        if (options.MemoryShare is { } share)
+        {
+            _state.CachedValueBytesMax = share();
+        }
+
+        var committing = Stopwatch.GetTimestamp();
+        _state.Commit();
+        options.StateCommitted?.Invoke(Stopwatch.GetElapsedTime(committing));
+        Volatile.Write(ref _publishedIndex, _state.AppliedIndex);
+        MetadataChanges.Publish(View.Metadata.Version);
+        if (_writes.Count > 0)
+        {
+            watches.Publish(_writes);
+            _writes = [];
+        }
+
+        if (!ReferenceEquals(_publishedOwnership, View.Ownership))
+        {
+            _publishedOwnership = View.Ownership;
+            watches.OwnershipChanged();
+        }
+
+        foreach (var (proposal, result) in _answers)
+        {
+            proposal.TrySetResult(new ProposalOutcome(ProposalEnd.Applied, result, _state.AppliedTerm));
+        }
+
+        _answers.Clear();
     }
 
     private bool TryDecode(Entry entry, out Command? command, out UnreadableEntryException? unreadable)
@@ -224,7 +239,11 @@ internal sealed class Applier(
         }
 
         Counters.OnApplied(command, result, _state.LastEvents);
-        if (_state.LastEvents.Count > 0)
+        if (_state.LacksLastEvents)
+        {
+            _writes.Add(new AppliedWrite(result.Revision, []) { IsLarge = true });
+        }
+        else if (_state.LastEvents.Count > 0)
         {
             _writes.Add(new AppliedWrite(result.Revision, [.. _state.LastEvents]));
         }

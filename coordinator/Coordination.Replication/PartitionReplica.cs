@@ -28,6 +28,7 @@ public sealed class PartitionReplica
         _loop = loop;
         _transfer = new LeadershipTransfer(loop, options, time);
         _disks = options.Disks;
+        ResultBytesMax = options.ResultBytesMax;
         Leases = new PartitionLeases(loop, network, options, time);
         Metadata = new ClusterMetadata(this, metadataChanges, options.RequestTimeout, time);
     }
@@ -77,6 +78,9 @@ public sealed class PartitionReplica
 
     /// <summary>Gets the approximate part of <see cref="SizeBytes"/> that is in use.</summary>
     public long SizeInUseBytes => _loop.Store.SizeInUseBytes;
+
+    /// <inheritdoc cref="PartitionReplicaOptions.ResultBytesMax"/>
+    public long ResultBytesMax { get; }
 
     /// <summary>Gets the state of this member's disk.</summary>
     public DiskState Disk => _disks?.Own.State ?? DiskState.Free;

@@ -36,6 +36,9 @@ public sealed record PartitionReplicaOptions
     /// </summary>
     public long UncommittedBytesMax { get; init; } = 64L << 20;
 
+    /// <summary>Gets the memory for the keys and values that one write returns. The default is no limit.</summary>
+    public long ResultBytesMax { get; init; } = long.MaxValue;
+
     /// <summary>Gets the maximum number of pending reads. Default 65,536.</summary>
     public int PendingReadsMax { get; init; } = 65_536;
 

@@ -21,10 +21,14 @@ namespace Coordination.StateMachine;
 /// </remarks>
 public sealed class PartitionState
 {
+    /// <summary>The number of changes that a part of a removal examines at most to keep up with writes.</summary>
+    private const long CatchUpChangesMax = 20_000;
+
     private readonly IStateStore _store;
     private readonly StateChanges _changes = new();
     private readonly LeaseTable _leases = new();
     private readonly AlarmTable _alarms = new();
+    private readonly ResultBudget _results = new();
     private readonly ValueCache _values;
     private readonly MvccWriter _writer;
     private readonly TxnExecutor _txns;
@@ -38,7 +42,7 @@ public sealed class PartitionState
     private AccessRules _access;
     private volatile StoreView _view;
 
-    /// <summary>The changes since the last part of a removal of history; null if none is unfinished.</summary>
+    /// <summary>The changes that the removal of history has to make up for; null if none is unfinished.</summary>
     private long? _changesSinceSlice;
 
     /// <summary>Whether a change has begun and not ended. It stays true after an exception.</summary>
@@ -58,7 +62,7 @@ public sealed class PartitionState
         _store = store;
         _values = new ValueCache(store, cachedValueBytesMax);
         _writer = new MvccWriter(store, _values, _leases, _changes);
-        _txns = new TxnExecutor(_writer, _leases);
+        _txns = new TxnExecutor(_writer, _leases, _results);
         _compactor = new Compactor(store, _writer, _changes);
         _metadata = store.LoadMetadata();
         _clusterMetadata = new MetadataTable(store.LoadClusterMetadata(), _changes);
@@ -95,11 +99,30 @@ public sealed class PartitionState
         set => _values.BytesMax = value;
     }
 
+    /// <summary>
+    /// Gets or sets the memory for the keys that one command returns. Beyond it, the command is executed all the same, and returns an
+    /// <see cref="OversizedResult"/>. So replicas can have different limits. For the applying thread.
+    /// </summary>
+    public long ResultBytesMax
+    {
+        get => _results.BytesMax;
+        set => _results.BytesMax = value;
+    }
+
+    /// <summary>Gets the number of changes of keys since the last <see cref="Commit"/>. For the applying thread.</summary>
+    public int UncommittedChanges => _changes.Versions.Count + _changes.Received.Count;
+
     /// <summary>Gets the active alarms. For the applying thread.</summary>
     public IReadOnlyList<Alarm> Alarms => _alarms.All;
 
     /// <summary>Gets the changes of the last applied command, in order. They are valid until the next command.</summary>
     public IReadOnlyList<KeyEvent> LastEvents => _writer.Events;
+
+    /// <summary>
+    /// Gets a value that indicates whether the last command deleted so many keys that <see cref="LastEvents"/> lacks some. Watches then
+    /// read them from the history.
+    /// </summary>
+    public bool LacksLastEvents => _writer.LacksEvents;
 
     /// <summary>Gets a value that indicates whether compacted history has not been removed from the store yet.</summary>
     public bool HasCompactionWork => _compactor.HasWork;
@@ -139,10 +162,11 @@ public sealed class PartitionState
         ArgumentNullException.ThrowIfNull(command);
         Advance(index, term);
         _writer.Begin();
+        _results.Reset();
         var result = ApplyAlarmed(index, command);
         _writer.End();
         _isChanging = false;
-        return result with { Revision = _writer.Revision };
+        return result with { Revision = _writer.Revision, Result = _results.IsExceeded ? new OversizedResult() : result.Result };
     }
 
     /// <summary>Advances the applied index past an entry without a command: an empty one, or a membership change.</summary>
@@ -169,8 +193,9 @@ public sealed class PartitionState
     public void Compact(int changesMax)
     {
         BeginChange();
-        _compactor.RunSlice(changesMax + (_changesSinceSlice ?? 0), _metadata.Revision);
-        _changesSinceSlice = HasCompactionWork ? 0 : null;
+        var behind = _changesSinceSlice ?? 0;
+        _compactor.RunSlice(changesMax + Math.Min(behind, CatchUpChangesMax), _metadata.Revision);
+        _changesSinceSlice = HasCompactionWork ? Math.Max(0, behind - CatchUpChangesMax) : null;
         _isChanging = false;
     }
 

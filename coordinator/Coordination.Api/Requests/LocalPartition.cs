@@ -85,7 +85,7 @@ internal sealed class LocalPartition(
         RequestChecks.Check(request);
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
         var operation = RequestTranslation.ToOperation(request);
-        space.CheckDeletions(operation);
+        space.CheckMemory(operation);
         var outcome = await WriteAsync(new DeleteRangeCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
         return ResponseTranslation.ToResponse(ResultOf<DeleteRangeResult>(outcome), Header(outcome));
     }
@@ -103,7 +103,7 @@ internal sealed class LocalPartition(
 
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
         var operation = RequestTranslation.ToOperation(request);
-        space.CheckDeletions(operation);
+        space.CheckMemory(operation);
         var outcome = await WriteAsync(new TxnCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
         return ResponseTranslation.ToResponse(ResultOf<TxnResult>(outcome), Header(outcome));
     }
@@ -319,8 +319,12 @@ internal sealed class LocalPartition(
 
     private static T ResultOf<T>(in ProposalOutcome outcome)
         where T : OperationResult =>
-        outcome.Result.Result as T
-            ?? throw new InvalidOperationException($"A command that gives a {typeof(T).Name} gave {outcome.Result.Result}.");
+        outcome.Result.Result switch
+        {
+            T result => result,
+            OversizedResult => throw new RefusedException(RequestRefusals.ResultTooLarge),
+            var other => throw new InvalidOperationException($"A command that gives a {typeof(T).Name} gave {other}."),
+        };
 
     private static async Task<bool> AsResultAsync(Task task)
     {

@@ -4,6 +4,7 @@ using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication.Hosting;
 using Coordination.StateMachine.Mvcc.Index;
 using Google.Protobuf;
 
@@ -15,12 +16,13 @@ namespace Coordination.Partitioning.Changes;
 /// </summary>
 internal sealed class PartitionChanges(
     PartitionRegistry registry, PartitionMaps maps, PartitionStores stores, RespondingMembers members, AccessControl access,
-    ClusterMembers releases, EtcdServiceOptions options, TimeProvider time)
+    ClusterMembers releases, PartitionHost host, EtcdServiceOptions options, TimeProvider time)
 {
     /// <summary>How many bytes a prefix may have.</summary>
     public const int PrefixBytesMax = 1024;
 
     private readonly MapWait _wait = new(maps, options, time);
+    private readonly MoveMemory _memory = new(host, stores, access);
 
     /// <summary>Creates a partition; completes when it serves.</summary>
     /// <param name="prefix">What its keys begin with.</param>
@@ -31,6 +33,7 @@ internal sealed class PartitionChanges(
     {
         var began = time.GetTimestamp();
         Check(prefix);
+        await _memory.CheckCreationAsync(prefix, maps.Current).ConfigureAwait(false);
         var responding = await members.FindAsync().ConfigureAwait(false);
         var added = await registry.AddAsync(map => Place(prefix, replicaCount, map, responding) with { IsAutomatic = isAutomatic })
             .ConfigureAwait(false);
@@ -89,6 +92,7 @@ internal sealed class PartitionChanges(
             if (!entry.KeepsKeys)
             {
                 await CheckJoinableAsync(entry, parent).ConfigureAwait(false);
+                await _memory.CheckJoinAsync(entry, map).ConfigureAwait(false);
                 var joining = entry with { Stage = PartitionStage.Dropping, KeepsKeys = true };
                 if (!await registry.TryReplaceAsync(map, joining).ConfigureAwait(false))
                 {

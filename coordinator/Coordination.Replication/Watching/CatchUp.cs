@@ -7,7 +7,7 @@ namespace Coordination.Replication.Watching;
 /// Sends history to watchers that are behind, because they started in the past or their stream was full. It reads the history once for all
 /// of them, in slices, so that live events are not delayed. Only the hub's turn uses it.
 /// </summary>
-internal sealed class CatchUp(FanOut fanOut, Adoptions adoptions, WatchHubOptions options)
+internal sealed class CatchUp(FanOut fanOut, LargeRevisionSender largeRevisions, Adoptions adoptions, WatchHubOptions options)
 {
     /// <summary>The number of deliveries at which a slice ends early.</summary>
     private const int DeliveriesMax = 16_384;
@@ -23,8 +23,8 @@ internal sealed class CatchUp(FanOut fanOut, Adoptions adoptions, WatchHubOption
     /// <summary>Gets the watchers that are up to date after the last slice.</summary>
     public List<Watcher> CaughtUp { get; } = [];
 
-    /// <summary>Gets the watchers whose next revision is compacted.</summary>
-    public List<Watcher> Compacted { get; } = [];
+    /// <summary>Gets the watchers whose next revision is compacted or too large, with the first revision that they can watch.</summary>
+    public List<(Watcher Watcher, long CompactRevision)> Compacted { get; } = [];
 
     /// <summary>Gets the watchers that have received all events of this partition, because their keys have moved.</summary>
     public List<Watcher> Moved { get; } = [];
@@ -56,7 +56,29 @@ internal sealed class CatchUp(FanOut fanOut, Adoptions adoptions, WatchHubOption
             return false;
         }
 
-        var error = view.ReadHistory(from, options.HistorySliceChanges, options.HistorySliceBytes, _index.Watches, out var slice);
+        var isLarge = _receiving.Exists(watcher => watcher.NextRevision == from && watcher.LargeRevision == from);
+        Advance(view, isLarge ? SendLargeRevision(view, from) : SendHistory(view, from), processed);
+        return true;
+    }
+
+    /// <summary>Sends one revision. Returns it, or 0 if it was compacted in the meantime.</summary>
+    private long SendLargeRevision(StoreView view, long revision)
+    {
+        if (largeRevisions.Send(_index, view, revision) is not { } refused)
+        {
+            return 0;
+        }
+
+        _receiving.RemoveAll(refused.Contains);
+        Compacted.AddRange(refused.Select(watcher => (watcher, revision + 1)));
+        return revision;
+    }
+
+    /// <summary>Sends a slice. Returns the last revision sent, or 0 if the slice was compacted in the meantime.</summary>
+    private long SendHistory(StoreView view, long from)
+    {
+        var error = view.ReadHistory(
+            from, options.HistorySliceChanges, options.HistorySliceBytes, _index.Watches, out var slice, options.LargeRevisionEvents);
 
         // A partition that still receives its keys has no watchers, and a retired one still has its history.
         Invariant.Check(error is ApplyError.None or ApplyError.Compacted, $"History could not be read: {error}.");
@@ -70,8 +92,15 @@ internal sealed class CatchUp(FanOut fanOut, Adoptions adoptions, WatchHubOption
             _receiving.ForEach(static watcher => watcher.Stream.Queue.EndHistory());
         }
 
-        Advance(view, reached, processed);
-        return true;
+        if (error == ApplyError.None && slice.IsBeforeLargeRevision)
+        {
+            foreach (var watcher in _receiving.Where(static watcher => watcher.IsReceiving))
+            {
+                watcher.LargeRevision = slice.LastRevision + 1;
+            }
+        }
+
+        return reached;
     }
 
     /// <summary>Updates the watchers that took part in a slice, and collects those that are finished.</summary>
@@ -118,7 +147,7 @@ internal sealed class CatchUp(FanOut fanOut, Adoptions adoptions, WatchHubOption
             }
             else if (watcher.NextRevision < view.CompactRevision && !TryReturn(watcher, view))
             {
-                Compacted.Add(watcher);
+                Compacted.Add((watcher, view.CompactRevision));
             }
             else if (watcher.Stream.Queue.TryResume())
             {

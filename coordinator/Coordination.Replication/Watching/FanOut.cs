@@ -4,12 +4,12 @@ namespace Coordination.Replication.Watching;
 
 /// <summary>
 /// Sends writes to the watchers of an index. It finds the watchers of each key, encodes each event once, and adds a delivery for each
-/// watcher. A watcher whose stream is full stops and continues from history. Only the hub's turn uses it.
+/// watcher. A watcher stops and continues from history if its stream is full, or the write is large. Only the hub's turn uses it.
 /// </summary>
 internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options)
 {
     /// <summary>The maximum size of a response without its events: the header, the id and the framing.</summary>
-    private const int ResponseOverheadBytes = 64;
+    public const int ResponseOverheadBytes = 64;
 
     /// <summary>The number of encoded events whose buffers are kept between writes.</summary>
     private const int EncodingsKept = 256;
@@ -20,6 +20,7 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
     private readonly List<WatchNotice> _notices = [];
     private readonly List<DeliveryQueue> _dirty = [];
     private int _encodings;
+    private long _encodedBytes;
     private byte[]?[] _plain = [];
     private byte[]?[] _withPrevious = [];
     private long _eventsSent;
@@ -32,6 +33,13 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
 
     /// <summary>Gets the number of deliveries that are not passed on yet.</summary>
     public int Undelivered { get; private set; }
+
+    /// <summary>Gets a value that indicates whether the events of the current write take too much memory to encode more of them.</summary>
+    private bool IsLarge => _encodings > 1 && _encodedBytes > options.LargeRevisionBytes;
+
+    /// <summary>Returns whether the filters of a watcher let an event pass.</summary>
+    public static bool Wants(WatcherTraits traits, KeyEvent happened) =>
+        (traits & (happened.IsDelete ? WatcherTraits.NoDelete : WatcherTraits.NoPut)) == 0;
 
     /// <summary>Sends one write.</summary>
     /// <param name="index">The watchers.</param>
@@ -62,6 +70,16 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
         }
 
         _touched.Clear();
+    }
+
+    /// <summary>Sends the notices with the events of a revision to a watcher, unless its stream is full.</summary>
+    public void SendEvents(Watcher watcher, List<WatchNotice> notices)
+    {
+        if (TrySend(watcher, notices, notices[0].EventRevision))
+        {
+            Undelivered++;
+            Volatile.Write(ref _eventsSent, _eventsSent + notices.Sum(static notice => (long)notice.EventCount));
+        }
     }
 
     /// <summary>Adds a notice without events, even if the stream is full.</summary>
@@ -105,10 +123,17 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
 
             if (_notices.Count == 0 && !TryMakeNotices(group.Traits, places, events, currentRevision, view))
             {
-                return;
+                if (!IsLarge)
+                {
+                    return;
+                }
+
+                watcher.LargeRevision = revision;
+                Stop(watcher, revision);
+                continue;
             }
 
-            sent += SendEvents(watcher, revision) ? 1 : 0;
+            sent += TrySend(watcher, _notices, revision) ? 1 : 0;
         }
 
         Undelivered += sent;
@@ -118,25 +143,30 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
         }
     }
 
-    private bool SendEvents(Watcher watcher, long revision)
+    private bool TrySend(Watcher watcher, List<WatchNotice> notices, long revision)
     {
         var queue = watcher.Stream.Queue;
         if (queue.IsFull)
         {
-            watcher.IsReceiving = false;
-            watcher.NextRevision = revision;
-            _stopped.Add(watcher);
+            Stop(watcher, revision);
             return false;
         }
 
         MarkDirty(queue);
-        foreach (var notice in _notices)
+        foreach (var notice in notices)
         {
             queue.Add(new WatchDelivery(watcher.Id, notice));
         }
 
         watcher.IsIdle = false;
         return true;
+    }
+
+    private void Stop(Watcher watcher, long revision)
+    {
+        watcher.IsReceiving = false;
+        watcher.NextRevision = revision;
+        _stopped.Add(watcher);
     }
 
     private void MarkDirty(DeliveryQueue queue)
@@ -148,14 +178,19 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
         }
     }
 
-    /// <summary>Creates the notices for the events that a group wants, or returns false if it wants none.</summary>
+    /// <summary>Creates the notices for the events that a group wants. Returns false if it wants none, or the write is large.</summary>
     private bool TryMakeNotices(
         WatcherTraits traits, List<int> places, ReadOnlySpan<KeyEvent> events, long currentRevision, StoreView view)
     {
         _chosen.Clear();
         foreach (var place in places)
         {
-            if ((traits & (events[place].IsDelete ? WatcherTraits.NoDelete : WatcherTraits.NoPut)) == 0)
+            if (IsLarge)
+            {
+                return false;
+            }
+
+            if (Wants(traits, events[place]))
             {
                 _chosen.Add(Encode(events, place, traits.HasFlag(WatcherTraits.WithPrevious), view));
             }
@@ -226,7 +261,13 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
         // Without a previous value, both encodings are equal.
         var happened = events[place];
         ref var encoded = ref (withPrevious && happened.Before.Exists ? _withPrevious : _plain)[place];
-        return encoded ??= encoder.Encode(happened, withPrevious ? view.FindBefore(happened) : null);
+        if (encoded is null)
+        {
+            encoded = encoder.Encode(happened, withPrevious ? view.FindBefore(happened) : null);
+            _encodedBytes += encoded.Length;
+        }
+
+        return encoded;
     }
 
     private void PrepareEncodings(int count)
@@ -243,5 +284,6 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
         }
 
         _encodings = count;
+        _encodedBytes = 0;
     }
 }

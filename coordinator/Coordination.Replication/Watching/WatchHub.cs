@@ -48,7 +48,7 @@ public sealed class WatchHub : IThreadPoolWorkItem
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(options);
-        _table = new WatchTable(view, _adoptions, encoder, options, time);
+        _table = new WatchTable(view, _adoptions, encoder, options, time, logger);
         _options = options;
         _logger = logger;
         _budget = new QueueBudget(options.QueuedBytesMax);

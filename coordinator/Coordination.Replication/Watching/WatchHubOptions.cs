@@ -60,6 +60,18 @@ public sealed record WatchHubOptions
     /// <summary>Gets the size of events in a slice of history. The default is 4 MiB.</summary>
     public long HistorySliceBytes { get; init; } = 4L << 20;
 
+    /// <summary>Gets the number of events above which a revision is read from history one event at a time. The default is 10,000.</summary>
+    public int LargeRevisionEvents { get; init; } = 10_000;
+
+    /// <summary>Gets the size of encoded events above which a revision is read in the same way. The default is 4 MiB.</summary>
+    public long LargeRevisionBytes { get; init; } = 4L << 20;
+
+    /// <summary>
+    /// Gets the memory for the responses with the events of such a revision. Above it, the watchers with the largest responses are
+    /// cancelled as compacted. The default is 1 GiB.
+    /// </summary>
+    public long RevisionBytesMax { get; init; } = 1L << 30;
+
     /// <summary>Gets the scheduler of the hub's work.</summary>
     internal IReplicaScheduler Scheduler { get; init; } = ThreadPoolScheduler.Instance;
 }

@@ -1,5 +1,6 @@
 using Coordination.StateMachine.Mvcc;
 using Coordination.StateMachine.Partitions;
+using Microsoft.Extensions.Logging;
 
 namespace Coordination.Replication.Watching;
 
@@ -25,13 +26,13 @@ internal sealed class WatchTable
     private bool _isOver;
 
     public WatchTable(
-        Func<StoreView> view, Adoptions adoptions, IWatchEventEncoder encoder, WatchHubOptions options, TimeProvider time)
+        Func<StoreView> view, Adoptions adoptions, IWatchEventEncoder encoder, WatchHubOptions options, TimeProvider time, ILogger logger)
     {
         _view = view;
         _options = options;
         _time = time;
         _fanOut = new FanOut(encoder, options);
-        _catchUp = new CatchUp(_fanOut, adoptions, options);
+        _catchUp = new CatchUp(_fanOut, new LargeRevisionSender(_fanOut, encoder, options, logger), adoptions, options);
         _progress = new ProgressTable(_fanOut);
         _processed = view().Revision;
     }
@@ -157,7 +158,7 @@ internal sealed class WatchTable
                 continue;
             }
 
-            if (write.PreviousRevision > _processed)
+            if (write.PreviousRevision > _processed || write.IsLarge)
             {
                 FallBehind(write.Revision);
                 continue;
@@ -263,13 +264,13 @@ internal sealed class WatchTable
 
         var now = _view();
         var hasMore = _catchUp.RunSlice(now, _processed);
-        foreach (var watcher in _catchUp.Compacted)
+        foreach (var (watcher, compactRevision) in _catchUp.Compacted)
         {
             // Like etcd, send no revision.
             _fanOut.Send(
                 watcher.Stream,
                 watcher.Id,
-                new WatchNotice(WatchNoticeKind.Compacted, 0) { CompactRevision = now.CompactRevision });
+                new WatchNotice(WatchNoticeKind.Compacted, 0) { CompactRevision = compactRevision });
             Remove(watcher);
         }
 

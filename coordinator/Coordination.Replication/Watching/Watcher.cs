@@ -51,6 +51,9 @@ internal sealed class Watcher(WatchStream stream, long id, WatchCreation creatio
     /// </summary>
     public bool IsIdle { get; set; } = true;
 
+    /// <summary>Gets or sets the last revision that was found to need the <see cref="LargeRevisionSender"/>; 0 for none.</summary>
+    public long LargeRevision { get; set; }
+
     /// <summary>Gets or sets the watcher's index in its group's list.</summary>
     public int Place { get; set; }
 

@@ -28,6 +28,7 @@ internal static class LayerOptions
         var available = AvailableMemory;
         var memory = MemoryBudget.Of(options.StoreMemoryBytes, available);
         var shares = new MemoryShares(available);
+        var watches = new WatchHubOptions();
         var electionTimeoutTicks = (int)(options.ElectionTimeout / options.HeartbeatInterval);
         return new PartitionHostOptions
         {
@@ -45,16 +46,19 @@ internal static class LayerOptions
             ChangeMemoryBytesMax = shares.StatesAndChanges,
             SyncWrites = !options.UnsafeNoFsync,
             LogSynced = member.Metrics.OnLogSynced,
-            Watches = new WatchHubOptions
+            Watches = watches with
             {
                 ProgressNotifyInterval = options.WatchProgressNotifyInterval,
                 ResponseBytesMax = options.Api.MessageBytesMax,
+                BacklogBytesMax = Math.Min(watches.BacklogBytesMax, shares.Events),
+                RevisionBytesMax = Math.Min(watches.RevisionBytesMax, shares.Events),
             },
             Replica = options.Replicas with
             {
                 IsWitness = identity.IsWitness,
                 WitnessLogBytesMax = Math.Min(options.Replicas.WitnessLogBytesMax, available / WitnessLogDivisor),
                 UncommittedBytesMax = Math.Min(options.Replicas.UncommittedBytesMax, shares.Requests),
+                ResultBytesMax = shares.Results,
                 LogBytesMax = shares.Log,
                 RetainedLogBytesMax = shares.RetainedLog,
                 ElectionTimeoutTicks = electionTimeoutTicks,

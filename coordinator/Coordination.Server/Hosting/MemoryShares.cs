@@ -30,6 +30,12 @@ internal readonly struct MemoryShares(long available)
     /// <summary>Gets the memory for the entries of a log that a member needs after it has received a snapshot.</summary>
     public long RetainedLog => Math.Max(Log, (available / 4) - ProgramBytes);
 
+    /// <summary>Gets the memory for the keys and values that one write returns.</summary>
+    public long Results => available / 8;
+
+    /// <summary>Gets the memory for the events that wait for watches, and again for the responses with one revision.</summary>
+    public long Events => available / 16;
+
     /// <summary>Gets the memory for requests that are not finished.</summary>
     public long Requests => available / 16;
 }

@@ -20,6 +20,9 @@ public sealed record DeleteRangeResult(long Deleted, IReadOnlyList<KeyValue> Pre
 /// <param name="More">Whether there are more keys than the limit allowed.</param>
 public sealed record RangeResult(IReadOnlyList<KeyValue> Items, long Count, bool More) : OperationResult;
 
+/// <summary>Replaces the result of a write that was executed, if this replica has no memory for the keys that it returns.</summary>
+public sealed record OversizedResult : OperationResult;
+
 /// <summary>The result of a transaction.</summary>
 /// <param name="Succeeded">Whether all comparisons were true.</param>
 /// <param name="Results">The results of the operations, in order.</param>

@@ -9,7 +9,7 @@ namespace Coordination.StateMachine.Apply;
 /// transaction. 2. Check the operations of the chosen branches, and reject the whole transaction if one is invalid. 3. Execute them; from
 /// here on, nothing can fail.
 /// </summary>
-internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases)
+internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBudget budget)
 {
     /// <summary>Checks a transaction, and executes it if it is valid.</summary>
     public ApplyError Execute(TxnOperation txn, out TxnResult? result)
@@ -40,7 +40,8 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases)
         var value = put.IgnoreValue && previous is not null ? previous.Value : put.Value;
         var lease = put.IgnoreLease && existing is not null ? existing.Lease : put.Lease;
         writer.Put(put.Key, value, lease);
-        return new PutResult(put.ReturnPrevious ? previous : null);
+        var isReturned = put.ReturnPrevious && previous is not null && budget.TryTake(previous.Key.Length, previous.Value.Length);
+        return new PutResult(isReturned ? previous : null);
     }
 
     /// <summary>Executes a deletion.</summary>
@@ -50,7 +51,7 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases)
         var previous = new List<KeyValue>(delete.ReturnPrevious ? existing.Count : 0);
         foreach (var version in existing)
         {
-            if (delete.ReturnPrevious)
+            if (delete.ReturnPrevious && budget.TryTake(version.Key.Length, version.ValueLength))
             {
                 previous.Add(writer.Load(version));
             }
@@ -132,7 +133,7 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases)
 
     private RangeResult Execute(RangeOperation range)
     {
-        var error = writer.ViewInWrite.Read(range, out var result);
+        var error = new RangeReader(writer.ViewInWrite, budget).Read(range, out var result);
         Invariant.Check(error == ApplyError.None, $"A read inside a transaction failed with {error} after it was checked.");
         return result;
     }

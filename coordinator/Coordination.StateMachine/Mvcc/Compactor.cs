@@ -25,17 +25,23 @@ internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChang
     /// <summary>Where the present run started. Each key has at most one change before it, the one that was current there.</summary>
     private long _start;
 
+    /// <summary>The change at which the last slice stopped, possibly inside a revision; null to continue at the removed revision.</summary>
+    private Revision? _next;
+
+    /// <summary>The last revision that slices had examined before a join. A second join cannot tell that from the next change.</summary>
+    private long _examinedRevision;
+
     /// <summary>Gets or sets the revision up to which superseded changes are removed. Deletions are removed only before it.</summary>
     public long RemovedRevision
     {
         get => _removedRevision;
-        set => _start = _removedRevision = value;
+        set => (_start, _removedRevision, _next) = (value, value, null);
     }
 
     /// <summary>Gets a value that indicates whether history is waiting for removal.</summary>
     public bool HasWork => _removedRevision < writer.RemovalRevision;
 
-    /// <summary>Examines about <paramref name="changesMax"/> changes, in whole revisions, and removes the superseded ones.</summary>
+    /// <summary>Examines up to <paramref name="changesMax"/> changes, and removes the superseded ones.</summary>
     /// <param name="changesMax">The number of changes after which to stop.</param>
     /// <param name="committedRevision">
     /// The last revision in the store. Changes that were compacted before they were committed are left for a later slice.
@@ -51,28 +57,26 @@ internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChang
         if (_removedRevision >= _target)
         {
             _start = _removedRevision;
+            _next = null;
             _target = writer.RemovalRevision;
         }
 
         var looked = 0L;
         var last = Math.Min(_target, committedRevision);
         writer.Compaction.RemovalRevision = _target;
-        var reached = _removedRevision;
-        foreach (var stored in store.Scan(new Revision(_removedRevision, 0), last))
+        foreach (var stored in store.Scan(_next ?? new Revision(_removedRevision, 0), last))
         {
-            if (looked >= changesMax && stored.Revision.Main != reached)
+            if (looked++ >= changesMax)
             {
-                _removedRevision = reached;
+                _next = stored.Revision;
+                _removedRevision = Math.Max(_removedRevision, stored.Revision.Main - 1);
                 return;
             }
 
-            // The slice that ended at this revision has counted its changes. Counting them again could prevent small slices from making
-            // progress.
-            looked += stored.Revision.Main == _removedRevision ? 0 : 1;
-            reached = stored.Revision.Main;
             Consider(stored);
         }
 
+        _next = null;
         _removedRevision = Math.Max(_removedRevision, last);
         if (_removedRevision >= _target)
         {
@@ -114,8 +118,12 @@ internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChang
             }
         }
 
-        // Some deletions are only in the store: those at the end of the last run, and those of a run that a restart has interrupted.
-        foreach (var stored in store.Scan(new Revision(_removedRevision, 0), Math.Max(_removedRevision, writer.UnindexedRevision)))
+        // The next slice examines the whole revision again in which the last one stopped.
+        _examinedRevision = Math.Max(_examinedRevision, _next?.Main ?? _removedRevision);
+        _next = null;
+
+        // Some deletions are only in the store: those at the end of a run, and those of a run that a restart has interrupted.
+        foreach (var stored in store.Scan(new Revision(_removedRevision, 0), Math.Max(_examinedRevision, writer.UnindexedRevision)))
         {
             if (stored.Version == 0 && names.Contains(stored.Key.ToArray()))
             {

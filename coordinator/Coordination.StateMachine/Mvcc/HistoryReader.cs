@@ -12,45 +12,70 @@ internal readonly struct HistoryReader(StoreView view, IStateStore store)
     /// <summary>The size of a change without its value, for the limit.</summary>
     private const int ChangeBytes = 64;
 
-    public ApplyError Read(long from, int changesMax, long bytesMax, Func<ReadOnlySpan<byte>, bool> wants, out HistorySlice slice)
+    public ApplyError Read(
+        long from, int changesMax, long bytesMax, int revisionEventsMax, Func<ReadOnlySpan<byte>, bool> wants, out HistorySlice slice)
     {
-        var events = new List<KeyEvent>();
-        var last = view.Revision;
-        if (from >= view.CompactRevision)
-        {
-            last = Collect(from, changesMax, bytesMax, wants, events);
-        }
-
-        // A compaction can remove records before readers see it in the index. The store gets both atomically, so its compact revision after
-        // the read tells whether all records were there.
-        slice = new HistorySlice(events.ToArray(), last);
-        return view.IsIntact(from) && from >= Math.Max(view.CompactRevision, store.LoadMetadata().CompactRevision)
-            ? ApplyError.None
-            : ApplyError.Compacted;
+        slice = from >= view.CompactRevision
+            ? Collect(from, changesMax, bytesMax, revisionEventsMax, wants)
+            : new HistorySlice(default, view.Revision);
+        return WasComplete(from) ? ApplyError.None : ApplyError.Compacted;
     }
 
-    private long Collect(long from, int changesMax, long bytesMax, Func<ReadOnlySpan<byte>, bool> wants, List<KeyEvent> events)
+    public bool ReadRevision(long revision, Func<ReadOnlySpan<byte>, bool> wants, Action<KeyEvent> take)
     {
+        if (revision >= view.CompactRevision && !view.Ownership.Hides(revision))
+        {
+            foreach (var stored in store.Scan(new Revision(revision, 0), revision))
+            {
+                if (wants(stored.Key.Span))
+                {
+                    take(ToEvent(stored));
+                }
+            }
+        }
+
+        return WasComplete(revision);
+    }
+
+    /// <summary>
+    /// A compaction can remove records before readers see it in the index. The store gets both atomically, so its compact revision after a
+    /// read tells whether all records were there.
+    /// </summary>
+    private bool WasComplete(long from) =>
+        view.IsIntact(from) && from >= Math.Max(view.CompactRevision, store.LoadMetadata().CompactRevision);
+
+    private HistorySlice Collect(long from, int changesMax, long bytesMax, int revisionEventsMax, Func<ReadOnlySpan<byte>, bool> wants)
+    {
+        var events = new List<KeyEvent>();
         var looked = 0;
         long bytes = 0;
-        var reached = from;
+        var (reached, earlierEvents) = (from, 0);
         foreach (var stored in store.Scan(new Revision(from, 0), view.Revision))
         {
-            if (stored.Revision.Main != reached && (looked >= changesMax || bytes >= bytesMax))
+            if (stored.Revision.Main != reached)
             {
-                return stored.Revision.Main - 1;
+                if (looked >= changesMax || bytes >= bytesMax)
+                {
+                    return new HistorySlice(events.ToArray(), stored.Revision.Main - 1);
+                }
+
+                (reached, earlierEvents) = (stored.Revision.Main, events.Count);
             }
 
-            reached = stored.Revision.Main;
             looked++;
             if (!view.Ownership.Hides(reached) && wants(stored.Key.Span))
             {
+                if (events.Count - earlierEvents >= revisionEventsMax)
+                {
+                    return new HistorySlice(events[..earlierEvents].ToArray(), reached - 1, IsBeforeLargeRevision: true);
+                }
+
                 events.Add(ToEvent(stored));
                 bytes += stored.Value.Length + ChangeBytes;
             }
         }
 
-        return view.Revision;
+        return new HistorySlice(events.ToArray(), view.Revision);
     }
 
     private KeyEvent ToEvent(StoredVersion stored)

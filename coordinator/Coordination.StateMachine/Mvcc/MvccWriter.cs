@@ -11,6 +11,9 @@ namespace Coordination.StateMachine.Mvcc;
 /// </summary>
 internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTable leases, StateChanges changes)
 {
+    /// <summary>The number of events of a write after which its deletions get none. An event takes as much memory as a deletion.</summary>
+    private const int EventsMax = 10_000;
+
     private readonly KeyTree _tree = new();
     private readonly List<KeyEvent> _events = [];
     private List<KeyVersion> _linked = [];
@@ -43,6 +46,9 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
 
     /// <summary>Gets the changes of the last write, in order. They are valid until the next write begins.</summary>
     public IReadOnlyList<KeyEvent> Events => _events;
+
+    /// <summary>Gets a value that indicates whether the last write deleted so many keys that <see cref="Events"/> lacks some.</summary>
+    public bool LacksEvents { get; private set; }
 
     /// <summary>Gets the last revision that had a deletion in the store and not in the index when the state was restored.</summary>
     public long UnindexedRevision { get; private set; }
@@ -103,7 +109,8 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
 
     public void Begin()
     {
-        _events.Clear();
+        _events.ClearAndShrink();
+        LacksEvents = false;
         _changesInWrite = 0;
     }
 
@@ -116,13 +123,13 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
     /// </summary>
     public void OnPublished()
     {
-        foreach (var version in _published)
-        {
-            version.CutPrevious();
-        }
-
-        _published.Clear();
+        Release(_published);
         (_linked, _published) = (_published, _linked);
+        if (_published.Count > EventsMax)
+        {
+            // They take too much memory to wait for the next commit, which may be far off.
+            Release(_published);
+        }
     }
 
     /// <summary>Skips to a later revision without a write.</summary>
@@ -158,10 +165,21 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
     }
 
     /// <summary>Deletes an existing key.</summary>
-    public void Delete(KeyVersion existing) => AddEvent(AddTombstone(existing), existing);
+    public void Delete(KeyVersion existing)
+    {
+        var tombstone = AddTombstone(existing);
+        if (_events.Count < EventsMax)
+        {
+            AddEvent(tombstone, existing);
+        }
+        else
+        {
+            LacksEvents = true;
+        }
+    }
 
     /// <summary>Deletes an existing key without an event, because it moved to another partition.</summary>
-    public void DeleteHidden(KeyVersion existing) => Add(AddTombstone(existing), default);
+    public void DeleteHidden(KeyVersion existing) => AddTombstone(existing);
 
     /// <summary>Adds a key from another partition unchanged, in place of its history. It must not exist. Returns the key.</summary>
     public byte[] Receive(StoredVersion received)
@@ -191,6 +209,7 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
             return found;
         }
 
+        found.Capacity = (int)_tree.View().CountLive(range);
         var cursor = _tree.View().Scan(range);
         while (cursor.MoveNext())
         {
@@ -212,10 +231,21 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
             version.Key, value.Value, version.CreateRevision, version.Modified.Main, version.Version, version.Lease);
     }
 
+    private static void Release(List<KeyVersion> versions)
+    {
+        foreach (var version in versions)
+        {
+            version.CutPrevious();
+        }
+
+        versions.ClearAndShrink();
+    }
+
     private void Set(KeySlot slot, KeyVersion version)
     {
         _tree.Set(slot, version);
-        if (version.Previous is not null)
+        changes.Add(version);
+        if (version.CanCutPrevious)
         {
             _linked.Add(version);
         }
@@ -231,16 +261,5 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
         return tombstone;
     }
 
-    private void AddEvent(KeyVersion version, KeyVersion? before)
-    {
-        var happened = Load(version);
-        Add(version, happened.Value);
-        _events.Add(new KeyEvent(happened, new KeyVersionRef(before)));
-    }
-
-    private void Add(KeyVersion version, ReadOnlyMemory<byte> value)
-    {
-        changes.Add(new StoredVersion(
-            version.Modified, version.Key, value, version.CreateRevision, version.Version, version.Lease));
-    }
+    private void AddEvent(KeyVersion version, KeyVersion? before) => _events.Add(new KeyEvent(Load(version), new KeyVersionRef(before)));
 }

@@ -5,7 +5,9 @@ using Coordination.StateMachine.Mvcc.Index;
 namespace Coordination.StateMachine.Mvcc;
 
 /// <summary>Executes a range request on a <see cref="StoreView"/>.</summary>
-internal readonly struct RangeReader(StoreView view)
+/// <param name="view">The state to read.</param>
+/// <param name="budget">The limit for a range in a write, whose result is empty if it is exceeded; null for none.</param>
+internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null)
 {
     private static readonly RangeResult Nothing = new([], 0, false);
 
@@ -58,7 +60,7 @@ internal readonly struct RangeReader(StoreView view)
     }
 
     /// <summary>Returns whether the result is in key order and without filters, so that the search can stop at the limit.</summary>
-    private static bool IsPlain(RangeOperation operation) =>
+    public static bool IsPlain(RangeOperation operation) =>
         operation is { MinModRevision: 0, MaxModRevision: 0, MinCreateRevision: 0, MaxCreateRevision: 0, Target: SortTarget.Key }
         && operation.Order != SortOrder.Descend;
 
@@ -93,6 +95,11 @@ internal readonly struct RangeReader(StoreView view)
             if (value is null)
             {
                 return ApplyError.Compacted;
+            }
+
+            if (budget?.TryTake(version.Key.Length, value.Value.Length) == false)
+            {
+                return ApplyError.None;
             }
 
             items.Add(new KeyValue(

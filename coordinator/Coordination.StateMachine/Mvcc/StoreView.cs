@@ -85,6 +85,9 @@ public sealed class StoreView
         _ => 0,
     };
 
+    /// <summary>Estimates the memory for the keys and values that a write loads, such as previous values and ranges.</summary>
+    public long EstimateLoadedBytes(Operation operation) => ResultBudget.Estimate(_index, operation);
+
     /// <summary>
     /// Reads keys that were moved to another partition, for that partition to copy them. They stay readable until the copy is finished,
     /// regardless of ownership and compaction.
@@ -117,12 +120,14 @@ public sealed class StoreView
     /// <param name="bytesMax">The approximate maximum size of the returned events.</param>
     /// <param name="wants">A filter for the keys of returned events.</param>
     /// <param name="slice">The events, on success.</param>
+    /// <param name="revisionEventsMax">The slice ends before a revision with more events. Read it with <see cref="ReadRevision"/>.</param>
     /// <returns>
     /// None, or the reason for a rejection: the revision is compacted, possibly after the view was taken, or the partition does not serve.
     /// The history of moved keys ends at the revision from <see cref="Ownership.FindMoved(KeyRange)"/>.
     /// </returns>
     public ApplyError ReadHistory(
-        long from, int changesMax, long bytesMax, Func<ReadOnlySpan<byte>, bool> wants, out HistorySlice slice)
+        long from, int changesMax, long bytesMax, Func<ReadOnlySpan<byte>, bool> wants, out HistorySlice slice,
+        int revisionEventsMax = int.MaxValue)
     {
         ArgumentNullException.ThrowIfNull(wants);
         if (Ownership.Phase == PartitionPhase.Receiving)
@@ -131,7 +136,19 @@ public sealed class StoreView
             return ApplyError.WrongPartition;
         }
 
-        return new HistoryReader(this, _store).Read(from, changesMax, bytesMax, wants, out slice);
+        return new HistoryReader(this, _store).Read(from, changesMax, bytesMax, revisionEventsMax, wants, out slice);
+    }
+
+    /// <summary>Reads the events of one revision one at a time, so that they need not fit into memory together.</summary>
+    /// <param name="revision">The revision, not greater than that of the view.</param>
+    /// <param name="wants">A filter for the keys of the events.</param>
+    /// <param name="take">Receives each event.</param>
+    /// <returns>False if the revision is compacted, so that events may be missing.</returns>
+    public bool ReadRevision(long revision, Func<ReadOnlySpan<byte>, bool> wants, Action<KeyEvent> take)
+    {
+        ArgumentNullException.ThrowIfNull(wants);
+        ArgumentNullException.ThrowIfNull(take);
+        return new HistoryReader(this, _store).ReadRevision(revision, wants, take);
     }
 
     /// <summary>Returns the key before an event; null if it did not exist or is compacted.</summary>

@@ -6,7 +6,7 @@ namespace Coordination.StateMachine.Store;
 /// <summary>The changes that applied commands make to the store. They are collected, committed atomically, and cleared.</summary>
 public sealed class StateChanges
 {
-    private readonly List<StoredVersion> _versions = [];
+    private readonly VersionList _versions = new();
     private readonly List<StoredVersion> _received = [];
     private readonly List<Revision> _removed = [];
     private readonly Dictionary<long, StoredLease?> _leases = [];
@@ -47,6 +47,8 @@ public sealed class StateChanges
 
     internal void Add(StoredVersion version) => _versions.Add(version);
 
+    internal void Add(KeyVersion version) => _versions.Add(version);
+
     internal void AddReceived(StoredVersion version) => _received.Add(version);
 
     internal void Remove(Revision revision) => _removed.Add(revision);
@@ -66,8 +68,8 @@ public sealed class StateChanges
     internal void Clear()
     {
         _versions.Clear();
-        _received.Clear();
-        _removed.Clear();
+        _received.ClearAndShrink();
+        _removed.ClearAndShrink();
         _leases.Clear();
         _metadataRows.Clear();
         _partitionRows.Clear();

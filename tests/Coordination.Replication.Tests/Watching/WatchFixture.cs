@@ -86,6 +86,7 @@ internal sealed class WatchFixture
             _unpublished.Add(new AppliedWrite(result.Revision, [.. State.LastEvents])
             {
                 PreviousRevision = before,
+                IsLarge = State.LacksLastEvents,
                 Delegated = result.Delegated,
             });
         }

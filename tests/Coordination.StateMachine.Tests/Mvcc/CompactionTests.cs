@@ -101,9 +101,9 @@ public sealed class CompactionTests
         for (var i = 0; i < 20; i++)
         {
             // The history that this slice removed is uncommitted and returns after a crash. The result of the previous slice stays.
-            _state.Compact(2);
+            _state.Compact(3);
             _state = new PartitionState(_store);
-            _state.Compact(1);
+            _state.Compact(2);
             _state.Commit();
         }
 

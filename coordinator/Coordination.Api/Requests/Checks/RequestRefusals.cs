@@ -15,6 +15,16 @@ internal static class RequestRefusals
     public static readonly Refusal InvalidSortOption = new(RefusalKind.InvalidArgument, "etcdserver: invalid sort option");
     public static readonly Refusal RequestTooLarge = new(RefusalKind.InvalidArgument, "etcdserver: request is too large");
 
+    /// <summary>Not one of etcd's, which would run out of memory.</summary>
+    public static readonly Refusal ResultTooLarge = new(
+        RefusalKind.Unknown, "the write was applied, but this member has no memory for the keys and values that it returns");
+
+    /// <summary>Describes a write that returns or copies too many values.</summary>
+    public static Refusal DescribeLoad(long bytes, long bytesMax) => new(
+        RefusalKind.ResourceExhausted,
+        $"the write loads about {bytes} bytes of keys and values, and a member has memory for only {bytesMax} at once: "
+        + "use smaller ranges, or read the values with separate requests");
+
     /// <summary>Describes a write that deletes too many keys at once.</summary>
     public static Refusal DescribeDeletion(long keys, long keysMax) => new(
         RefusalKind.ResourceExhausted,

@@ -42,12 +42,15 @@ internal sealed partial class SpaceGuard(
         return bytes > 0 && host.IsStateMemoryFull ? RefuseForMemoryAsync() : ValueTask.CompletedTask;
     }
 
-    /// <summary>
-    /// Rejects a write that deletes many keys at once if it could exhaust the memory of a member, which would then fail again at each
-    /// start.
-    /// </summary>
-    public void CheckDeletions(Operation operation)
+    /// <summary>Rejects a write that loads or deletes so many keys at once that it could exhaust the memory of a member.</summary>
+    public void CheckMemory(Operation operation)
     {
+        var bytes = replica.View.EstimateLoadedBytes(operation);
+        if (bytes > replica.ResultBytesMax)
+        {
+            throw new RefusedException(RequestRefusals.DescribeLoad(bytes, replica.ResultBytesMax));
+        }
+
         var keys = replica.View.CountDeletions(operation);
         if (keys <= DeletedKeysMin)
         {

@@ -7,7 +7,11 @@ namespace Coordination.Storage.State.RocksDb;
 /// </summary>
 internal sealed unsafe class RocksDbWriteBatch : SafeHandle
 {
+    /// <summary>The size of keys and values after which the memory of a batch is freed instead of reused.</summary>
+    private const long ReusedBytesMax = 8 << 20;
+
     private readonly nint[] _families;
+    private long _bytes;
 
     public RocksDbWriteBatch(nint[] families)
         : base(0, ownsHandle: true)
@@ -20,6 +24,7 @@ internal sealed unsafe class RocksDbWriteBatch : SafeHandle
 
     public void Put(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
+        _bytes += key.Length + value.Length;
         fixed (byte* keyStart = key)
         fixed (byte* valueStart = value)
         {
@@ -48,7 +53,18 @@ internal sealed unsafe class RocksDbWriteBatch : SafeHandle
         }
     }
 
-    public void Clear() => RocksDbNative.ClearBatch(handle);
+    public void Clear()
+    {
+        if (_bytes > ReusedBytesMax)
+        {
+            var large = handle;
+            SetHandle(RocksDbNative.CreateBatch());
+            RocksDbNative.DestroyBatch(large);
+        }
+
+        _bytes = 0;
+        RocksDbNative.ClearBatch(handle);
+    }
 
     protected override bool ReleaseHandle()
     {

@@ -4,6 +4,7 @@ using Coordination.Api.Watching;
 using Coordination.EmbeddedNodes;
 using Coordination.Api.Requests.Space;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication;
 using Coordination.Replication.Hosting;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
@@ -31,6 +32,7 @@ public sealed class SpaceGuardTests : IAsyncLifetime
             MemberId = 12,
             StateMemoryBytesMax = 1 << 20,
             ChangeMemoryBytesMax = 2 << 20,
+            Replica = new PartitionReplicaOptions { ResultBytesMax = 100_000 },
         };
         _host = await PartitionHost.OpenAsync(options, new WatchEventEncoder(), NullLoggerFactory.Instance, TimeProvider.System);
         await _host.Default.Started.WaitAsync(TestContext.Current.CancellationToken);
@@ -70,10 +72,24 @@ public sealed class SpaceGuardTests : IAsyncLifetime
         var part = new DeleteRangeOperation(KeyRange.OfPrefix("k00"u8));
         var rest = new DeleteRangeOperation(KeyRange.OfPrefix("k01"u8));
 
-        Assert.Equal(RefusalKind.ResourceExhausted, Assert.Throws<RefusedException>(() => guard.CheckDeletions(all)).Refusal.Kind);
-        Assert.Throws<RefusedException>(() => guard.CheckDeletions(new TxnOperation([], [], [part, rest])));
-        guard.CheckDeletions(part);
-        guard.CheckDeletions(new TxnOperation([], [part], [rest]));
+        Assert.Equal(RefusalKind.ResourceExhausted, Assert.Throws<RefusedException>(() => guard.CheckMemory(all)).Refusal.Kind);
+        Assert.Throws<RefusedException>(() => guard.CheckMemory(new TxnOperation([], [], [part, rest])));
+        guard.CheckMemory(part);
+        guard.CheckMemory(new TxnOperation([], [part], [rest]));
+    }
+
+    [Fact]
+    public async Task A_write_that_would_load_too_many_values_is_refused()
+    {
+        Assert.Equal(ApplyError.None, await PutAsync(1_000));
+        var quota = new SpaceQuota(null, static () => 0, TimeProvider.System);
+        var guard = new SpaceGuard(Host.Default, quota, Host, NullLogger<SpaceGuard>.Instance);
+        var all = KeyRange.OfPrefix("k"u8);
+
+        Assert.Throws<RefusedException>(() => guard.CheckMemory(new DeleteRangeOperation(all, ReturnPrevious: true)));
+        Assert.Throws<RefusedException>(() => guard.CheckMemory(new TxnOperation([], [], [new RangeOperation(all)])));
+        guard.CheckMemory(new DeleteRangeOperation(all));
+        guard.CheckMemory(new TxnOperation([], [new RangeOperation(all) { Limit = 10 }], [new RangeOperation(all) { CountOnly = true }]));
     }
 
     private async Task<ApplyError> PutAsync(int count)

@@ -1,0 +1,92 @@
+using Coordination.StateMachine.Mvcc;
+using Microsoft.Extensions.Logging;
+
+namespace Coordination.Replication.Watching;
+
+/// <summary>
+/// Sends a revision with very many events, such as the end of a lease with many keys. It reads them from history one at a time, and keeps
+/// only their encodings. If even those exceed <see cref="WatchHubOptions.RevisionBytesMax"/>, the watchers with the largest responses get
+/// none of them. Only the hub's turn uses it.
+/// </summary>
+internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder encoder, WatchHubOptions options, ILogger logger)
+{
+    /// <summary>The responses so far; null for a group that gets none.</summary>
+    private readonly Dictionary<WatcherGroup, LargeResponse?> _responses = [];
+    private readonly List<WatchedRange> _touched = [];
+    private HashSet<Watcher> _refused = [];
+    private long _memoryBytes;
+
+    /// <summary>Sends a revision to the receiving watchers of an index that need it.</summary>
+    /// <returns>The watchers for which it is too large; null if it is compacted, and nothing was sent.</returns>
+    public HashSet<Watcher>? Send(WatcherIndex index, StoreView view, long revision)
+    {
+        (_refused, _memoryBytes) = ([], 0);
+        var isComplete = view.ReadRevision(revision, index.Watches, happened => Add(index, happened, view));
+        foreach (var response in isComplete ? _responses.Values.OfType<LargeResponse>() : [])
+        {
+            if (response.Finish(revision, view.Revision) is { Count: > 0 } notices)
+            {
+                response.Watchers.ForEach(watcher => fanOut.SendEvents(watcher, notices));
+            }
+        }
+
+        _responses.Clear();
+        _responses.TrimExcess();
+        fanOut.Stopped.Clear();
+        if (isComplete && _refused.Count > 0)
+        {
+            WatchLog.RevisionTooLarge(logger, _refused.Count, revision, options.RevisionBytesMax);
+        }
+
+        return isComplete ? _refused : null;
+    }
+
+    private void Add(WatcherIndex index, KeyEvent happened, StoreView view)
+    {
+        byte[]? plain = null, withPrevious = null;
+        index.Touch(happened.Current.Key, 0, _touched);
+        foreach (var range in _touched)
+        {
+            range.Touched.Clear();
+            foreach (var group in range.Groups)
+            {
+                if (FanOut.Wants(group.Traits, happened) && FindOrAdd(group, happened.Current.ModRevision) is { } response)
+                {
+                    _memoryBytes -= response.MemoryBytes;
+                    response.Add(group.Traits.HasFlag(WatcherTraits.WithPrevious)
+                        ? withPrevious ??= encoder.Encode(happened, view.FindBefore(happened))
+                        : plain ??= encoder.Encode(happened, null));
+                    _memoryBytes += response.MemoryBytes;
+                    KeepLimit();
+                }
+            }
+        }
+
+        _touched.Clear();
+    }
+
+    private LargeResponse? FindOrAdd(WatcherGroup group, long revision)
+    {
+        if (!_responses.TryGetValue(group, out var response))
+        {
+            var watchers = new List<Watcher>(group.Watchers.Length);
+            watchers.AddRange(group.Watchers);
+            watchers.RemoveAll(watcher => !watcher.IsReceiving || watcher.NextRevision > revision);
+            response = watchers.Count > 0 ? new LargeResponse(watchers, group.Traits.HasFlag(WatcherTraits.MayFragment), options) : null;
+            _responses.Add(group, response);
+        }
+
+        return response;
+    }
+
+    private void KeepLimit()
+    {
+        while (_memoryBytes > options.RevisionBytesMax)
+        {
+            var (group, largest) = _responses.MaxBy(static each => each.Value?.MemoryBytes ?? 0);
+            _responses[group] = null;
+            _memoryBytes -= largest!.MemoryBytes;
+            _refused.UnionWith(largest.Watchers);
+        }
+    }
+}
