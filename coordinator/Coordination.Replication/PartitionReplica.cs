@@ -29,6 +29,7 @@ public sealed class PartitionReplica
         _transfer = new LeadershipTransfer(loop, options, time);
         _disks = options.Disks;
         ResultBytesMax = options.ResultBytesMax;
+        FreedSpace = new FreedSpace(this, options.Disk);
         Leases = new PartitionLeases(loop, network, options, time);
         Metadata = new ClusterMetadata(this, metadataChanges, options.RequestTimeout, time);
     }
@@ -78,6 +79,9 @@ public sealed class PartitionReplica
 
     /// <summary>Gets the approximate part of <see cref="SizeBytes"/> that is in use.</summary>
     public long SizeInUseBytes => _loop.Store.SizeInUseBytes;
+
+    /// <summary>Gets the part of <see cref="SizeBytes"/> that compactions have freed.</summary>
+    public FreedSpace FreedSpace { get; }
 
     /// <inheritdoc cref="PartitionReplicaOptions.ResultBytesMax"/>
     public long ResultBytesMax { get; }

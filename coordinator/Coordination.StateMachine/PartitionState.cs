@@ -231,6 +231,8 @@ public sealed class PartitionState
             Ownership = _partition.Ownership,
             Received = _partition.Received,
             MemoryBytes = StateMemory.Estimate(_writer.Tree, _versionCount, _leases),
+            HistoryMemoryBytes = StateMemory.EstimateHistory(_writer.Tree, _versionCount),
+            VersionCount = _versionCount,
         };
 
     private void RestoreRows(PartitionPhase begunAs)

@@ -36,4 +36,13 @@ internal static class StateMemory
             + (Math.Min(superseded, index.KeyCount) * HistoryOverheadBytes) + (superseded * VersionBytes)
             + (leases.All.Count * LeaseBytes) + (leases.KeyCount * LeaseKeyBytes);
     }
+
+    /// <summary>Returns the part of <see cref="Estimate"/> that a compaction can free: deleted keys and superseded versions.</summary>
+    public static long EstimateHistory(KeyTree index, long versions)
+    {
+        var superseded = Math.Max(0, versions - index.KeyCount);
+        var deleted = index.KeyCount - index.View().LiveCount;
+        return (deleted * (KeyOverheadBytes + (index.KeyBytes / Math.Max(1, index.KeyCount))))
+            + (Math.Min(superseded, index.KeyCount) * HistoryOverheadBytes) + (superseded * VersionBytes);
+    }
 }

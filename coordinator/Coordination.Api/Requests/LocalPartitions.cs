@@ -17,7 +17,7 @@ internal sealed class LocalPartitions(
     public ILocalPartition Create(PartitionReplica replica, ShownRevisions shown)
     {
         var quota = new SpaceQuota(options.QuotaBytes, () => replica.SizeBytes, time);
-        var space = new SpaceGuard(replica, quota, host, logger);
+        var space = new SpaceGuard(replica, quota, host, time, logger);
         return new LocalPartition(replica, host.Default, identity, space, _pending, shown, options);
     }
 }

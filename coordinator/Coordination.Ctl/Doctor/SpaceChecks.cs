@@ -8,6 +8,13 @@ namespace Coordination.Ctl.Doctor;
 internal static class SpaceChecks
 {
     private const double NearlyFull = 0.8;
+
+    /// <summary>The share of a limit from which history is reported, on members that do not compact when they are nearly full.</summary>
+    private const double MuchHistory = 0.5;
+
+    /// <summary>The same share if nothing has ever been compacted, and no member will do it.</summary>
+    private const double EndlessHistory = 0.01;
+
     private const string FullDisk = "runbooks/full-disk.md";
     private const string Disarm = "coordctl alarm disarm";
     private const string Defragment = "coordctl defrag --cluster --command-timeout=10m";
@@ -29,6 +36,7 @@ internal static class SpaceChecks
             .. alarms.Select(alarm => Describe(alarm.Item1, alarm.Item2, isMemoryShort: shortOfMemory.Length > 0)),
             .. FindNearQuota(cluster),
             .. cluster.Responding.SelectMany(Predict),
+            .. FindGrowingHistory(cluster),
         ];
     }
 
@@ -95,6 +103,29 @@ internal static class SpaceChecks
             Page = FullDisk,
         };
 
+    /// <summary>Needs no trend, which a member has only after hours. All members have the same history, so one is reported.</summary>
+    private static IEnumerable<Finding> FindGrowingHistory(Examination cluster)
+    {
+        var isEndless = cluster.Responding.All(
+            static member => ModeOf(member) == "off" && !(member.Now.Find("etcd_debugging_mvcc_compact_revision") > 0));
+        return (
+            from member in cluster.Responding
+            where ModeOf(member) != "when_full"
+            from history in member.Now["coordination_history_share"]
+            where history.Value >= (isEndless ? EndlessHistory : MuchHistory)
+            orderby history.Value descending
+            select Finding.Warning(
+                Problem.CoordinatorWillBeFull, member.Name,
+                $"History takes {Percent(history.Value)} of the {history["resource"]} of {member.Name}. The member keeps it even when "
+                + "it is full, and then refuses writes.",
+                "Set --auto-compaction-retention to a shorter history, or remove the setting, so that members compact when needed.") with
+            {
+                Page = FullDisk,
+            }).Take(1);
+    }
+
+    private static string? ModeOf(ObservedServer member) => member.Now["coordination_auto_compaction"].FirstOrDefault()?["mode"];
+
     private static IEnumerable<Finding> Predict(ObservedServer member) =>
         from left in member.Now["coordination_full_in_seconds"]
         where left.Value < WarnedBefore.TotalSeconds
@@ -106,6 +137,7 @@ internal static class SpaceChecks
                 "disk" => $"It has {ByteSize.Format((long)(member.Now.Find("coordination_disk_free_bytes") ?? 0))} left. Find what "
                     + "grows on it, or make it larger.",
                 "memory" => MoreMemory,
+                _ when ModeOf(member) == "when_full" => "The current keys grow. Delete keys, or raise --quota-backend-bytes.",
                 _ => "Let the members remove old history with --auto-compaction-retention=1h, or raise --quota-backend-bytes.",
             }) with
         {

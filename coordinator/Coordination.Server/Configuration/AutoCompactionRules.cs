@@ -5,11 +5,17 @@ namespace Coordination.Server.Configuration;
 /// <summary>Reads the retention of automatic compaction, whose meaning depends on the mode.</summary>
 internal static class AutoCompactionRules
 {
-    private static readonly AutoCompactionOptions Off = new(Period: null, Revisions: null);
+    private static readonly AutoCompactionOptions Default = new(Period: null, Revisions: null);
+    private static readonly AutoCompactionOptions Off = Default with { KeptWhenFull = null };
 
     public static AutoCompactionOptions Read(SettingValues values, ConfigurationReport report)
     {
         var retention = values.Get(StorageSettings.AutoCompactionRetention);
+        if (retention.Length == 0)
+        {
+            return Default;
+        }
+
         var isNumber = long.TryParse(retention, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
         if (values.Get(StorageSettings.AutoCompactionMode) == "revision")
         {

@@ -37,6 +37,15 @@ public sealed record AutoCompactionOptions(TimeSpan? Period, long? Revisions)
 {
     /// <summary>Gets a value that indicates whether automatic compaction is on.</summary>
     public bool IsOn => Period is not null || Revisions is not null;
+
+    /// <summary>
+    /// Gets the period whose history is always kept if no retention is set. Older history is compacted when a quota or the memory is nearly
+    /// full. The default is five minutes. Null keeps all history, as etcd does.
+    /// </summary>
+    public TimeSpan? KeptWhenFull { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>Gets a value that indicates whether history is compacted only when space is short.</summary>
+    internal bool CompactsWhenFull => !IsOn && KeptWhenFull is not null;
 }
 
 /// <summary>The limits for each user on a member; 0 for no limit.</summary>

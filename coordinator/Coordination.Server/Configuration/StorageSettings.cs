@@ -12,8 +12,9 @@ internal static class StorageSettings
         "Whether --auto-compaction-retention is a time (periodic) or a number of revisions (revision).");
 
     public static readonly Setting<string> AutoCompactionRetention = Section.Part(
-        "auto-compaction-retention", SettingForms.Text, "0",
-        "History to keep: a time such as 30m, a number of hours, or a number of revisions; 0 for all.");
+        "auto-compaction-retention", SettingForms.Text, "",
+        "History to keep: a time such as 30m, a number of hours, or a number of revisions; 0 for all. If it is not set, history older "
+            + "than five minutes is compacted when a quota or the memory is nearly full.");
 
     public static readonly Setting<bool> InitialCorruptCheck = Section.Option(
         "experimental-initial-corrupt-check", SettingForms.Boolean, static node => node.InitialCorruptCheck,

@@ -22,16 +22,20 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
     private readonly NodeFoundation _foundation;
     private readonly WebApplication _application;
     private readonly AutoCompaction? _compaction;
+    private readonly SpaceKeeper? _space;
     private readonly TemporaryFolder? _folder;
     private readonly ILogger _logger;
     private int _disposals;
 
     private CoordinatorNode(
-        NodeFoundation foundation, WebApplication application, AutoCompaction? compaction, TemporaryFolder? folder, ILogger logger)
+        NodeOptions options, NodeFoundation foundation, WebApplication application, TemporaryFolder? folder, ILogger logger)
     {
         _foundation = foundation;
         _application = application;
-        _compaction = compaction;
+        _compaction = StartCompaction(options, foundation);
+        _space = foundation.Store.IsWitness
+            ? null
+            : new SpaceKeeper(foundation.Store, options, TimeProvider.System, foundation.Loggers.CreateLogger<SpaceKeeper>());
         _folder = folder;
         _logger = logger;
         Failed = LogFailureAsync();
@@ -154,7 +158,8 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
 
                 // Stops accepting connections, ends the streams, and waits for pending calls up to a timeout.
                 () => new(Task.WhenAll(_application.StopAsync(), _foundation.Silo.StopAsync())),
-                () => _compaction?.DisposeAsync() ?? ValueTask.CompletedTask, _application.DisposeAsync, _foundation.DisposeAsync);
+                () => _compaction?.DisposeAsync() ?? ValueTask.CompletedTask, () => _space?.DisposeAsync() ?? ValueTask.CompletedTask,
+                _application.DisposeAsync, _foundation.DisposeAsync);
         }
         finally
         {
@@ -189,7 +194,7 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
             await StartStep.RunAsync(
                 stop => foundation.Members.PublishAsync(options.Name, EtcdVersion.Server, advertised, stop), foundation.Ended,
                 cancellationToken);
-            var node = new CoordinatorNode(foundation, application, StartCompaction(options, foundation), folder, logger);
+            var node = new CoordinatorNode(options, foundation, application, folder, logger);
             node.LogReady();
             foundation.StartSilo();
             return node;

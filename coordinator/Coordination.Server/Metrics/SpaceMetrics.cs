@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Coordination.Replication;
 using Coordination.Replication.Directories;
 using Coordination.Replication.Hosting;
 
@@ -14,11 +15,13 @@ internal sealed class SpaceMetrics : IDisposable
     /// <summary>Starts to measure.</summary>
     public SpaceMetrics(IMeterFactory meters, PartitionHost store, string dataDirectory, NodeOptions options, TimeProvider time)
     {
+        // History that the member compacts by itself when it is nearly full does not count as used.
+        var isHistoryFreed = options.AutoCompaction.CompactsWhenFull;
         _resources =
         [
             ("disk", () => FindFreeBytes(dataDirectory), new SpaceTrend()),
-            ("memory", () => store.StateMemoryBytesMax - store.StateMemoryBytes, new SpaceTrend()),
-            ("quota", () => options.QuotaBytes - store.Partitions.Max(static replica => (long?)replica.SizeBytes), new SpaceTrend()),
+            ("memory", FindMemoryLeft, new SpaceTrend()),
+            ("quota", FindQuotaLeft, new SpaceTrend()),
         ];
         var meter = meters.Create(NodeMetrics.MeterName);
         meter.CreateObservableGauge<long>(
@@ -26,11 +29,48 @@ internal sealed class SpaceMetrics : IDisposable
             "Free space for the data directory, or for the log if that has less.");
         meter.CreateObservableGauge(
             "coordination_full_in_seconds", Predict, null, "Time until the space is used up, at the rate of the last day.");
+        meter.CreateObservableGauge(
+            "coordination_history_share", () => MeasureHistory(store, options.QuotaBytes), null,
+            "Approximate share of the memory for keys, or of the quota, that a compaction can free.");
+        meter.CreateObservableGauge(
+            "coordination_auto_compaction", () => new Measurement<int>(1, Label("mode", ModeOf(options.AutoCompaction))), null,
+            "1 for the mode in which this member compacts history.");
         _timer = time.CreateTimer(_ => Measure(), null, SpaceTrend.Interval, SpaceTrend.Interval);
+
+        long? FindMemoryLeft() => store.StateMemoryBytesMax - store.StateMemoryBytes + (isHistoryFreed ? HistoryMemoryOf(store) : 0);
+
+        long? FindQuotaLeft() =>
+            options.QuotaBytes - store.Partitions.Max(replica => (long?)replica.SizeBytes - (isHistoryFreed ? HistorySizeOf(replica) : 0));
     }
 
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
+
+    private static KeyValuePair<string, object?> Label(string name, string value) => new(name, value);
+
+    private static string ModeOf(AutoCompactionOptions compaction) => compaction switch
+    {
+        { Period: not null } => "periodic",
+        { Revisions: not null } => "revision",
+        { CompactsWhenFull: true } => "when_full",
+        _ => "off",
+    };
+
+    private static long HistoryMemoryOf(PartitionHost store) => store.Partitions.Sum(static replica => replica.View.HistoryMemoryBytes);
+
+    /// <summary>Estimates the size of the history in a store, as if all versions had the same size.</summary>
+    private static long HistorySizeOf(PartitionReplica replica) => replica.View is var view && view.VersionCount > view.KeyCount
+        ? (long)(replica.SizeBytes * (1 - ((double)view.KeyCount / view.VersionCount)))
+        : 0;
+
+    private static IEnumerable<Measurement<double>> MeasureHistory(PartitionHost store, long? quotaBytes)
+    {
+        yield return new Measurement<double>((double)HistoryMemoryOf(store) / store.StateMemoryBytesMax, Label("resource", "memory"));
+        if ((double?)store.Partitions.Max(static replica => (long?)HistorySizeOf(replica)) / quotaBytes is { } share)
+        {
+            yield return new Measurement<double>(share, Label("resource", "quota"));
+        }
+    }
 
     private static long? FindFreeBytes(string dataDirectory)
     {
@@ -68,7 +108,7 @@ internal sealed class SpaceMetrics : IDisposable
 
             if (seconds is not null)
             {
-                yield return new Measurement<double>(seconds.Value, new KeyValuePair<string, object?>("resource", name));
+                yield return new Measurement<double>(seconds.Value, Label("resource", name));
             }
         }
     }

@@ -44,6 +44,15 @@ public sealed class StoreView
     /// </summary>
     public long MemoryBytes { get; internal init; }
 
+    /// <summary>Gets the part of <see cref="MemoryBytes"/> that a compaction can free.</summary>
+    public long HistoryMemoryBytes { get; internal init; }
+
+    /// <summary>Gets the number of versions in the store: one for each existing key, and the history.</summary>
+    public long VersionCount { get; internal init; }
+
+    /// <summary>Gets the revision up to which history is removed, or soon will be. A copy of moved keys can delay it.</summary>
+    public long RemovalRevision => Math.Min(CompactRevision, Ownership.HoldRevision);
+
     /// <summary>
     /// Gets a value that indicates whether a compaction happened since the view was taken. If a read then returns
     /// <see cref="ApplyError.Compacted"/>, repeat it with a newer view before you answer a client.

@@ -71,6 +71,25 @@ public sealed partial class DiagnosisTests
         "Members that respond: 3 of 3. The leader is b.\nNo problem was found.\n",
         Print(Member(1), Member(2, "etcd_server_is_leader 1"), Member(3)));
 
+    [Theory]
+    [InlineData("off", 0, "0.02", true)]
+    [InlineData("off", 7, "0.2", false)]
+    [InlineData("off", 7, "0.6", true)]
+    [InlineData("periodic", 0, "0.2", false)]
+    [InlineData("periodic", 7, "0.6", true)]
+    [InlineData("when_full", 0, "0.6", false)]
+    public void History_that_can_end_in_refused_writes_is_reported_once(string mode, int compacted, string share, bool isReported)
+    {
+        var metrics = $$"""
+            coordination_auto_compaction{mode="{{mode}}"} 1
+            coordination_history_share{resource="memory"} {{share}}
+            etcd_debugging_mvcc_compact_revision {{compacted}}
+            """;
+
+        Assert.Equal(
+            isReported ? [Problem.CoordinatorWillBeFull] : [], ProblemsOf(Member(1, metrics), Member(2, metrics), Member(3, metrics)));
+    }
+
     [Fact]
     public void No_member_is_replaced_without_a_majority()
     {

@@ -161,8 +161,10 @@ public sealed class CommandLineTests
             .. EtcdFlags.All.Where(static flag => flag.Default.Length > 0).Select(static flag => $"--{flag.Name}={flag.Default}"),
         ];
 
+        // Without --auto-compaction-retention=0, a member that is nearly full compacts.
+        var expected = NodeOptions.Default with { AutoCompaction = NodeOptions.Default.AutoCompaction with { KeptWhenFull = null } };
         Assert.True(arguments.Length > 60);
-        Assert.Equal(Configurations.Text(NodeOptions.Default), Configurations.Text(Configurations.Run(arguments)));
+        Assert.Equal(Configurations.Text(expected), Configurations.Text(Configurations.Run(arguments)));
     }
 
     [Fact]

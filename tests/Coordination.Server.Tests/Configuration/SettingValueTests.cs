@@ -28,6 +28,16 @@ public sealed class SettingValueTests
         Assert.Equal(minutes, (int?)options.Period?.TotalMinutes);
         Assert.Equal(revisions, options.Revisions);
         Assert.Equal(minutes is not null || revisions is not null, options.IsOn);
+        Assert.False(options.CompactsWhenFull);
+    }
+
+    [Fact]
+    public void Without_a_retention_the_last_five_minutes_are_kept_when_the_member_is_full()
+    {
+        var options = Configurations.Run().AutoCompaction;
+
+        Assert.True(options.CompactsWhenFull);
+        Assert.Equal(TimeSpan.FromMinutes(5), options.KeptWhenFull);
     }
 
     [Theory]

@@ -12,7 +12,7 @@ namespace Coordination.Api.Requests.Space;
 /// reject writes that need space. Thread-safe.
 /// </summary>
 internal sealed partial class SpaceGuard(
-    PartitionReplica replica, SpaceQuota quota, PartitionHost host, ILogger<SpaceGuard> logger)
+    PartitionReplica replica, SpaceQuota quota, PartitionHost host, TimeProvider time, ILogger<SpaceGuard> logger)
 {
     /// <summary>A write can always delete so many keys.</summary>
     private const long DeletedKeysMin = 10_000;
@@ -22,6 +22,9 @@ internal sealed partial class SpaceGuard(
 
     /// <summary>The memory for a deletion in the index, in the changes for the store, and in the events for watches.</summary>
     private const long DeletionBytes = 512;
+
+    /// <summary>How long a write waits for the space that a compaction has freed.</summary>
+    private static readonly TimeSpan ReclaimWait = TimeSpan.FromSeconds(3);
 
     /// <summary>Size in bytes from which on the store does not grow; null for none.</summary>
     public long? QuotaBytes => quota.QuotaBytes;
@@ -36,10 +39,10 @@ internal sealed partial class SpaceGuard(
 
         if (!quota.TryUse(bytes))
         {
-            return RefuseAsync();
+            return UseFreedAsync(bytes);
         }
 
-        return bytes > 0 && host.IsStateMemoryFull ? RefuseForMemoryAsync() : ValueTask.CompletedTask;
+        return CheckStateMemoryAsync(bytes);
     }
 
     /// <summary>Rejects a write that loads or deletes so many keys at once that it could exhaust the memory of a member.</summary>
@@ -70,6 +73,33 @@ internal sealed partial class SpaceGuard(
         }
     }
 
+    /// <summary>Tries again with the space that compactions have freed, before it raises the alarm.</summary>
+    private async ValueTask UseFreedAsync(long bytes)
+    {
+        if (!replica.GetStatus().Alarms.Contains(new Alarm(host.MemberId, AlarmKind.NoSpace)))
+        {
+            var reclaiming = replica.FreedSpace.ReclaimAsync();
+            await reclaiming.WaitAsync(ReclaimWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var isReclaimed = reclaiming.IsCompleted;
+            if (quota.TryUse(bytes))
+            {
+                await CheckStateMemoryAsync(bytes).ConfigureAwait(false);
+                return;
+            }
+
+            if (!isReclaimed)
+            {
+                // An alarm would outlast the shortage.
+                throw new RefusedException(Refusals.NoSpace);
+            }
+        }
+
+        await RefuseAsync().ConfigureAwait(false);
+    }
+
+    private ValueTask CheckStateMemoryAsync(long bytes) =>
+        bytes > 0 && host.IsStateMemoryFull ? RefuseForMemoryAsync() : ValueTask.CompletedTask;
+
     private async ValueTask RefuseForMemoryAsync()
     {
         await host.RaiseStateMemoryAlarmAsync(replica).ConfigureAwait(false);
@@ -94,7 +124,7 @@ internal sealed partial class SpaceGuard(
     }
 
     [LoggerMessage(3001, LogLevel.Warning,
-        "partition {Partition} has {SizeBytes} of the {QuotaBytes} bytes of its quota: it refuses requests that need space. Compact and "
-        + "defragment it, then disarm the alarm NOSPACE")]
+        "partition {Partition} has {SizeBytes} of the {QuotaBytes} bytes of its quota: it refuses requests that need space. Delete keys "
+        + "or compact it, then disarm the alarm NOSPACE")]
     private partial void LogRaised(uint partition, long sizeBytes, long? quotaBytes);
 }

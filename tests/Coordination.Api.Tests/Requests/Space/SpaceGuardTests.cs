@@ -67,7 +67,7 @@ public sealed class SpaceGuardTests : IAsyncLifetime
     {
         Assert.Equal(ApplyError.None, await PutAsync(Keys));
         var quota = new SpaceQuota(null, static () => 0, TimeProvider.System);
-        var guard = new SpaceGuard(Host.Default, quota, Host, NullLogger<SpaceGuard>.Instance);
+        var guard = new SpaceGuard(Host.Default, quota, Host, TimeProvider.System, NullLogger<SpaceGuard>.Instance);
         var all = new DeleteRangeOperation(KeyRange.OfPrefix("k"u8));
         var part = new DeleteRangeOperation(KeyRange.OfPrefix("k00"u8));
         var rest = new DeleteRangeOperation(KeyRange.OfPrefix("k01"u8));
@@ -83,7 +83,7 @@ public sealed class SpaceGuardTests : IAsyncLifetime
     {
         Assert.Equal(ApplyError.None, await PutAsync(1_000));
         var quota = new SpaceQuota(null, static () => 0, TimeProvider.System);
-        var guard = new SpaceGuard(Host.Default, quota, Host, NullLogger<SpaceGuard>.Instance);
+        var guard = new SpaceGuard(Host.Default, quota, Host, TimeProvider.System, NullLogger<SpaceGuard>.Instance);
         var all = KeyRange.OfPrefix("k"u8);
 
         Assert.Throws<RefusedException>(() => guard.CheckMemory(new DeleteRangeOperation(all, ReturnPrevious: true)));

@@ -1,0 +1,179 @@
+using System.Security.Cryptography;
+using System.Text;
+using Coordination.Api.Watching;
+using Coordination.EmbeddedNodes;
+using Coordination.Protocol.Etcd;
+using Coordination.Replication.Hosting;
+using Coordination.Server.Compaction;
+using Coordination.StateMachine.Apply;
+using Coordination.StateMachine.Commands;
+using Coordination.StateMachine.Mvcc.Index;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Coordination.Server.Tests.Compaction;
+
+/// <summary>Tests that history alone does not make a member refuse writes.</summary>
+public sealed class SpaceKeeperTests : IAsyncLifetime
+{
+    private const int Quota = 4 << 20;
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("space-keeper-");
+    private readonly FakeTimeProvider _time = new();
+    private readonly CapturedLogs _logs = new();
+    private PartitionHost? _host;
+    private int _locks;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private PartitionHost Host => _host ?? throw new InvalidOperationException("The host is not open.");
+
+    public async ValueTask InitializeAsync()
+    {
+        var options = new PartitionHostOptions
+        {
+            DataDirectory = _folder.FullName,
+            ClusterId = 11,
+            MemberId = 12,
+            SyncWrites = false,
+            StateMemoryBytesMax = 1 << 20,
+        };
+        _host = await PartitionHost.OpenAsync(options, new WatchEventEncoder(), NullLoggerFactory.Instance, TimeProvider.System);
+        await _host.Default.Started.WaitAsync(Token);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Host.DisposeAsync();
+        _logs.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    [Theory]
+    [InlineData("memory", 100, 0)]
+    [InlineData("quota", 1, 128 << 10)]
+    public async Task Released_locks_never_reach_the_limit_and_only_the_oldest_are_compacted(string resource, int locks, int valueBytes)
+    {
+        var space = Keep(NodeOptions.Default);
+        for (var minute = 0; minute < 100; minute++)
+        {
+            await LockAndReleaseAsync(locks, valueBytes);
+            Assert.InRange(Math.Max(MeasureMemory(), (double)Host.Default.SizeBytes / Quota), 0, 0.85);
+            await PassAMinuteAsync(space);
+
+            // Each minute has two revisions, and about 25 minutes fit.
+            Assert.InRange(Host.Default.View.CompactRevision, -1, Math.Max(-1, Host.Default.View.Revision - 20));
+        }
+
+        Assert.InRange(_logs.Warnings.Count, 4, 10);
+        Assert.All(_logs.Warnings, warning => Assert.Contains($"because the {resource} of this member", warning, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_last_minutes_are_kept_even_when_they_fill_the_memory_and_the_alarm_ends_after_them()
+    {
+        var space = Keep(NodeOptions.Default);
+        await PassAMinuteAsync(space);
+        await LockAndReleaseAsync(3_900, 0);
+        await Polling.UntilAsync(() => Task.FromResult(Host.Default.GetStatus().Alarms.Count > 0), Token);
+
+        for (var minute = 0; minute < 5; minute++)
+        {
+            await PassAMinuteAsync(space);
+            Assert.Equal(-1, Host.Default.View.CompactRevision);
+        }
+
+        await PassAMinuteAsync(space);
+        await PassAMinuteAsync(space);
+
+        Assert.Empty(Host.Default.GetStatus().Alarms);
+        await LockAndReleaseAsync(1, 0);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(24)]
+    public async Task A_retention_that_was_set_is_kept_even_when_the_memory_is_short(int? hours)
+    {
+        var retention = hours is null
+            ? new AutoCompactionOptions(null, null) { KeptWhenFull = null }
+            : new AutoCompactionOptions(TimeSpan.FromHours(hours.Value), null);
+        var space = Keep(NodeOptions.Default with { AutoCompaction = retention });
+        await LockAndReleaseAsync(3_300, 0);
+
+        for (var minute = 0; minute < 10; minute++)
+        {
+            Assert.True(await PassAMinuteAsync(space));
+        }
+
+        Assert.Equal(-1, Host.Default.View.CompactRevision);
+    }
+
+    [Fact]
+    public async Task A_node_makes_space_in_every_partition_without_an_operator()
+    {
+        var retention = new AutoCompactionOptions(null, null) { KeptWhenFull = TimeSpan.FromMilliseconds(200) };
+        await using var node = await SingleNode.StartAsync(options => options with { QuotaBytes = Quota, AutoCompaction = retention });
+        using var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
+        await node.Client.CreateAsync("b/");
+
+        // Three times the quota. A writer this fast can be refused until its changes are old enough.
+        for (var put = 0; put < 96; put++)
+        {
+            await Polling.UntilAsync(() => TryPutAsync(channel, "b/key"), Token);
+        }
+    }
+
+    [Fact]
+    public async Task Space_that_a_compaction_has_freed_counts_without_a_defragmentation()
+    {
+        await using var node = await SingleNode.StartAsync(static options => options with { QuotaBytes = Quota });
+        using var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
+        for (var put = 1; put <= 96; put++)
+        {
+            Assert.True(await TryPutAsync(channel, "key"));
+            if (put % 16 == 0)
+            {
+                var request = new CompactionRequest { Revision = node.Node.Foundation.Store.Default.View.Revision };
+                await new KV.KVClient(channel).CompactAsync(request, cancellationToken: Token);
+            }
+        }
+    }
+
+    private static async Task<bool> TryPutAsync(GrpcChannel channel, string key)
+    {
+        var value = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(128 << 10));
+        try
+        {
+            var request = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = value };
+            await new KV.KVClient(channel).PutAsync(request, cancellationToken: Token);
+            return true;
+        }
+        catch (RpcException refusal) when (refusal.StatusCode == StatusCode.ResourceExhausted)
+        {
+            return false;
+        }
+    }
+
+    private PartitionSpace Keep(NodeOptions options) => new(Host.Default, Host, options with { QuotaBytes = Quota }, _time, _logs);
+
+    private double MeasureMemory() => (double)Host.StateMemoryBytes / Host.StateMemoryBytesMax;
+
+    private Task<bool> PassAMinuteAsync(PartitionSpace space)
+    {
+        _time.Advance(TimeSpan.FromMinutes(1));
+        return space.KeepAsync(MeasureMemory(), MeasureMemory, Token);
+    }
+
+    private async Task LockAndReleaseAsync(int count, int valueBytes)
+    {
+        var puts = Enumerable.Range(0, count).Select(
+            _ => new PutOperation(Encoding.ASCII.GetBytes($"lock/{_locks++}"), RandomNumberGenerator.GetBytes(valueBytes)));
+        var locked = await Host.Default.ProposeAsync(new TxnCommand(new TxnOperation([], [.. puts], [])));
+        Assert.Equal(ApplyError.None, locked.Result.Error);
+        await Host.Default.ProposeAsync(new DeleteRangeCommand(new DeleteRangeOperation(KeyRange.OfPrefix("lock/"u8))));
+    }
+}
