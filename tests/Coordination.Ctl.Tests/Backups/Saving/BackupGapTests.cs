@@ -59,6 +59,6 @@ public sealed class BackupGapTests
 
         Assert.Contains(Gap, await site.ListWarnings());
         Assert.Contains(Gap, await site.ListWarnings(site.Place));
-        Assert.Contains("the backups can lack recent changes", await site.Examine());
+        Assert.Contains("failed or was refused", await site.Examine());
     }
 }
