@@ -77,6 +77,7 @@ internal static class LayerOptions
         {
             DataDirectory = directory.Path,
             IsWitness = directory.Identity.IsWitness,
+            SelfCompactionAge = options.AutoCompaction.CompactsWhenFull ? options.AutoCompaction.KeptWhenFull : null,
             PendingRequestBytesMax = requests,
             ArrivingRequestBytesMax = 2 * requests,
 

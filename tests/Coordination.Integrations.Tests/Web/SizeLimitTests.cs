@@ -78,6 +78,22 @@ public sealed class SizeLimitTests(SizeLimitTests.UncompactedStore fixture) : IC
     }
 
     [Fact]
+    public async Task History_that_the_store_would_compact_by_itself_does_not_count()
+    {
+        await using var store = await Store.Start();
+        var cache = CreateCache(store);
+        Assert.InRange(await Fill(cache, static _ => "session"), 12, Limit / Content.Length);
+        _clock.Elapsed = TimeSpan.FromMinutes(4);
+        Assert.False(await TrySet(cache, "session"));
+
+        await Eventually(() =>
+        {
+            _clock.Elapsed += TimeSpan.FromMinutes(1);
+            return TrySet(cache, "session");
+        });
+    }
+
+    [Fact]
     public async Task Entries_that_never_expire_count_until_they_are_removed()
     {
         var cache = CreateCache(_store);
