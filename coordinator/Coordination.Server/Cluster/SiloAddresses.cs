@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Coordination.Discovery;
 using Coordination.Partitioning.Members;
 using Coordination.Transport.Links;
 
@@ -42,7 +43,7 @@ internal sealed class SiloAddresses(ClusterMembers members)
         {
             return url.Host == "localhost"
                 ? address.Address.Equals(IPAddress.Loopback)
-                : (await Dns.GetHostAddressesAsync(url.DnsSafeHost, cancellationToken)).Contains(address.Address);
+                : (await SystemResolver.GetAddressesAsync(url.DnsSafeHost, cancellationToken)).Contains(address.Address);
         }
         catch (SocketException)
         {

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Coordination.Discovery;
 
 namespace Coordination.Server.Cluster;
 
@@ -41,7 +42,7 @@ internal static class SiloEndPoint
             return new IPEndPoint(address, url.Port);
         }
 
-        var all = await Dns.GetHostAddressesAsync(url.DnsSafeHost, cancellationToken);
+        var all = await SystemResolver.GetAddressesAsync(url.DnsSafeHost, cancellationToken);
         var chosen = all.FirstOrDefault(static candidate => candidate.AddressFamily == AddressFamily.InterNetwork)
             ?? all.FirstOrDefault()
             ?? throw new SocketException((int)SocketError.HostNotFound);

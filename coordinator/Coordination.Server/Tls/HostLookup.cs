@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Coordination.Discovery;
 
 namespace Coordination.Server.Tls;
 
@@ -16,7 +17,7 @@ internal sealed class HostLookup(
     public static HostLookup System { get; } =
         new(
             OperatingSystem.IsWindows() ? Path.Combine(Environment.SystemDirectory, "drivers", "etc", "hosts") : "/etc/hosts",
-            Dns.GetHostEntryAsync, static () => new DnsLookup(DnsConfiguration.ReadSystem()));
+            new BlockingLookup<IPHostEntry>(Dns.GetHostEntry).FindAsync, static () => new DnsLookup(DnsConfiguration.ReadSystem()));
 
     /// <summary>Returns the addresses of a name; empty if it cannot be resolved.</summary>
     public async Task<IReadOnlyList<IPAddress>> FindAddressesAsync(string name, CancellationToken cancellationToken) =>

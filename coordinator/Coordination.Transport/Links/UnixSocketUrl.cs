@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Coordination.Discovery;
 
 namespace Coordination.Transport.Links;
 
@@ -38,7 +39,9 @@ public static class UnixSocketUrl
         ArgumentNullException.ThrowIfNull(handler);
         var socket = FindEndPoint(server);
         var isSecured = UrlScheme.IsSecured(server);
-        if (socket is null && !isSecured)
+
+        // The handler itself would resolve a name on the thread pool.
+        if (socket is null && !isSecured && server.HostNameType != UriHostNameType.Dns)
         {
             return server;
         }
@@ -62,7 +65,7 @@ public static class UnixSocketUrl
             : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(endPoint, cancellation).ConfigureAwait(false);
+            await SystemResolver.ConnectAsync(socket, endPoint, cancellation).ConfigureAwait(false);
             return socket;
         }
         catch (SocketException exception) when (

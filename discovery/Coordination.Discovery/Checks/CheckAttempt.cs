@@ -23,6 +23,21 @@ internal sealed class CheckAttempt
         }
     }
 
+    /// <summary>Waits for a step that has no connection to close.</summary>
+    /// <exception cref="OperationCanceledException">The check has ended first.</exception>
+    public async Task<T> WaitAsync<T>(Task<T> step)
+    {
+        using var end = new EndSignal();
+        Attach(end);
+        await Task.WhenAny(step, end.Task).ConfigureAwait(false);
+        return step.IsCompleted ? await step.ConfigureAwait(false) : throw new OperationCanceledException();
+    }
+
     /// <summary>Ends the check.</summary>
     public void End() => (Interlocked.Exchange(ref _connection, Ended) as IDisposable)?.Dispose();
+
+    private sealed class EndSignal() : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IDisposable
+    {
+        public void Dispose() => TrySetResult();
+    }
 }

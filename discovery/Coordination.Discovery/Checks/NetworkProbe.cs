@@ -8,8 +8,12 @@ namespace Coordination.Discovery;
 /// Connects to instances. Only the address and port of the target are used: names are resolved first, and of the addresses that were
 /// found, only those in the allowed networks are connected. Redirects are not followed. Thread-safe.
 /// </summary>
-internal sealed class NetworkProbe(CheckNetworks networks) : ICheckProbe
+/// <param name="networks">The allowed networks.</param>
+/// <param name="resolve">The blocking lookup of a name; null for the system's.</param>
+internal sealed class NetworkProbe(CheckNetworks networks, Func<string, IPAddress[]>? resolve = null) : ICheckProbe
 {
+    /// <summary>Checks have their own threads for lookups, so that other parts of the program do not wait behind them.</summary>
+    private readonly BlockingLookup<IPAddress[]> _names = new(resolve ?? Dns.GetHostAddresses);
     private readonly SocketPoller _poller = new();
 
     /// <inheritdoc/>
@@ -35,7 +39,7 @@ internal sealed class NetworkProbe(CheckNetworks networks) : ICheckProbe
         {
             var found = literal is not null
                 ? [literal]
-                : await Dns.GetHostAddressesAsync(target.Host).ConfigureAwait(false);
+                : await attempt.WaitAsync(_names.FindAsync(target.Host, CancellationToken.None)).ConfigureAwait(false);
             var allowed = Array.FindAll(found, networks.IsAllowed);
             return allowed.Length > 0
                 ? await CheckAsync(target, new CheckConnector(allowed, target.Port, attempt, _poller)).ConfigureAwait(false)

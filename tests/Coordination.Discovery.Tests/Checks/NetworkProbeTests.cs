@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Threading.Channels;
 
 namespace Coordination.Discovery.Tests.Checks;
 
@@ -125,6 +126,44 @@ public sealed class NetworkProbeTests
         Assert.Null(result.Health);
         Assert.EndsWith(" is not in --check-networks", result.Text, StringComparison.Ordinal);
         Assert.Single(service.Requests);
+    }
+
+    [Fact]
+    public async Task A_silent_resolver_blocks_no_thread_of_the_pool_and_no_other_check()
+    {
+        const int Names = 60;
+        var lookups = Channel.CreateUnbounded<bool>();
+        var stop = TestContext.Current.CancellationToken;
+        using var over = new ManualResetEventSlim();
+        var probe = new NetworkProbe(new CheckNetworks([IPNetwork.Parse("127.0.0.0/8")]), name =>
+        {
+            if (name != "known.test")
+            {
+                lookups.Writer.TryWrite(Thread.CurrentThread.IsThreadPoolThread);
+                over.Wait(stop);
+            }
+
+            return [IPAddress.Loopback];
+        });
+        using var service = new LoopbackService();
+
+        // Two instances have each name.
+        CheckAttempt[] attempts = [.. Enumerable.Range(0, 2 * Names).Select(static _ => new CheckAttempt())];
+        Task<CheckResult>[] checks =
+            [.. attempts.Select((attempt, i) => probe.RunAsync(new CheckTarget($"n{i / 2}.test", service.EndPoint.Port, Http), attempt))];
+        for (var i = 0; i < Names; i++)
+        {
+            Assert.False(await lookups.Reader.ReadAsync(stop));
+        }
+
+        var known = await probe.RunAsync(new CheckTarget("known.test", service.EndPoint.Port, Http), new CheckAttempt());
+        Array.ForEach(attempts, static attempt => attempt.End());
+        var results = await Task.WhenAll(checks);
+        over.Set();
+
+        Assert.Equal("HTTP 200", known.Text);
+        Assert.All(results, static result => Assert.Equal(new CheckResult(InstanceHealth.Critical, "no response in 2 s"), result));
+        Assert.Equal(0, lookups.Reader.Count);
     }
 
     [Theory]
