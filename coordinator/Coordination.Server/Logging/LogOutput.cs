@@ -1,10 +1,7 @@
 
 namespace Coordination.Server.Logging;
 
-/// <summary>
-/// Writes log lines to all outputs of the node. Each line is written synchronously, so that the last messages of a process are not lost in
-/// a queue. A node does not log requests, so the writes cost no throughput. Thread-safe.
-/// </summary>
+/// <summary>Writes log lines to all outputs of the node. A write blocks while an output does. Thread-safe.</summary>
 internal sealed class LogOutput : IDisposable
 {
     private readonly Lock _gate = new();
