@@ -14,6 +14,11 @@ internal sealed class ThreadPoolScheduler : IReplicaScheduler
     /// <summary>The number of items that a delivering thread runs, for example a replica's pass and its watch events.</summary>
     private const int ItemsHereMax = 3;
 
+    /// <summary>The number of threads for blocking work. Further work waits.</summary>
+    private const int BlockingThreadsMax = 32;
+
+    private static readonly SemaphoreSlim BlockingThreads = new(BlockingThreadsMax);
+
     [ThreadStatic]
     private static Queue<IThreadPoolWorkItem>? _here;
 
@@ -106,6 +111,28 @@ internal sealed class ThreadPoolScheduler : IReplicaScheduler
         }
     }
 
-    /// <inheritdoc/>
-    public Task<T> RunAsync<T>(Func<T> work) => Task.Run(work);
+    /// <summary>Runs blocking work on a thread of its own, so that passes of replicas do not wait behind it.</summary>
+    public async Task<T> RunAsync<T>(Func<T> work)
+    {
+        await BlockingThreads.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            return await Task.Factory.StartNew(
+                work,
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+                TaskScheduler.Default).ConfigureAwait(false);
+        }
+        finally
+        {
+            BlockingThreads.Release();
+        }
+    }
+
+    /// <inheritdoc cref="RunAsync{T}"/>
+    public Task RunAsync(Action work) => RunAsync(() =>
+    {
+        work();
+        return true;
+    });
 }

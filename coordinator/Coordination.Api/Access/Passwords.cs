@@ -65,7 +65,12 @@ internal sealed class Passwords : IDisposable
             await _cores.WaitAsync().ConfigureAwait(false);
             try
             {
-                return await Task.Run(work).ConfigureAwait(false);
+                // A hash takes up to seconds, which replicas on the thread pool must not wait for.
+                return await Task.Factory.StartNew(
+                    work,
+                    CancellationToken.None,
+                    TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+                    TaskScheduler.Default).ConfigureAwait(false);
             }
             finally
             {

@@ -429,7 +429,7 @@ public sealed class PartitionHost : IAsyncDisposable
         }
 
         _committer.WaitsForSpace = true;
-        _ticker = new Ticker(_options.Replica.TickInterval, Tick);
+        _ticker = new Ticker(_options.Replica.TickInterval, Tick, _logger);
     }
 
     /// <summary>

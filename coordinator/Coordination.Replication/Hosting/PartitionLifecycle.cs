@@ -80,7 +80,7 @@ internal sealed class PartitionLifecycle(ReplicaFactory factory, GroupCommitter 
             {
                 await LastEntries.ApplyAndStopAsync(detached.Loop).ConfigureAwait(false);
                 RealFileSystem.Instance.CreateDirectory(Path.GetDirectoryName(directory)!);
-                await Task.Run(() => detached.Storage.Export(directory)).ConfigureAwait(false);
+                await ThreadPoolScheduler.Instance.RunAsync(() => detached.Storage.Export(directory)).ConfigureAwait(false);
             }
 
             await DropAsync(detached).ConfigureAwait(false);

@@ -23,7 +23,7 @@ internal static class StoreDefragmentation
         {
             await Task.WhenAll(byKind[true].Select(static shared => UnlessDroppedAsync(shared, shared.Replica.CompactionFinishedAsync)))
                 .ConfigureAwait(false);
-            await Task.Run(stores.Shared.Defragment).ConfigureAwait(false);
+            await ThreadPoolScheduler.Instance.RunAsync(stores.Shared.Defragment).ConfigureAwait(false);
         }
     }
 

@@ -1,22 +1,29 @@
 using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coordination.Replication.Hosting;
 
 /// <summary>
 /// Calls an action at a fixed interval, on a thread of its own. A timer of .NET changes between threads several times for each call, which
-/// took half of the processor time of a node at rest.
+/// took half of the processor time of a node at rest. The thread also guards the thread pool, which runs the work after a tick.
 /// </summary>
 internal sealed class Ticker : IAsyncDisposable
 {
     private readonly TimeSpan _interval;
     private readonly Action _tick;
+    private readonly ThreadPoolGuard _guard;
     private readonly object _gate = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isStopping;
 
     /// <summary>Starts the calls. The first one is after the interval.</summary>
-    public Ticker(TimeSpan interval, Action tick)
+    /// <param name="interval">The interval.</param>
+    /// <param name="tick">The action.</param>
+    /// <param name="logger">The logger for a blocked thread pool.</param>
+    public Ticker(TimeSpan interval, Action tick, ILogger? logger = null)
     {
+        _guard = new ThreadPoolGuard(logger ?? NullLogger.Instance);
         _interval = interval;
         _tick = tick;
         new Thread(Run) { IsBackground = true, Name = "ticker" }.Start();
@@ -40,7 +47,9 @@ internal sealed class Ticker : IAsyncDisposable
         var pause = _interval;
         while (!IsStoppingWithin(pause))
         {
+            var hadBacklog = ThreadPool.PendingWorkItemCount > 0;
             _tick();
+            _guard.Check(hadBacklog);
 
             // Keep the rate if a call was late, but do not repeat the calls of a long pause.
             due += (long)(_interval.TotalSeconds * Stopwatch.Frequency);
@@ -52,6 +61,7 @@ internal sealed class Ticker : IAsyncDisposable
             }
         }
 
+        ThreadPoolGuard.Restore();
         _stopped.SetResult();
     }
 

@@ -35,7 +35,8 @@ internal sealed class IncomingSnapshot(
         try
         {
             // An invalid snapshot must not reach the replica, which would have to stop.
-            await Task.Run(Check, cancellation).ConfigureAwait(false);
+            cancellation.ThrowIfCancellationRequested();
+            await ThreadPoolScheduler.Instance.RunAsync(Check).ConfigureAwait(false);
         }
         catch
         {
