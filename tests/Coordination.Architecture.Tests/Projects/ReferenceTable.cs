@@ -218,6 +218,15 @@ internal static class ReferenceTable
         ["Coordination.Faults.Tests"] = new(
             "tests", ["Coordination.Protocol", "Coordination.Linearizability", "Coordination.Processes"], ["xunit.v3", .. Grpc]),
 
+        // A whole site. It starts the programs, and references them only so that they are built first.
+        ["Coordination.Site.Tests"] = new(
+            "tests",
+            [
+                .. ForApplications, "Coordination.Protocol", "Coordination.Processes", "Coordination.Ctl", "Coordination.Proxy",
+                "Coordination.Server",
+            ],
+            ["xunit.v3"]),
+
         // Tests the client, its hosting integration and its documentation, all with real servers.
         ["Coordination.Client.Tests"] = new(
             "tests", [.. ForApplications, "Coordination.Protocol", "Coordination.Processes"],

@@ -1,0 +1,52 @@
+using Coordination.Client;
+
+namespace Coordination.Site.Tests.Applications;
+
+/// <summary>Runs the loops of the applications.</summary>
+internal sealed class Background(Journal journal) : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly List<Task> _loops = [];
+
+    /// <summary>Repeats work until the site ends. Any failure that an outage does not explain is a violation, and ends the loop.</summary>
+    public void Repeat(string name, TimeSpan interval, Func<CancellationToken, Task> work) =>
+        _loops.Add(Task.Run(() => Loop(name, interval, work), CancellationToken.None));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Task.WhenAll(_loops);
+        _loops.Clear();
+    }
+
+    private async Task Loop(string name, TimeSpan interval, Func<CancellationToken, Task> work)
+    {
+        using var timer = new PeriodicTimer(interval);
+        try
+        {
+            do
+            {
+                try
+                {
+                    await work(_stop.Token);
+                }
+                catch (CoordinationException outage) when (IsOutage(outage))
+                {
+                    journal.Note($"{name}: {outage.Message}");
+                }
+            }
+            while (await timer.WaitForNextTickAsync(_stop.Token));
+        }
+        catch (Exception failure)
+        {
+            // The test reads the journal after each step. When the site ends, its members may be gone.
+            if (!_stop.IsCancellationRequested)
+            {
+                journal.Violated($"{name} failed: {failure}");
+            }
+        }
+    }
+
+    private static bool IsOutage(CoordinationException failure) => failure.Error is CoordinationError.Unavailable
+        or CoordinationError.OutcomeUnknown or CoordinationError.QuotaExceeded or CoordinationError.LeaseNotFound;
+}

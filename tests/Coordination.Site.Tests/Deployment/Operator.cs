@@ -1,0 +1,71 @@
+using System.Text.Json.Nodes;
+
+namespace Coordination.Site.Tests.Deployment;
+
+/// <summary>Runs <c>coordctl</c> as root.</summary>
+internal sealed class Operator(Cluster cluster, Certificates certificates, Journal journal)
+{
+    private static readonly TimeSpan CommandMax = TimeSpan.FromSeconds(90);
+
+    /// <summary>Findings that depend on the load of the test machine, or on the faults of earlier steps.</summary>
+    private static readonly string[] Tolerated =
+        ["CoordinatorDiskIsSlow", "CoordinatorMemberIsSlow", "CoordinatorChangesLeaderOften", "CoordinatorRequestsFail"];
+
+    public static ServerCommand Program { get; } = new(Build.Named.Ctl);
+
+    /// <summary>Gets the flags with which coordctl reaches the cluster.</summary>
+    public IEnumerable<string> Connection => [$"--endpoints={cluster.Endpoints}", .. Credentials];
+
+    private IEnumerable<string> Credentials =>
+    [
+        $"--cacert={certificates.AuthorityFile}", $"--cert={certificates.CertificateFile("root")}", $"--key={certificates.KeyFile("root")}",
+        "--dial-timeout=5s", "--command-timeout=15s",
+    ];
+
+    /// <summary>Runs a command once, at all members unless it names endpoints. It may fail.</summary>
+    public async Task<ProgramRun> Try(params string[] arguments)
+    {
+        var flags = arguments[^1].StartsWith("--endpoints=", StringComparison.Ordinal) ? Credentials : Connection;
+        var run = await ProgramRun.Of(Program.Executable, [.. flags, .. arguments], CommandMax, TestContext.Current.CancellationToken);
+        journal.Note($"coordctl {string.Join(' ', arguments)}: {run.ExitCode} {run.Output.Trim()} {run.Errors.Trim()}");
+        return run;
+    }
+
+    /// <summary>Runs a command once. It must succeed.</summary>
+    public async Task<string> Run(params string[] arguments)
+    {
+        var run = await Try(arguments);
+        Assert.True(run.ExitCode == 0, $"coordctl {string.Join(' ', arguments)}: {run.Output}{run.Errors}");
+        return run.Output;
+    }
+
+    /// <summary>Repeats a command until it has had its effect, as a person does after a refusal or a timeout.</summary>
+    public Task RunUntil(Func<Task<bool>> isDone, params string[] arguments) => Wait.While(async () =>
+        await isDone() || (await Try(arguments)).ExitCode == 0
+            ? null
+            : $"coordctl {string.Join(' ', arguments)} has no effect; see the journal");
+
+    /// <summary>Repeats a command until it succeeds.</summary>
+    public Task Repeat(params string[] arguments) => Wait.While(async () =>
+        await Try(arguments) is { ExitCode: not 0 } run ? $"coordctl {string.Join(' ', arguments)}: {run.Errors}" : null);
+
+    /// <summary>Waits until the doctor reports one of the problems.</summary>
+    public Task DoctorFinds(params string[] problems) => Wait.While(async () =>
+        await Examine() is var findings && findings.Any(finding => problems.Contains($"{finding["problem"]}"))
+            ? null
+            : $"the doctor does not report {string.Join(" or ", problems)}, but: {Describe(findings)}");
+
+    public Task DoctorFindsNothing() => Wait.While(async () =>
+        (await Examine()).FindAll(static finding => !Tolerated.Contains($"{finding["problem"]}")) is { Count: > 0 } findings
+            ? $"the doctor reports: {Describe(findings)}"
+            : null);
+
+    private async Task<List<JsonNode>> Examine()
+    {
+        var run = await Try("doctor", "--observe=100ms", "-w", "json");
+        Assert.True(run.Output.Length > 0, $"The doctor failed: {run.Errors}");
+        return [.. JsonNode.Parse(run.Output)!["findings"]!.AsArray().OfType<JsonNode>()];
+    }
+
+    private static string Describe(List<JsonNode> findings) => string.Join(' ', findings.Select(static finding => finding["summary"]));
+}

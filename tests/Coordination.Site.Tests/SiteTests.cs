@@ -1,0 +1,21 @@
+using Coordination.Site.Tests.Deployment;
+
+namespace Coordination.Site.Tests;
+
+/// <summary>A minute in the life of one site. It begins with the ordinary build, and the upgrade installs the native one.</summary>
+[Trait("Speed", "Slow")]
+public sealed class SiteTests(SiteTests.SharedSite shared) : IClassFixture<SiteTests.SharedSite>
+{
+    [Theory]
+    [InlineData("kill-leader")]
+    [InlineData("upgrade")]
+    [InlineData("restore")]
+    public Task The_site_keeps_its_promises_through(string step) => shared.Site.Run(step);
+
+    public sealed class SharedSite : IAsyncDisposable
+    {
+        internal TestSite Site { get; } = new(seed: 1, Build.Ordinary.Server);
+
+        public ValueTask DisposeAsync() => Site.DisposeAsync();
+    }
+}

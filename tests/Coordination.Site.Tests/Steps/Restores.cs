@@ -1,0 +1,124 @@
+using Coordination.Client;
+using Coordination.Site.Tests.Deployment;
+
+namespace Coordination.Site.Tests.Steps;
+
+/// <summary>The procedures of <c>docs/backups.md</c>, and the restore of a snapshot.</summary>
+internal static class Restores
+{
+    public static Task BackUpOnce(TestSite site) => site.Operator.Run("backup", "save", NewPath(site, "single-backup"));
+
+    public static async Task Newest(TestSite site) => await FromBackup(site, await site.Backups.Saved());
+
+    /// <summary>Restores any saved state twice. The second cluster must not repeat the tokens of the first.</summary>
+    public static async Task EarlierTwice(TestSite site)
+    {
+        var times = site.Backups.Times;
+        var time = times[site.Random.Next(times.Count)];
+        await FromBackup(site, time);
+        await site.Workload.Check();
+        await FromBackup(site, time);
+    }
+
+    public static async Task Export(TestSite site)
+    {
+        var time = await site.Backups.Saved();
+        var file = NewPath(site, "export");
+        await site.Operator.Run(["backup", "export", .. site.Backups.At(time), file]);
+        await FromSnapshot(site, file, time);
+    }
+
+    public static async Task Snapshot(TestSite site)
+    {
+        var time = DateTime.UtcNow;
+        var file = NewPath(site, "snapshot");
+
+        // A snapshot has the state of its member, which can lag.
+        var machine = site.AnyMachine();
+        await site.Cluster.Serves(machine);
+        await site.Operator.Run("snapshot", "save", file, $"--endpoints={machine.ClientUrl}");
+        await FromSnapshot(site, file, time);
+    }
+
+    public static async Task Prefix(TestSite site)
+    {
+        var keys = site.Workload.Root.KeyValues;
+        var prefix = site.Random.Next(2) == 0 ? "config/" : "services/config/settings/";
+        await Wait.For(() => keys.DeleteRangeAsync(KeyRange.Prefix(prefix)));
+        await Wait.For(() => keys.PutAsync($"{prefix}kept", "right"));
+        await site.Backups.Saved();
+
+        // A file can also have changes from the moments after its time, but not from those after it was written.
+        var time = await site.Backups.Saved();
+        await Wait.For(() => keys.PutAsync($"{prefix}kept", "wrong"));
+        await Wait.For(() => keys.PutAsync($"{prefix}added", "wrong"));
+
+        await site.Operator.Repeat(["backup", "restore-prefix", .. site.Backups.At(time), prefix, "--force"]);
+        var restored = await Wait.For(() => keys.GetRangeAsync(KeyRange.Prefix(prefix)));
+        Assert.Equal([$"{prefix}kept=right"], restored.KeyValues.Select(static one => $"{one.Key}={one.Value}"));
+    }
+
+    /// <summary>Runs a second cluster from the backups, and compares its keys.</summary>
+    public static async Task Trial(TestSite site)
+    {
+        var time = await site.Backups.Saved();
+        LoopbackPorts[] ports = [LoopbackPorts.Find(), LoopbackPorts.Find(), LoopbackPorts.Find()];
+        var folder = NewPath(site, "trial");
+        await using var trial = new Service(Path.GetFileName(folder), site.Folder);
+        trial.Start(
+            Operator.Program,
+            [
+                "backup", "start", .. site.Backups.At(time), $"--data-dir={folder}", $"--server={Build.Named.Server}",
+                $"--client-ports={string.Join(',', ports.Select(static one => one.Client))}",
+                $"--peer-ports={string.Join(',', ports.Select(static one => one.Peer))}",
+            ]);
+        await Wait.While(() => trial.HasCrashed || trial.Log.Contains("Ctrl-C", StringComparison.Ordinal) ? null : "no trial cluster");
+        Assert.False(trial.HasCrashed, trial.Log);
+        try
+        {
+            await using var client = new CoordinationClient(new CoordinationClientOptions
+            {
+                Endpoints = { ports[0].ClientUrl },
+                UserName = "shop",
+                Password = Accounts.Password,
+            });
+            foreach (var ledger in site.Workload.Ledgers)
+            {
+                ledger.Compare((await Wait.For(() => client.KeyValues.GetRangeAsync(KeyRange.Prefix(ledger.Prefix)))).KeyValues, time);
+            }
+        }
+        finally
+        {
+            await trial.Stop();
+        }
+
+        Directory.Delete(folder, recursive: true);
+    }
+
+    private static Task FromBackup(TestSite site, DateTime time) => Restore(site, time, ["backup", "restore", .. site.Backups.At(time)]);
+
+    private static Task FromSnapshot(TestSite site, string file, DateTime time) =>
+        Restore(site, time, ["snapshot", "restore", file, "--raise-revisions"]);
+
+    /// <summary>Replaces the cluster, while the applications and the proxy keep running.</summary>
+    private static async Task Restore(TestSite site, DateTime time, string[] command)
+    {
+        // Locks get new holders that the restored cluster does not know.
+        await site.Workload.Continues();
+        await site.Backups.Worker.Stop();
+        await Task.WhenAll(site.Machines.Select(static machine => machine.Lose()));
+        site.Cluster.Configure();
+        foreach (var machine in site.Machines)
+        {
+            await site.Operator.Run([.. command, .. machine.Identity]);
+        }
+
+        site.Workload.MayLose(time);
+        site.Machines.ForEach(static machine => machine.Start());
+        await site.Cluster.IsWhole();
+        await site.CreatePartitions();
+        site.Backups.StartWorker();
+    }
+
+    private static string NewPath(TestSite site, string name) => Path.Combine(site.Folder.FullName, $"{name}-{DateTime.UtcNow:HHmmss.fff}");
+}

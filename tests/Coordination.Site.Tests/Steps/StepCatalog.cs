@@ -1,0 +1,38 @@
+namespace Coordination.Site.Tests.Steps;
+
+/// <summary>All steps by name. Each begins and ends with three members that run.</summary>
+internal static class StepCatalog
+{
+    public static IReadOnlyDictionary<string, Func<TestSite, Task>> All { get; } = new SortedDictionary<string, Func<TestSite, Task>>(
+        StringComparer.Ordinal)
+    {
+        ["kill-leader"] = async static site => await Faults.Kill(site, await site.Cluster.Leader()),
+        ["kill-one"] = static site => Faults.Kill(site, site.AnyMachine()),
+        ["kill-all"] = Faults.KillAll,
+        ["freeze-leader"] = async static site => await Faults.Freeze(site, await site.Cluster.Leader()),
+        ["freeze-one"] = static site => Faults.Freeze(site, site.AnyMachine()),
+        ["freeze-all"] = Faults.FreezeAll,
+        ["full-disk"] = static site => Faults.FillDisks(site, [site.AnyMachine()]),
+        ["full-disks"] = static site => Faults.FillDisks(site, site.Machines),
+        ["silent-resolver"] = Faults.SilenceResolver,
+        ["backup"] = Restores.BackUpOnce,
+        ["restore"] = Restores.Newest,
+        ["restore-twice"] = Restores.EarlierTwice,
+        ["restore-export"] = Restores.Export,
+        ["restore-snapshot"] = Restores.Snapshot,
+        ["restore-prefix"] = Restores.Prefix,
+        ["restore-trial"] = Restores.Trial,
+        ["lost-majority"] = MemberProcedures.LoseMajority,
+        ["replace-member"] = MemberProcedures.Replace,
+        ["upgrade"] = MemberProcedures.Upgrade,
+        ["new-certificates"] = MemberProcedures.RenewCertificates,
+        ["new-authority"] = MemberProcedures.ChangeAuthority,
+        ["repair"] = PartitionProcedures.Repair,
+        ["divide"] = PartitionProcedures.Divide,
+        ["join"] = PartitionProcedures.Join,
+        ["compact"] = PartitionProcedures.Compact,
+    };
+
+    /// <summary>Returns the steps that a seed chooses.</summary>
+    public static string[] Plan(int seed, int count) => new Random(seed).GetItems([.. All.Keys], count);
+}
