@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Coordination.Discovery;
 
 namespace Coordination.Proxy;
 
@@ -21,7 +22,7 @@ internal static class UpstreamSocket
         try
         {
             socket.NoDelay = true;
-            await socket.ConnectAsync(endPoint, cancellationToken);
+            await SystemResolver.ConnectAsync(socket, endPoint, cancellationToken);
 
             // Only after connecting: .NET cannot try the other addresses of a name if such an option is set before.
             LimitSilence(socket, silenceMax);

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Sockets;
+using Coordination.Discovery;
 using Grpc.Core;
 using Grpc.Health.V1;
 using Grpc.Net.Client;
@@ -73,7 +75,7 @@ internal static class InstanceProbe
     private static async Task<string?> ConnectAsync(Uri address, CancellationToken cancellationToken)
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(address.IdnHost, address.Port, cancellationToken);
+        await SystemResolver.ConnectAsync(socket, new DnsEndPoint(address.IdnHost, address.Port), cancellationToken);
         return null;
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Coordination.Discovery;
 
 namespace Coordination.Proxy;
 
@@ -71,7 +72,7 @@ internal sealed partial class TargetConnector(RelayListener listener, ITargetSou
         try
         {
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(target.Address, either.Token);
+            await SystemResolver.ConnectAsync(socket, target.Address, either.Token);
             Prepare(socket);
             UpstreamSocket.LimitSilence(socket, listener.SilenceMax);
             return (socket, null);
