@@ -3,8 +3,6 @@ namespace Coordination.Replication.Hosting;
 /// <summary>Reads the states of the pool's threads from the system.</summary>
 internal static class PoolThreads
 {
-    private const string Folder = "/proc/self/task";
-
     /// <summary>The name that .NET gives the threads, and the state of a thread that runs or waits for a processor (proc(5)).</summary>
     private const string Runnable = "(.NET TP Worker) R ";
 
@@ -13,7 +11,7 @@ internal static class PoolThreads
     {
         try
         {
-            return OperatingSystem.IsLinux() ? Directory.EnumerateDirectories(Folder).Count(IsRunnable) : 0;
+            return OperatingSystem.IsLinux() ? Directory.EnumerateDirectories("/proc/self/task").Count(IsRunnable) : 0;
         }
         catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
         {
