@@ -47,6 +47,7 @@ internal sealed class Background(Journal journal) : IAsyncDisposable
         }
     }
 
-    private static bool IsOutage(CoordinationException failure) => failure.Error is CoordinationError.Unavailable
-        or CoordinationError.OutcomeUnknown or CoordinationError.QuotaExceeded or CoordinationError.LeaseNotFound;
+    private static bool IsOutage(CoordinationException failure) =>
+        failure.Error is CoordinationError.Unavailable or CoordinationError.OutcomeUnknown or CoordinationError.LeaseNotFound
+        || failure.Message.Contains("disk is full", StringComparison.Ordinal);
 }
