@@ -176,27 +176,42 @@ public sealed class MemoryLimitTests
         var keys = new KV.KVClient(channel);
         var all = new DeleteRangeRequest { Key = ByteString.CopyFromUtf8("\0"), RangeEnd = ByteString.CopyFromUtf8("\0") };
         long revision = 0;
-        await Polling.UntilAsync(
-            async () =>
-            {
-                try
-                {
-                    revision = (await keys.DeleteRangeAsync(all, cancellationToken: Token)).Header.Revision;
-                    return true;
-                }
-                catch (RpcException change) when (change.StatusCode == StatusCode.Unavailable)
-                {
-                    // The leader has changed, because a member was killed.
-                    return false;
-                }
-            },
-            Token);
-        await keys.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, cancellationToken: Token);
-        var maintenance = new Maintenance.MaintenanceClient(channel);
-        foreach (var alarm in (await maintenance.AlarmAsync(new AlarmRequest(), cancellationToken: Token)).Alarms)
+        await RepeatAsync(async () => revision = (await keys.DeleteRangeAsync(all, cancellationToken: Token)).Header.Revision);
+        await RepeatAsync(async () =>
         {
-            var disarm = new AlarmRequest { Action = AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm };
-            await maintenance.AlarmAsync(disarm, cancellationToken: Token);
-        }
+            try
+            {
+                await keys.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, cancellationToken: Token);
+            }
+            catch (RpcException compacted) when (compacted.StatusCode == StatusCode.OutOfRange)
+            {
+                // An earlier attempt was applied.
+            }
+        });
+        await RepeatAsync(async () =>
+        {
+            var maintenance = new Maintenance.MaintenanceClient(channel);
+            foreach (var alarm in (await maintenance.AlarmAsync(new AlarmRequest(), cancellationToken: Token)).Alarms)
+            {
+                var disarm = new AlarmRequest { Action = AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm };
+                await maintenance.AlarmAsync(disarm, cancellationToken: Token);
+            }
+        });
     }
+
+    /// <summary>The leader can change, because a member was killed, or applies a large deletion on a busy machine.</summary>
+    private static Task RepeatAsync(Func<Task> call) => Polling.UntilAsync(
+        async () =>
+        {
+            try
+            {
+                await call();
+                return true;
+            }
+            catch (RpcException change) when (change.StatusCode == StatusCode.Unavailable)
+            {
+                return false;
+            }
+        },
+        Token);
 }

@@ -138,9 +138,20 @@ public sealed class FullDisksOfClusterTests : IAsyncDisposable
 
     private static void Free(MountedDisk disk) => File.Delete(BallastOf(disk));
 
-    /// <summary>Returns the number of keys that a member has, without asking others.</summary>
-    private static async Task<long> CountLocally(ServerNode node) => (await node.Calls.Range(
-        new RangeRequest { Key = Bytes.Of("\0"), RangeEnd = Bytes.Of("\0"), CountOnly = true, Serializable = true })).Count;
+    /// <summary>Returns the number of keys that a member has, without asking others; null while it is catching up.</summary>
+    private static async Task<long?> CountLocally(ServerNode node)
+    {
+        try
+        {
+            var all = new RangeRequest { Key = Bytes.Of("\0"), RangeEnd = Bytes.Of("\0"), CountOnly = true, Serializable = true };
+            return (await node.Calls.Range(all)).Count;
+        }
+        catch (RpcException behind) when (behind.StatusCode == StatusCode.Unavailable)
+        {
+            // The read waits for the revision that clients of this member have seen, and a snapshot can take longer than a request.
+            return null;
+        }
+    }
 
     private async Task<bool> IsAccepted(ServerNode node, string key) => await FindRefusal(node, key) is null;
 
