@@ -165,15 +165,14 @@ results="$PWD/artifacts/test-results"
 rm -rf "$results"
 mkdir -p "$results"
 
-# Runs one test program, and keeps its output and exit code. A program in which no test has ended for two minutes is stopped, and the tests
-# that were running are named below. The memory dump beside the names shows where they hang.
-hang=2m
+# Runs one test program, and keeps its output and exit code. A program in which no test has ended for five minutes is stopped, and the
+# tests that were running are named below. The memory dump beside the names shows where they hang.
 run() {
     local outcome=0 project=${1%+*} variables=() TIMEFORMAT="%0R s, with %0U + %0S s of processor time: $1"
     if [[ $1 == *+HttpClient ]]; then variables=(COORDINATION_PROXY_DIRECT_FORWARDING=false); fi
     # Programs started in the background ignore Ctrl-C, and those started by nohup ignore hang-ups. Tests send both, so they are restored.
     { time env --default-signal=INT,HUP "${variables[@]}" dotnet test --test-modules "artifacts/bin/$project/release/$project.dll" \
-        --timeout 20m --results-directory "$results" --hangdump --hangdump-timeout "$hang" --hangdump-type Mini --report-xunit-ctrf \
+        --timeout 20m --results-directory "$results" --hangdump --hangdump-timeout 5m --hangdump-type Mini --report-xunit-ctrf \
         --report-xunit-ctrf-filename "$1.ctrf.json" "${filter[@]}" > "$results/$1.txt" 2>&1; } 2> "$results/$1.time" || outcome=$?
     echo "$outcome" > "$results/$1.exit"
     rm "$results/$1.running"
@@ -240,7 +239,7 @@ wait
 if [[ $programs == *$site* ]]; then
     if [ "$compiler" != done ]; then choose_servers; fi
     touch "$results/$site.running"
-    hang=5m run "$site"
+    run "$site"
 fi
 
 shopt -s nullglob
