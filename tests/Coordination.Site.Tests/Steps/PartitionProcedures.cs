@@ -35,13 +35,23 @@ internal static class PartitionProcedures
     public static async Task Divide(TestSite site)
     {
         const int Bytes = 400_000;
+
+        // The store compresses its files.
+        var archive = new byte[Bytes];
+        site.Random.NextBytes(archive);
         foreach (var tenant in "ab")
         {
-            await Wait.For(() => site.Workload.Root.KeyValues.PutAsync($"tenants/{tenant}/archive", new byte[Bytes]));
+            await Wait.For(() => site.Workload.Root.KeyValues.PutAsync($"tenants/{tenant}/archive", archive));
         }
 
-        await site.Operator.Repeat("partitions", "divide", "tenants/", "--apply", $"--max-bytes={Bytes * 3 / 2}", "--observe=1s");
-        Assert.Contains(await Wait.For(() => site.Cluster.Partitions()), static partition => Prefix(partition).StartsWith('t'));
+        await Wait.While(async () =>
+        {
+            var run = await site.Operator.Try(
+                "partitions", "divide", "tenants/", "--apply", $"--max-bytes={Bytes * 3 / 2}", "--observe=1s");
+            return (await site.Cluster.Partitions()).Any(static partition => Prefix(partition).StartsWith('t'))
+                ? null
+                : $"the tenants are not divided: {run.Output}{run.Errors}";
+        });
     }
 
     public static async Task Join(TestSite site)
