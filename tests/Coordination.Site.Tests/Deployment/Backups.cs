@@ -43,9 +43,16 @@ internal sealed partial class Backups
     public async Task<DateTime> Saved()
     {
         var now = DateTime.UtcNow;
-        await Wait.While(() => Times.Any(time => time > now) ? null : $"the worker saves nothing: {Worker.Log.Split('\n')[^2]}");
-        return Times.First(time => time > now);
+        await Wait.While(() => Times.Count(time => time > now) > 1
+            ? null
+            : $"the worker saves nothing: {Worker.Log.TrimEnd().Split('\n')[^1]}");
+        return Times.Where(time => time > now).ElementAt(1);
     }
+
+    /// <summary>
+    /// Returns a time up to which a state has all writes. Its own time is taken after the reads, which begin after the previous state.
+    /// </summary>
+    public DateTime CompleteUntil(DateTime state) => Times.LastOrDefault(time => time < state);
 
     [GeneratedRegex(@"(\d{8}T\d{6}\.\d{3})Z\.(json|changes\.enc)$")]
     private static partial Regex SavedState();

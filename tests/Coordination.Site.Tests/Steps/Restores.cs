@@ -25,7 +25,7 @@ internal static class Restores
         var time = await site.Backups.Saved();
         var file = NewPath(site, "export");
         await site.Operator.Run(["backup", "export", .. site.Backups.At(time), file]);
-        await FromSnapshot(site, file, time);
+        await FromSnapshot(site, file, site.Backups.CompleteUntil(time));
     }
 
     public static async Task Snapshot(TestSite site)
@@ -46,9 +46,6 @@ internal static class Restores
         var prefix = site.Random.Next(2) == 0 ? "config/" : "services/config/settings/";
         await Wait.For(() => keys.DeleteRangeAsync(KeyRange.Prefix(prefix)));
         await Wait.For(() => keys.PutAsync($"{prefix}kept", "right"));
-        await site.Backups.Saved();
-
-        // A file can also have changes from the moments after its time, but not from those after it was written.
         var time = await site.Backups.Saved();
         await Wait.For(() => keys.PutAsync($"{prefix}kept", "wrong"));
         await Wait.For(() => keys.PutAsync($"{prefix}added", "wrong"));
@@ -84,7 +81,8 @@ internal static class Restores
             });
             foreach (var ledger in site.Workload.Ledgers)
             {
-                ledger.Compare((await Wait.For(() => client.KeyValues.GetRangeAsync(KeyRange.Prefix(ledger.Prefix)))).KeyValues, time);
+                var stored = await Wait.For(() => client.KeyValues.GetRangeAsync(KeyRange.Prefix(ledger.Prefix)));
+                ledger.Compare(stored.KeyValues, site.Backups.CompleteUntil(time));
             }
         }
         finally
@@ -95,7 +93,8 @@ internal static class Restores
         Directory.Delete(folder, recursive: true);
     }
 
-    private static Task FromBackup(TestSite site, DateTime time) => Restore(site, time, ["backup", "restore", .. site.Backups.At(time)]);
+    private static Task FromBackup(TestSite site, DateTime time) =>
+        Restore(site, site.Backups.CompleteUntil(time), ["backup", "restore", .. site.Backups.At(time)]);
 
     private static Task FromSnapshot(TestSite site, string file, DateTime time) =>
         Restore(site, time, ["snapshot", "restore", file, "--raise-revisions"]);
