@@ -6,7 +6,7 @@ set -euo pipefail
 if [ $# -ne 1 ]; then echo "usage: kubernetes.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$repository/tests/deployments/network.sh"
-programs=$(realpath "$1") packaging=$repository/coordinator/packaging
+programs=$(realpath "$1") packaging=$repository/deploy/packaging
 for program in kube-apiserver kube-controller-manager kube-scheduler kubectl jq curl openssl; do
     command -v $program > /dev/null || fail "Install $program. conda-forge has Kubernetes as kubernetes-server and kubernetes-client."
 done

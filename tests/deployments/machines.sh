@@ -5,7 +5,7 @@ set -euo pipefail
 if [ $# -ne 1 ]; then echo "usage: machines.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$repository/tests/deployments/network.sh"
-programs=$(realpath "$1") packaging=$repository/coordinator/packaging system=$repository/artifacts/debian-system
+programs=$(realpath "$1") packaging=$repository/deploy/packaging system=$repository/artifacts/debian-system
 
 if [ ! -e "$system.complete" ]; then
     apt-get install -qq --no-install-recommends debootstrap systemd-container openssh-client openssl iproute2 binutils
