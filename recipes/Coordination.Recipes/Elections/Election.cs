@@ -21,7 +21,7 @@ public sealed class Election
 
     /// <summary>Initializes an election. Sends no request.</summary>
     /// <param name="store">The namespace of the keys.</param>
-    /// <param name="name">The name of the election. All keys that begin with the name and a slash are reserved for it.</param>
+    /// <param name="name">The name of the election. It is independent of longer names that begin with it.</param>
     /// <param name="options">The options; null for the default.</param>
     /// <exception cref="ArgumentException">The name is empty, or an option is invalid.</exception>
     public Election(CoordinationNamespace store, Key name, ElectionOptions? options = null)
@@ -51,9 +51,6 @@ public sealed class Election
     /// <param name="proposal">The value that observers see while this process leads, for example its address.</param>
     /// <param name="cancellationToken">Cancels the campaign and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// A foreign key without a lease begins with the name and a slash, and blocks the queue.
-    /// </exception>
     public async Task<Leadership> CampaignAsync(Value proposal, CancellationToken cancellationToken = default) =>
         new(_store, await _lock.AcquireAsync(proposal, cancellationToken).ConfigureAwait(false));
 
@@ -157,8 +154,18 @@ public sealed class Election
         .When(KeyOf(leader).ExistsCondition).Then(Operation.Delete(leader.Candidate)).CommitAsync(cancellationToken);
 
     /// <summary>Reads the leader's key. The result is empty if there is no leader.</summary>
-    internal Task<RangeResult> ReadLeaderAsync(CancellationToken cancellationToken) => _store.KeyValues.GetRangeAsync(
-        KeyRange.Prefix(_prefix), new RangeOptions { SortBy = SortBy.CreateRevision, Limit = 1 }, cancellationToken);
+    internal async Task<RangeResult> ReadLeaderAsync(CancellationToken cancellationToken)
+    {
+        var oldest = new RangeOptions { SortBy = SortBy.CreateRevision, Limit = 1 };
+        var first = await _store.KeyValues.GetRangeAsync(KeyRange.Prefix(_prefix), oldest, cancellationToken).ConfigureAwait(false);
+        if (first.KeyValues.All(IsCandidate))
+        {
+            return first;
+        }
+
+        var (all, revision) = await WaiterKeys.ReadAsync(_store, _prefix, cancellationToken).ConfigureAwait(false);
+        return new RangeResult([.. all.Take(1)], all.Count, all.Count > 1, revision);
+    }
 
     /// <summary>
     /// Like <see cref="ObserveAsync"/>, but returns the leader's key with the revision, also when it was written again with the same value.
@@ -173,8 +180,8 @@ public sealed class Election
         {
             foreach (var candidate in change.Changes)
             {
-                _ = candidate.Before is { } before && candidates.Remove(before.CreateRevision);
-                if (candidate.After is { } after)
+                _ = candidate.Before is { } before && IsCandidate(before) && candidates.Remove(before.CreateRevision);
+                if (candidate.After is { } after && IsCandidate(after))
                 {
                     candidates[after.CreateRevision] = after;
                 }
@@ -189,6 +196,8 @@ public sealed class Election
             }
         }
     }
+
+    private bool IsCandidate(KeyValue key) => WaiterKeys.IsWaiter(_prefix, key);
 
     private static OwnedKey KeyOf(Leader leader) => new(leader.Candidate, leader.Epoch.Value);
 }

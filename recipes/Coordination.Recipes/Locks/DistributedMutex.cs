@@ -18,7 +18,7 @@ public sealed class DistributedMutex
 
     /// <summary>Initializes a lock. Sends no request.</summary>
     /// <param name="store">The namespace of the lock.</param>
-    /// <param name="name">The name of the lock. All keys that begin with the name and a slash are reserved for it.</param>
+    /// <param name="name">The name of the lock. It is independent of longer names that begin with it.</param>
     /// <param name="options">The options; null for the default.</param>
     /// <exception cref="ArgumentException">The name is empty, or an option is invalid.</exception>
     public DistributedMutex(CoordinationNamespace store, Key name, LockOptions? options = null)
@@ -45,9 +45,6 @@ public sealed class DistributedMutex
     /// The server rejected the lease or the keys, because the store is full or the user has no permission.
     /// </exception>
     /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// A foreign key without a lease begins with the name and a slash, and blocks the queue.
-    /// </exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) => _lock.AcquireAsync(default, cancellationToken);
 
     /// <summary>Acquires the lock if it becomes available in time.</summary>

@@ -14,7 +14,7 @@ public sealed class DistributedReaderWriterLock
 
     /// <summary>Initializes a lock. Sends no request.</summary>
     /// <param name="store">The namespace of the lock.</param>
-    /// <param name="name">The name of the lock. All keys that begin with the name and a slash are reserved for it.</param>
+    /// <param name="name">The name of the lock. It is independent of longer names that begin with it.</param>
     /// <param name="options">The options; null for the default. This lock has no lock delay.</param>
     /// <exception cref="ArgumentException">The name is empty, or an option is invalid.</exception>
     public DistributedReaderWriterLock(CoordinationNamespace store, Key name, LockOptions? options = null)
@@ -30,18 +30,12 @@ public sealed class DistributedReaderWriterLock
     /// <summary>Acquires the lock for reading, after all earlier writers.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// A foreign key without a lease begins with the name and a slash, and blocks the queue.
-    /// </exception>
     public Task<LockHandle> AcquireReadAsync(CancellationToken cancellationToken = default) =>
         _readers.AcquireAsync(default, cancellationToken);
 
     /// <summary>Acquires the lock for writing, after all earlier readers and writers.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// A foreign key without a lease begins with the name and a slash, and blocks the queue.
-    /// </exception>
     public Task<LockHandle> AcquireWriteAsync(CancellationToken cancellationToken = default) =>
         _writers.AcquireAsync(default, cancellationToken);
 

@@ -12,7 +12,7 @@ public sealed class DistributedSemaphore
 
     /// <summary>Initializes a semaphore. Sends no request.</summary>
     /// <param name="store">The namespace of the keys.</param>
-    /// <param name="name">The name of the semaphore. All keys that begin with the name and a slash are reserved for it.</param>
+    /// <param name="name">The name of the semaphore. It is independent of longer names that begin with it.</param>
     /// <param name="permits">The number of concurrent holders; above 0.</param>
     /// <param name="options">The options; null for the default. A semaphore has no lock delay.</param>
     /// <exception cref="ArgumentException">The name is empty, the number of permits is not above 0, or an option is invalid.</exception>
@@ -28,9 +28,6 @@ public sealed class DistributedSemaphore
     /// <summary>Waits in the queue until a permit is acquired.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// A foreign key without a lease begins with the name and a slash, and blocks the queue.
-    /// </exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) => _lock.AcquireAsync(default, cancellationToken);
 
     /// <summary>Acquires a permit if one becomes available in time.</summary>

@@ -150,7 +150,6 @@ internal sealed class LeaseLock(
             var (waiter, _, status) = await queue.EnterAsync(
                 KeyOf(session.Id), value ?? HolderDocument.Describe(joined), session.Id, limit.Token, limit.Token,
                 retriesOutages: wait is null).ConfigureAwait(false);
-            status.ThrowIfBlocked();
             _ = _descriptions.AddWaiterAsync(session);
             if (await IsAvailableAsync(waiter, status, wait, limit.Token).ConfigureAwait(false))
             {
@@ -180,6 +179,11 @@ internal sealed class LeaseLock(
     /// <summary>Returns true when the lock can be acquired, false when a server confirms after the wait that it cannot.</summary>
     private async Task<bool> IsAvailableAsync(OwnedKey waiter, WaiterStatus status, Deadline? wait, CancellationToken cancellationToken)
     {
+        if (status.IsUnknown)
+        {
+            status = await queue.GetStatusAsync(waiter, cancellationToken, retriesOutages: wait is null).ConfigureAwait(false);
+        }
+
         if (status is { IsAtHead: true, DelayMarker: null })
         {
             return true;
@@ -214,7 +218,6 @@ internal sealed class LeaseLock(
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, session.LostToken);
         try
         {
-            status.ThrowIfBlocked();
             await AwaitAvailableAsync(waiter, status, limit.Token).ConfigureAwait(false);
             return await HoldAsync(session, waiter, joined, () => ReleaseAsync(session, waiter), limit.Token).ConfigureAwait(false);
         }

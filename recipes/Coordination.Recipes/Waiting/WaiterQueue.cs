@@ -3,7 +3,8 @@ namespace Coordination.Recipes;
 /// <summary>
 /// A FIFO queue of waiters in the store, in the layout of etcd's concurrency package. Each waiter has a key with a lease, and the keys are
 /// ordered by their create revisions. A waiter is at the head when fewer keys than permits are ahead of it. It watches only
-/// the keys ahead, so a deletion wakes few waiters. Stateless and thread-safe.
+/// the keys ahead, so a deletion wakes few waiters. Other keys below the name are ignored (<see cref="WaiterKeys"/>).
+/// Stateless and thread-safe.
 /// </summary>
 /// <param name="store">The namespace of the keys.</param>
 /// <param name="ahead">The keys to wait for. They can be a part of the queue: readers wait only for writers.</param>
@@ -59,8 +60,9 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
             : ((GetResult)entered.Results[0]).KeyValue ?? throw new LockLostException("The waiter's key was deleted.");
         var waiter = new OwnedKey(key, existing?.CreateRevision ?? entered.Revision);
         var before = ((RangeResult)entered.Results[1]).KeyValues.Where(other => other.CreateRevision < waiter.Revision).ToList();
-        var keyWithoutLease = before.Find(other => other.Lease == LeaseId.None);
-        return (waiter, existing, new WaiterStatus(before.Count < permits, FindDelayMarker(entered), entered.Revision, keyWithoutLease));
+        var isKnown = before.TrueForAll(IsWaiter);
+        var status = new WaiterStatus(isKnown && before.Count < permits, FindDelayMarker(entered), entered.Revision, !isKnown);
+        return (waiter, existing, status);
     }
 
     /// <summary>Reads the current status of a waiter.</summary>
@@ -105,8 +107,26 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     public Task LeaveAsync(OwnedKey waiter, CancellationToken cancellationToken) => Retry.UntilAnsweredAsync(
         store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key)).CommitAsync, cancellationToken);
 
+    /// <summary>Returns the waiters ahead, the last one first.</summary>
     private async Task<(IReadOnlyList<KeyValue> Before, long Revision, KeyValue? DelayMarker)> ReadAsync(
         OwnedKey waiter, int limit, CancellationToken cancellationToken, bool retriesOutages = true)
+    {
+        var near = await ReadKeysAsync(waiter, limit, retriesOutages, cancellationToken).ConfigureAwait(false);
+        if (near.Before.All(IsWaiter))
+        {
+            return near;
+        }
+
+        // Waiters ahead can only leave. So it is enough that the own key and the marker are read after them.
+        var (all, revision) = await Retry.SendAsync(
+            retriesOutages, token => WaiterKeys.ReadAsync(store, ahead.Start, token), cancellationToken).ConfigureAwait(false);
+        var (_, _, marker) = await ReadKeysAsync(waiter, limit: 1, retriesOutages, cancellationToken).ConfigureAwait(false);
+        var before = all.Where(other => other.CreateRevision < waiter.Revision).Reverse();
+        return ([.. before.Take(limit > 0 ? limit : int.MaxValue)], revision, marker);
+    }
+
+    private async Task<(IReadOnlyList<KeyValue> Before, long Revision, KeyValue? DelayMarker)> ReadKeysAsync(
+        OwnedKey waiter, int limit, bool retriesOutages, CancellationToken cancellationToken)
     {
         var read = store.KeyValues.When().Then(
             Operation.Get(waiter.Key, WithoutValues),
@@ -139,6 +159,8 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
             }
         }
     }
+
+    private bool IsWaiter(KeyValue key) => WaiterKeys.IsWaiter(ahead.Start, key);
 
     /// <summary>Returns the delay marker. It is the third result, after the waiter's own key and the keys ahead.</summary>
     private KeyValue? FindDelayMarker(TransactionResult answer) =>

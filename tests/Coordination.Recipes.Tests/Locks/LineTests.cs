@@ -8,29 +8,64 @@ public sealed class LineTests(SharedServers servers)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, EveryServer]
-    public async Task A_foreign_key_in_the_queue_is_reported(ServerKind kind)
+    public async Task The_data_of_a_holder_and_locks_with_longer_names_do_not_block_a_lock(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
-        var mutex = new DistributedMutex(client.Root, "report");
-        await using (var held = await mutex.AcquireAsync(Cancelled))
+        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(60), Cancelled);
+        var mutex = new DistributedMutex(client.Root, "orders/3");
+        await using (var first = await mutex.AcquireAsync(Cancelled))
         {
-            await held.PutAsync("report/state", "running", Cancelled);
+            await first.PutAsync("orders/3/state", "running", Cancelled);
+            await first.PutAsync("orders/3/123456789012", "an item", Cancelled);
+            await client.KeyValues.PutAsync("orders/3/1", "", new PutOptions { Lease = session.Id }, Cancelled);
         }
 
-        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(20), Cancelled);
-        Task[] attempts =
-        [
-            mutex.AcquireAsync(Cancelled), mutex.TryAcquireAsync(cancellationToken: Cancelled),
-            mutex.AcquireInSessionAsync(session, Cancelled),
-        ];
-        foreach (var attempt in attempts)
-        {
-            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => attempt);
-            Assert.StartsWith("The key 'report/state' has no lease", refusal.Message, StringComparison.Ordinal);
-        }
+        await using var payment = await new DistributedMutex(client.Root, "orders/3/payment").AcquireAsync(Cancelled);
+        await using var item = await new DistributedReaderWriterLock(client.Root, "orders/3/item").AcquireWriteAsync(Cancelled);
+        await using var held = await mutex.TryAcquireAsync(cancellationToken: Cancelled);
+        Assert.NotNull(held);
 
-        Assert.Single((await client.KeyValues.GetRangeAsync(KeyRange.Prefix("report/"), cancellationToken: Cancelled)).KeyValues);
+        // All kinds of locks with the same name still exclude each other.
+        Assert.Null(await mutex.TryAcquireAsync(cancellationToken: Cancelled));
+        Assert.Null(await new DistributedReaderWriterLock(client.Root, "orders/3").TryAcquireWriteAsync(cancellationToken: Cancelled));
+        var next = mutex.AcquireInSessionAsync(session, Cancelled);
+        await LineOf.AwaitLength(client.Root, "orders/3/", 7);
+        Assert.False(next.IsCompleted);
+        await held.DisposeAsync();
+        await (await next).DisposeAsync();
+
+        var semaphore = new DistributedSemaphore(client.Root, "orders/3", permits: 2);
+        await using var one = await semaphore.AcquireAsync(Cancelled);
+        await using var two = await semaphore.AcquireAsync(Cancelled);
+        Assert.Null(await semaphore.TryAcquireAsync(cancellationToken: Cancelled));
     }
+
+    [Theory, EveryServer]
+    public async Task The_leader_of_an_election_with_a_longer_name_is_another_one(ServerKind kind)
+    {
+        await using var client = servers.Connect(kind);
+        var election = new Election(client.Root, "report");
+        await using var nested = await new Election(client.Root, "report/daily").CampaignAsync("daily", Cancelled);
+        await using var leaders = election.ObserveAsync(Cancelled).GetAsyncEnumerator(Cancelled);
+        Assert.True(await leaders.MoveNextAsync() && leaders.Current is null);
+        Assert.Null(await election.FindLeaderAsync(Cancelled));
+
+        await using var leadership = await election.CampaignAsync("whole", Cancelled);
+
+        Assert.True(await leaders.MoveNextAsync() && leaders.Current!.Proposal == "whole");
+        Assert.Equal(leaders.Current, await election.FindLeaderAsync(Cancelled));
+    }
+
+    [Theory]
+    [InlineData("lock/694d8a2f1c3b7e05", true)]
+    [InlineData("lock/2a", true)]
+    [InlineData("lock/write/1767225600000000000", true)]
+    [InlineData("lock/0f6c1b1e-52a8-5d6e-9a43-7c1f0f3f9b11", true)]
+    [InlineData("lock/2b", false)]
+    [InlineData("lock/7.delay", false)]
+    [InlineData("lock/other/694d8a2f1c3b7e05", false)]
+    public void The_keys_of_other_clients_are_waiters(string name, bool isWaiter) =>
+        Assert.Equal(isWaiter, WaiterKeys.IsWaiter("lock/", new KeyValue(name, "", 1, 1, 1, new LeaseId(0x2a))));
 
     [Theory, EveryServer]
     public async Task A_repeated_call_does_not_acquire_the_lock_before_its_holder_releases_it(ServerKind kind)
