@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -65,8 +67,13 @@ public static class CoordinationAspNetCoreExtensions
             Func<string, RateLimiter> create = partition => new CoordinationRateLimiter(counters, partition);
             limiters.AddPolicy(policyName, http => RateLimitPartition.Get(partitionBy?.Invoke(http) ?? string.Empty, create));
         });
+        services.PostConfigure<RateLimiterOptions>(static limiters => limiters.GlobalLimiter =
+            limiters.GlobalLimiter is { } global and not GlobalLimiterGuard ? new GlobalLimiterGuard(global) : limiters.GlobalLimiter);
         return services.AddOptions<CoordinationRateLimiterOptions>(policyName)
             .Configure(options => (options.PermitLimit, options.Window) = (permitLimit, window))
+            .PostConfigure<IServiceProvider>(static (options, host) => options.Window = WrittenDurations.Correct(
+                nameof(options.Window), options.Window, host.GetService<IConfiguration>()?.AsEnumerable(),
+                host.GetService<ILoggerFactory>()))
             .Validate(static options => options.IsValid, $"Rate limiter '{policyName}': {CoordinationRateLimiterOptions.Rule}")
             .ValidateOnStart();
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using System.Net.Security;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -125,6 +126,9 @@ public sealed class CoordinationClientOptions
     /// </summary>
     /// <value>The default is null: connections.</value>
     internal Func<Uri, CallInvoker>? CallInvokers { get; set; }
+
+    /// <summary>Gets or sets a function that returns the address of this machine, for a client without connections.</summary>
+    internal Func<IPAddress>? GetOwnAddress { get; set; }
 
     /// <summary>Gets or sets a token that another program has got, for calls without a signed-in user. It is never renewed.</summary>
     internal string? Token { get; set; }

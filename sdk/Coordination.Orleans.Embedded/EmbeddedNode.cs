@@ -1,3 +1,4 @@
+using System.Net;
 using Coordination.Server;
 using Coordination.Server.Hosting;
 using Coordination.Silo.Partitions;
@@ -31,7 +32,7 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
         _options = options;
         _services = services;
         _loggers = loggers;
-        Client = _calls.CreateClient(loggers);
+        Client = _calls.CreateClient(loggers, GetOwnAddress);
     }
 
     /// <summary>
@@ -133,4 +134,8 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     [LoggerMessage(
         EventId = 51, Level = LogLevel.Critical, Message = "the store of this process cannot continue, so the application stops: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
+
+    private IPAddress GetOwnAddress() => IPAddress.TryParse(_options.Address?.DnsSafeHost, out var address)
+        ? address
+        : _services.GetRequiredService<ILocalSiloDetails>().SiloAddress.Endpoint.Address;
 }

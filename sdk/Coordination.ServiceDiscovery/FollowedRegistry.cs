@@ -46,7 +46,7 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
         lock (_lock)
         {
             service.Users--;
-            var isKept = !IsDomain(service) || service.State.Instances is { Count: > 0 };
+            var isKept = !service.IsDomain || service.State.Instances is { Count: > 0 };
             if (service.Users > 0 || (isKept && _services.Values.Count(static other => other.Users == 0) <= UnusedMax))
             {
                 return;
@@ -65,15 +65,15 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
     public async Task<ServiceState> GetStateAsync(FollowedService service, CancellationToken cancellationToken)
     {
         var state = service.State;
-        if (!state.IsAnswered && FindWait(IsDomain(service) ? DomainAnswerMax : AnswerMax) is { Ticks: > 0 } wait)
+        while (!state.IsAnswered && FindWait(service.IsDomain ? DomainAnswerMax : AnswerMax) is { Ticks: > 0 } wait)
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(state.Replaced.Token, cancellationToken);
-            await Task.Delay(wait, time, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Durations.TimerDue(wait), time, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
             state = service.State;
         }
 
-        return state.Instances is not null || IsDomain(service) ? state : throw Unknown(service.Name, state.Refusal);
+        return state.Instances is not null || service.IsDomain ? state : throw Unknown(service.Name, state.Refusal);
     }
 
     /// <summary>Returns a message if the registry has no usable instance of a service; otherwise null.</summary>
@@ -113,15 +113,13 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
         }
     }
 
-    private static bool IsDomain(FollowedService service) => service.Name.Contains('.', StringComparison.Ordinal);
-
     /// <summary>Returns the rest of a time that began with the oldest request that the registry has not answered.</summary>
     private TimeSpan FindWait(TimeSpan max)
     {
         lock (_lock)
         {
             var silence = _services.Values.Where(static service => !service.State.IsAnswered)
-                .Select(service => time.GetElapsedTime(service.Began)).DefaultIfEmpty().Max();
+                .Select(static service => service.Silence).DefaultIfEmpty().Max();
             return max - silence;
         }
     }

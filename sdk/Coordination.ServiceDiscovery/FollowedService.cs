@@ -1,3 +1,4 @@
+using System.Runtime;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.ServiceDiscovery;
@@ -14,32 +15,50 @@ internal sealed class FollowedService : IDisposable
     /// <summary>The time for which the last instances stay in use when no other is usable, for example during a restart.</summary>
     public static readonly TimeSpan InstancesKeep = TimeSpan.FromSeconds(15);
 
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DomainSearchInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>The longest time that is excused because the process was compiling.</summary>
+    private static readonly TimeSpan CompilationMax = TimeSpan.FromSeconds(15);
+
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly RegistryCopy _copy;
     private readonly TimeProvider _time;
+    private readonly Func<CancellationToken, Task<string?>> _findSpelling;
+    private readonly long _began;
+    private readonly TimeSpan _compiledBefore = JitInfo.GetCompilationTime();
 
     /// <summary>The instances that accepted no connection.</summary>
     private readonly HashSet<ServiceInstance> _failed = [];
     private IReadOnlyList<ServiceInstance> _instances = [];
     private int _updates;
+    private volatile string _spelling;
+    private volatile CancellationTokenSource? _following;
     private volatile ServiceState _state = ServiceState.Of(instances: null);
 
     public FollowedService(CoordinationNamespace store, string prefix, string name, ILogger logger, TimeProvider time)
     {
         _copy = new RegistryCopy(string.Empty, prefix, RegistryCopy.KeepDefault, time, logger);
         _time = time;
-        Name = name;
-        Began = time.GetTimestamp();
-        var follower = new RegistryFollower(_copy, store, time, logger) { Service = name };
+        Name = _spelling = name;
+        _began = time.GetTimestamp();
+        _findSpelling = token => ServiceSpelling.FindAsync(store, prefix, name, token);
         var selection = new RetryLoop($"update the endpoints of {name}", advice: "", logger, time);
-        _ = Task.Run(() => Task.WhenAll(follower.RunAsync(_stopping.Token), selection.RunAsync(SelectAsync, _stopping.Token)));
+        _ = Task.Run(() => Task.WhenAll(FollowAsync(store, logger), SearchAsync(), selection.RunAsync(SelectAsync, _stopping.Token)));
     }
 
     public string Name { get; }
 
-    /// <summary>Gets the time at which the instances were requested, on the clock of <see cref="TimeProvider.GetTimestamp"/>.</summary>
-    public long Began { get; }
+    /// <summary>Gets a value that indicates whether the name has a dot. It is then rarely a service.</summary>
+    public bool IsDomain => Name.Contains('.', StringComparison.Ordinal);
+
+    /// <summary>
+    /// Gets the time since the instances were requested. A cold process on a busy machine compiles for seconds before its first request
+    /// leaves. That says nothing about the registry, and does not count.
+    /// </summary>
+    public TimeSpan Silence =>
+        _time.GetElapsedTime(_began) - new TimeSpan(Math.Min((JitInfo.GetCompilationTime() - _compiledBefore).Ticks, CompilationMax.Ticks));
 
     public ServiceState State => _state;
 
@@ -70,6 +89,41 @@ internal sealed class FollowedService : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _stopping.Cancel();
 
+    private async Task FollowAsync(CoordinationNamespace store, ILogger logger)
+    {
+        while (!_stopping.IsCancellationRequested)
+        {
+            _following = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
+            var follower = new RegistryFollower(_copy, store, _time, logger) { Service = _spelling };
+            await follower.RunAsync(_following.Token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The watch does not see a service that registers later with other upper and lower case letters.</summary>
+    private async Task SearchAsync()
+    {
+        while (true)
+        {
+            await Task.Delay(IsDomain ? DomainSearchInterval : SearchInterval, _time, _stopping.Token).ConfigureAwait(false);
+            if (Users > 0 && _copy.Current is { IsLive: true, Services.IsEmpty: true })
+            {
+                await TryRespellAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task<bool> TryRespellAsync()
+    {
+        if (await _findSpelling(_stopping.Token).ConfigureAwait(false) is not { } found || found == _spelling)
+        {
+            return false;
+        }
+
+        _spelling = found;
+        await _following!.CancelAsync().ConfigureAwait(false);
+        return true;
+    }
+
     private async Task SelectAsync(CancellationToken cancellationToken)
     {
         await foreach (var (registry, changed, _, isReload) in _copy.UpdatesAsync(cancellationToken).ConfigureAwait(false))
@@ -81,6 +135,11 @@ internal sealed class FollowedService : IDisposable
             }
             else if (registry.IsLive && (isReload || changed.Count > 0))
             {
+                if (!_state.IsAnswered && registry.Services.IsEmpty && await TryRespellAsync().ConfigureAwait(false))
+                {
+                    continue;
+                }
+
                 Set([.. registry.Services.Values.SelectMany(static service => service.Values).Where(InstanceFilter.Usable.Matches)]);
             }
             else if (!registry.IsLive && registry.Failure is { } failure)

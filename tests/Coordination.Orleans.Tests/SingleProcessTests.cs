@@ -27,6 +27,9 @@ public sealed class SingleProcessTests
             var client = host.Services.GetRequiredService<CoordinationClient>();
             await client.KeyValues.PutAsync($"start {start}", "done", cancellationToken: Stores.Token);
             Assert.Equal(start, (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("start "), cancellationToken: Stores.Token)).Count);
+
+            // A web server on all addresses is registered with this one.
+            Assert.Equal(IPAddress.Loopback, await client.GetLocalAddressAsync(cancellationToken: Stores.Token));
             await host.StopAsync(Stores.Token);
         }
 

@@ -1,5 +1,7 @@
 using Coordination.Recipes;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -32,7 +34,16 @@ public static class ServiceRegistrationCollectionExtensions
                 provider.GetRequiredService<ILogger<RegistrationService>>(),
                 settings.ToOptions(provider.GetService<TimeProvider>()),
                 settings.DrainTime,
-                new WebServerInstance(provider, name).CompleteAsync));
+                new WebServerInstance(provider, name).CompleteAsync))
+            .PostConfigure<IServiceProvider>(static (settings, provider) =>
+            {
+                if (settings.DeregisterCriticalAfter is { } time)
+                {
+                    settings.DeregisterCriticalAfter = WrittenDurations.Correct(
+                        nameof(settings.DeregisterCriticalAfter), time, provider.GetService<IConfiguration>()?.AsEnumerable(),
+                        provider.GetService<ILoggerFactory>());
+                }
+            });
     }
 
     /// <summary>Adds a <see cref="RegistrationService"/> with settings from code.</summary>
@@ -53,6 +64,28 @@ public static class ServiceRegistrationCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(configure);
         return services.AddServiceRegistration(name).Configure(configure);
+    }
+
+    /// <summary>
+    /// Publishes the result of the host's health checks (<c>AddHealthChecks</c>) as the health of the instance. An unhealthy instance gets
+    /// no requests, and a degraded one has a warning.
+    /// </summary>
+    /// <param name="registration">The result of <c>AddServiceRegistration</c>.</param>
+    /// <param name="predicate">
+    /// Selects the checks; null for all but the one named <c>coordination</c>, because an instance can serve while the store is away.
+    /// </param>
+    /// <param name="interval">The time between two runs; null for 5 seconds.</param>
+    /// <example><code>
+    /// builder.Services.AddServiceRegistration("orders").WithHealthChecks();
+    /// </code></example>
+    public static OptionsBuilder<ServiceRegistrationSettings> WithHealthChecks(
+        this OptionsBuilder<ServiceRegistrationSettings> registration, Func<HealthCheckRegistration, bool>? predicate = null,
+        TimeSpan? interval = null)
+    {
+        ArgumentNullException.ThrowIfNull(registration);
+        registration.Services.AddHealthChecks();
+        return registration.Configure<HealthCheckService>((settings, checks) =>
+            settings.Checks.Add(new HostHealthCheck(checks, predicate) { Interval = interval ?? HostHealthCheck.IntervalDefault }));
     }
 
     /// <summary>

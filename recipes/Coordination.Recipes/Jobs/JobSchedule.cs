@@ -1,4 +1,3 @@
-using System.Globalization;
 using Cronos;
 
 namespace Coordination.Recipes;
@@ -34,7 +33,7 @@ internal sealed class JobSchedule
                 + "the package tzdata.");
         }
 
-        if (FindInterval(text) is { } interval)
+        if (WrittenDurations.Find(text) is { } interval)
         {
             return interval >= IntervalMin && interval <= IntervalMax && interval.Ticks % TimeSpan.TicksPerSecond == 0
                 ? (new JobSchedule(null, interval, found), null)
@@ -88,21 +87,6 @@ internal sealed class JobSchedule
         {
             yield return TimeZoneInfo.ConvertTime(time, _zone);
         }
-    }
-
-    /// <summary>Reads an interval. <see cref="TimeSpan"/> alone would read the hours of <c>24:00:00</c> as days.</summary>
-    private static TimeSpan? FindInterval(string text)
-    {
-        var parts = text.Split(':');
-        var days = 0;
-        if (parts is [var first, var minutes, var seconds] && ushort.TryParse(first, CultureInfo.InvariantCulture, out var hours))
-        {
-            (days, text) = (hours / 24, $"{hours % 24}:{minutes}:{seconds}");
-        }
-
-        return parts.Length > 1 && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var rest)
-            ? TimeSpan.FromDays(days) + rest
-            : null;
     }
 
     /// <summary>All processes count intervals from the same moment, so they agree on the times.</summary>

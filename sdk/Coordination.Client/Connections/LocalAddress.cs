@@ -14,7 +14,7 @@ internal static class LocalAddress
     {
         if (connections.Options.CallInvokers is not null)
         {
-            throw new InvalidOperationException(
+            return connections.Options.GetOwnAddress?.Invoke() ?? throw new InvalidOperationException(
                 "The client calls a server in its own process, so it does not know how others reach this machine: set the address.");
         }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Text.Json.Nodes;
 using Coordination.Client.Tests.Servers;
 using Coordination.Recipes;
 using Microsoft.AspNetCore.Builder;
@@ -7,6 +8,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -36,6 +38,51 @@ public sealed class WebServerRegistrationTests(SharedServers servers)
 
         Assert.Equal("127.0.0.1", instance.Address);
         Assert.Empty(instance.Metadata);
+    }
+
+    [Fact]
+    public async Task The_health_checks_of_the_host_reach_the_registry_except_that_of_the_store()
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        var builder = BuilderWith(client);
+        var database = HealthCheckResult.Unhealthy("password=secret");
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Services.AddHealthChecks().AddCheck("database", () => database)
+            .AddCheck("coordination", static () => HealthCheckResult.Unhealthy());
+        builder.Services.AddServiceRegistration("orders", Quickly).WithHealthChecks(interval: TimeSpan.FromMilliseconds(20));
+        await using var application = builder.Build();
+        await application.StartAsync(Cancelled);
+
+        await ExpectAsync("critical unhealthy: database");
+        database = HealthCheckResult.Degraded();
+        await ExpectAsync("warning degraded: database");
+        database = HealthCheckResult.Healthy();
+        await ExpectAsync("passing ");
+        await application.StopAsync(Cancelled);
+
+        Task ExpectAsync(string expected) => Eventually.Equal(expected, async () =>
+            (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("services/"), cancellationToken: Cancelled)).KeyValues is [var key]
+            && JsonNode.Parse(key.Value.ToString()) is { } json
+                ? $"{json["status"]} {json["note"]}"
+                : null);
+    }
+
+    [Theory]
+    [InlineData("24:00:00", 24)]
+    [InlineData("1.00:00:00", 24)]
+    [InlineData("24.00:00:00", 24 * 24)]
+    [InlineData("2", 48)]
+    public async Task Hours_in_the_configuration_are_hours(string text, int hours)
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        var builder = BuilderWith(client);
+        builder.Configuration["Instance:DeregisterCriticalAfter"] = text;
+        builder.Services.AddServiceRegistration("orders").BindConfiguration("Instance");
+        await using var application = builder.Build();
+
+        var settings = application.Services.GetRequiredService<IOptionsMonitor<ServiceRegistrationSettings>>().Get("orders");
+
+        Assert.Equal(TimeSpan.FromHours(hours), settings.DeregisterCriticalAfter);
     }
 
     [Fact]

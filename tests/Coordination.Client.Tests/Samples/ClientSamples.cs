@@ -1,5 +1,6 @@
 using Coordination.Recipes;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
 namespace Coordination.Client.Tests.Samples;
@@ -21,7 +22,7 @@ public static class ClientSamples
     {
         // sample
         builder.Services.AddCoordination(builder.Configuration.GetSection("Coordination"));
-        builder.Services.AddHealthChecks().AddCoordination(tags: "ready");
+        builder.Services.AddHealthChecks().AddCoordination(failureStatus: HealthStatus.Degraded, tags: "ready");
 
         // end
     }
@@ -40,7 +41,7 @@ public static class ClientSamples
     public static void HostRegistration(IHostApplicationBuilder builder)
     {
         // sample
-        builder.Services.AddServiceRegistration("orders");
+        builder.Services.AddServiceRegistration("orders").WithHealthChecks();
         builder.Services.AddServiceRegistration("orders-admin").BindConfiguration("Registrations:Admin");
 
         // end

@@ -30,6 +30,22 @@ public sealed class InstanceSelectionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_service_is_found_in_any_case_of_its_letters()
+    {
+        foreach (var (name, port) in (IEnumerable<(string, int)>)[("Orders", 1), ("Orders.Api", 2), ("Orders-old", 3), ("oRGANS", 4)])
+        {
+            await _store.Client.KeyValues.PutAsync($"services/{name}/a", $$"""{"address":"127.0.0.1","port":{{port}}}""", null, Token);
+        }
+
+        Assert.Equal(["127.0.0.1:1"], await _application.Resolve("http://Orders"));
+        await Eventually.Holds(async () => await _application.Resolve("http://Orders.Api") is ["127.0.0.1:2"]);
+
+        Assert.Equal(["Unspecified/late:80"], await _application.Resolve("http://Late"));
+        await _store.Client.KeyValues.PutAsync("services/Late/a", """{"address":"127.0.0.1","port":5}""", null, Token);
+        await Eventually.Holds(async () => await _application.Resolve("http://Late") is ["127.0.0.1:5"]);
+    }
+
+    [Fact]
     public async Task Instances_get_requests_by_their_weight()
     {
         await Register("a", 5001, weight: 0);

@@ -1,6 +1,8 @@
 using Coordination.Configuration;
+using Coordination.DataProtection;
 using Coordination.Integrations.Tests.Discovery;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coordination.Integrations.Tests.Losses;
 
@@ -93,6 +95,26 @@ public sealed class LostDataTests : IAsyncLifetime
 
         var found = await Eventually.Returns(() => application.Resolve("http://orders"), static all => all.Contains("127.0.0.1:5002"));
         Assert.Equal(["127.0.0.1:5001", "127.0.0.1:5002"], found);
+    }
+
+    [Fact]
+    public async Task The_key_ring_is_written_again_without_the_keys_that_were_deleted()
+    {
+        await _store.Start("data");
+        await _writer.KeyValues.PutAsync("data-protection/deleted", "<key/>", cancellationToken: Token);
+        await _writer.KeyValues.PutAsync("data-protection/kept", "<key/>", cancellationToken: Token);
+        using var keeper = new KeyRingKeeper(_client.Root, "data-protection/", NullLogger<KeyRingKeeper>.Instance);
+        await keeper.StartAsync(Token);
+        await Eventually.Holds(() => keeper.Known.Count == 2);
+        await _writer.KeyValues.DeleteAsync("data-protection/deleted", cancellationToken: Token);
+        await Eventually.Holds(() => keeper.Known.Count == 1);
+
+        await _store.Stop();
+        await _store.Start("empty");
+
+        await Eventually.Holds(async () => (await _writer.KeyValues.GetRangeAsync(KeyRange.All, cancellationToken: Token)).KeyValues
+            is [var key] && key.Key == "data-protection/kept" && key.Value == "<key/>");
+        await keeper.StopAsync(Token);
     }
 
     [Fact]

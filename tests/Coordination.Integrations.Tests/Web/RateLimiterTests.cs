@@ -1,5 +1,8 @@
 using System.Threading.RateLimiting;
 using Coordination.AspNetCore;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using static Coordination.Integrations.Tests.Web.WebInstance;
@@ -29,6 +32,37 @@ public sealed class RateLimiterTests(Store store)
 
         var keys = await store.Client.KeyValues.GetRangeAsync(KeyRange.Prefix($"{_space}rate-limits/api/"), cancellationToken: Token);
         Assert.Equal(4, keys.KeyValues.Count(static key => key.Lease != LeaseId.None));
+    }
+
+    [Fact]
+    public async Task A_global_limiter_counts_each_request_once()
+    {
+        using var global = PartitionedRateLimiter.Create<HttpContext, int>(static _ => RateLimitPartition.GetFixedWindowLimiter(
+            0, static _ => new FixedWindowRateLimiterOptions { PermitLimit = 4, Window = Hour }));
+        await using var instance = await Start(
+            store.Endpoint, _space, services => services.AddRateLimiter(options => options.GlobalLimiter = global));
+        List<bool> results = [];
+
+        foreach (var path in (string[])["/limited", "/page/a", "/limited", "/limited", "/limited", "/page/a"])
+        {
+            using var response = await instance.Http.GetAsync(path, Token);
+            results.Add(response.IsSuccessStatusCode);
+        }
+
+        Assert.Equal([true, true, true, true, false, false], results);
+    }
+
+    [Fact]
+    public async Task A_window_of_24_hours_in_the_configuration_is_a_day()
+    {
+        await using var instance = await Start(store.Endpoint, _space, static services =>
+        {
+            services.AddSingleton<IConfiguration>(
+                new ConfigurationBuilder().AddInMemoryCollection([new("Api:Window", "24:00:00")]).Build());
+            services.AddOptions<CoordinationRateLimiterOptions>("api").BindConfiguration("Api");
+        });
+
+        Assert.Equal(24 * Hour, instance.Services.GetRequiredService<IOptionsMonitor<CoordinationRateLimiterOptions>>().Get("api").Window);
     }
 
     [Fact]

@@ -1,4 +1,4 @@
-namespace Coordination.Recipes;
+namespace Coordination.Client;
 
 /// <summary>The changes of the keys with a prefix.</summary>
 /// <param name="Keys">All keys after the changes.</param>

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 
-namespace Coordination.Recipes;
+namespace Coordination.Client;
 
 /// <summary>
 /// Follows the keys with a prefix: returns the existing keys, then the changes of each revision. Waits while no server can be reached, also

@@ -1,0 +1,28 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using HostStatus = Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
+
+namespace Coordination.Recipes;
+
+/// <summary>Runs the health checks of a .NET host for its registration.</summary>
+internal sealed class HostHealthCheck(HealthCheckService checks, Func<HealthCheckRegistration, bool>? predicate) : HealthCheck
+{
+    public static readonly TimeSpan IntervalDefault = TimeSpan.FromSeconds(5);
+
+    /// <summary>The default name of the check of the store.</summary>
+    private const string Store = "coordination";
+
+    /// <summary>The note has only the names of the checks. Their descriptions can reveal secrets, and each new one is a write.</summary>
+    public override async Task<HealthReport> CheckAsync(CancellationToken cancellationToken)
+    {
+        // A check that ignores the token must not keep the last result in force.
+        var report = await checks.CheckHealthAsync(predicate ?? (static check => check.Name != Store), cancellationToken)
+            .WaitAsync(cancellationToken).ConfigureAwait(false);
+        var names = string.Join(", ", report.Entries.Where(entry => entry.Value.Status == report.Status).Select(static entry => entry.Key));
+        return report.Status switch
+        {
+            HostStatus.Healthy => new HealthReport(InstanceHealth.Passing),
+            HostStatus.Degraded => new HealthReport(InstanceHealth.Warning, $"degraded: {names}"),
+            _ => new HealthReport(InstanceHealth.Critical, $"unhealthy: {names}"),
+        };
+    }
+}
