@@ -15,13 +15,17 @@ internal static partial class ExampleProgram
     public static Task<ProgramRun> RunWith(string variable, string name, params string[] arguments) =>
         ProgramRun.Of("env", [variable, Find(name), .. arguments], RunMax, TestContext.Current.CancellationToken);
 
-    /// <summary>Runs an example twice in a row. Both times it has to end well and to print exactly this, with N for what varies.</summary>
-    public static async Task ExpectTwice(string name, string endpoint, string output)
+    /// <summary>Runs an example before and after a restart of its server. It has to print exactly this, with N for what varies.</summary>
+    public static async Task ExpectTwice(string name, ServerKind kind, string output) => Assert.All(
+        await RunThroughRestart(name, kind), printed => Assert.Equal(output, Varying().Replace(printed, "$1 N")));
+
+    /// <summary>Runs an example, kills and restarts its server, and runs it again on the data that it has left.</summary>
+    public static async Task<string[]> RunThroughRestart(string name, ServerKind kind)
     {
-        for (var round = 1; round <= 2; round++)
-        {
-            Assert.Equal(output, Varying().Replace(await RunWell(name, endpoint), "$1 N"));
-        }
+        await using var server = await ServerCluster.Start(kind, size: 1, TestContext.Current.CancellationToken);
+        var first = await RunWell(name, server.Url);
+        await server.KillAndRestartAll(TestContext.Current.CancellationToken);
+        return [first, await RunWell(name, server.Url)];
     }
 
     /// <summary>Runs an example, which has to end well; what it printed.</summary>

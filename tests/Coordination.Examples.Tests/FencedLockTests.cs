@@ -1,13 +1,13 @@
 namespace Coordination.Examples.Tests;
 
-public sealed class FencedLockTests(SharedServers servers)
+public sealed class FencedLockTests
 {
     [Theory]
     [InlineData(ServerKind.Etcd)]
     [InlineData(ServerKind.Coordinator)]
     public Task The_file_rejects_a_holder_that_was_paused_too_long(ServerKind kind) => ExampleProgram.ExpectTwice(
         "FencedLock",
-        servers[kind].Url,
+        kind,
         """
         Ann acquired the lock with token N; IsLost is False.
         Ann is paused before she writes.

@@ -3,16 +3,16 @@ using System.Text.RegularExpressions;
 
 namespace Coordination.Examples.Tests;
 
-public sealed partial class LeaderElectionTests(SharedServers servers)
+public sealed partial class LeaderElectionTests
 {
     [Theory]
     [InlineData(ServerKind.Etcd)]
     [InlineData(ServerKind.Coordinator)]
     public async Task Another_process_takes_over_from_a_leader_that_is_killed(ServerKind kind)
     {
-        for (var round = 1; round <= 2; round++)
+        foreach (var output in await ExampleProgram.RunThroughRestart("LeaderElection", kind))
         {
-            var lines = (await ExampleProgram.RunWell("LeaderElection", servers[kind].Url)).Split('\n');
+            var lines = output.Split('\n');
 
             // Any of the three can be the first leader.
             Assert.Equal(6, lines.Length);

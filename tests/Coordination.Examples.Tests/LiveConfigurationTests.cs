@@ -1,13 +1,13 @@
 namespace Coordination.Examples.Tests;
 
-public sealed class LiveConfigurationTests(SharedServers servers)
+public sealed class LiveConfigurationTests
 {
     [Theory]
     [InlineData(ServerKind.Etcd)]
     [InlineData(ServerKind.Coordinator)]
     public Task A_version_with_a_mistake_is_rolled_back_in_all_instances_at_once(ServerKind kind) => ExampleProgram.ExpectTwice(
         "LiveConfiguration",
-        servers[kind].Url,
+        kind,
         """
         Published version 1.
           shop-1 uses version 1: Settings { Title = winter sale, TimeoutSeconds = 30 }

@@ -1,13 +1,13 @@
 namespace Coordination.Examples.Tests;
 
-public sealed class ServiceDiscoveryTests(SharedServers servers)
+public sealed class ServiceDiscoveryTests
 {
     [Theory]
     [InlineData(ServerKind.Etcd)]
     [InlineData(ServerKind.Coordinator)]
     public Task A_caller_follows_instances_that_register_become_critical_drain_and_stop(ServerKind kind) => ExampleProgram.ExpectTwice(
         "ServiceDiscovery",
-        servers[kind].Url,
+        kind,
         """
           caller: no instances
         orders-1 registers in zone north.

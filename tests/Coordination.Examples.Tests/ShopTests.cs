@@ -59,10 +59,19 @@ public sealed class ShopTests
         Assert.False(File.Exists(Path.Combine(Projects.Shop_AppHost.ProjectPath, "coordination-proxy.state")));
         Assert.Equal((2, 1, 1), (Count("Registered shipping/"), Count("Leading elections/backlog-report"), Count("Shipped order ")));
 
+        // New processes read what the old ones have stored.
+        await CommandServicesAsync(KnownResourceCommands.StopCommand);
+        await CommandServicesAsync(KnownResourceCommands.StartCommand);
+        using var kept = await RepeatAsync(() => shop.GetAsync(accepted.Headers.Location, limit.Token));
+        Assert.Equal(await parcel.Content.ReadAsStringAsync(limit.Token), await kept.Content.ReadAsStringAsync(limit.Token));
+
         // If everything stopped at once, the services would wait for the coordinator to remove their registrations.
-        var stopped = await Task.WhenAll(builder.Resources.OfType<ProjectResource>().Select(
-            service => application.ResourceCommands.ExecuteCommandAsync(service, KnownResourceCommands.StopCommand, limit.Token)));
-        Assert.All(stopped, static result => Assert.True(result.Success));
+        await CommandServicesAsync(KnownResourceCommands.StopCommand);
+
+        async Task CommandServicesAsync(string command) => Assert.All(
+            await Task.WhenAll(builder.Resources.OfType<ProjectResource>().Select(
+                service => application.ResourceCommands.ExecuteCommandAsync(service, command, limit.Token))),
+            static result => Assert.True(result.Success));
 
         int Count(string text) => log.Count(line => line.Contains(text, StringComparison.Ordinal));
 

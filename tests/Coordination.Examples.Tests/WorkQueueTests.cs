@@ -1,13 +1,13 @@
 namespace Coordination.Examples.Tests;
 
-public sealed class WorkQueueTests(SharedServers servers)
+public sealed class WorkQueueTests
 {
     [Theory]
     [InlineData(ServerKind.Etcd)]
     [InlineData(ServerKind.Coordinator)]
     public Task The_message_of_a_worker_that_crashed_is_delivered_again(ServerKind kind) => ExampleProgram.ExpectTwice(
         "WorkQueue",
-        servers[kind].Url,
+        kind,
         """
         Message 1 is sunrise.
         Message 2 is noon.

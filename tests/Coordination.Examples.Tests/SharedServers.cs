@@ -1,4 +1,0 @@
-namespace Coordination.Examples.Tests;
-
-/// <summary>The servers that every example has to work with.</summary>
-public sealed class SharedServers : ServersOfEachKind;
