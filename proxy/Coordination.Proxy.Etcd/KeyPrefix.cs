@@ -20,6 +20,7 @@ internal sealed class KeyPrefix(string prefix)
     public (Func<byte[], byte[]> Request, Func<byte[], byte[]> Response)? Find(string path) => path switch
     {
         "/etcdserverpb.KV/Range" => (In(RangeRequest.Parser, Add), Out(RangeResponse.Parser, Remove)),
+        "/etcdserverpb.KV/RangeStream" => (In(RangeRequest.Parser, Add), Out(RangeStreamResponse.Parser, Remove)),
         "/etcdserverpb.KV/Put" => (In(PutRequest.Parser, Add), Out(PutResponse.Parser, Remove)),
         "/etcdserverpb.KV/DeleteRange" => (In(DeleteRangeRequest.Parser, Add), Out(DeleteRangeResponse.Parser, Remove)),
         "/etcdserverpb.KV/Txn" => (In(TxnRequest.Parser, Add), Out(TxnResponse.Parser, Remove)),
@@ -110,6 +111,8 @@ internal sealed class KeyPrefix(string prefix)
     }
 
     private void Remove(RangeResponse response) => Remove(response.Kvs);
+
+    private void Remove(RangeStreamResponse response) => Remove(response.RangeResponse);
 
     private void Remove(PutResponse response) => Remove(response.PrevKv);
 

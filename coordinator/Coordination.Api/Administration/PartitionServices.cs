@@ -12,6 +12,7 @@ internal static class PartitionServices
     public static void AddMemberCalls(this IServiceCollection services)
     {
         services.AddSingleton<KeyValueService>();
+        services.AddSingleton<RangeStreamService>();
         services.AddSingleton<RecentRequests>();
         services.AddSingleton<MemberConflicts>();
         services.AddSingleton<PartitionCheck>();

@@ -18,8 +18,8 @@ internal static class AuditedMethods
     /// <summary>Their methods that change nothing worth an entry. Methods that are added later get entries.</summary>
     private static readonly FrozenSet<string> Others = new[]
     {
-        "Range", "LeaseGrant", "LeaseKeepAlive", "LeaseTimeToLive", "LeaseLeases", "MemberList", "Status", "Hash", "HashKV", "AuthStatus",
-        "UserGet", "UserList", "RoleGet", "RoleList", "ListPartitions", "CheckPartition", "GetSelfCompaction",
+        "Range", "RangeStream", "LeaseGrant", "LeaseKeepAlive", "LeaseTimeToLive", "LeaseLeases", "MemberList", "Status", "Hash", "HashKV",
+        "AuthStatus", "UserGet", "UserList", "RoleGet", "RoleList", "ListPartitions", "CheckPartition", "GetSelfCompaction",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>The fields that say what a request is about. Only these are logged, so passwords and values never are.</summary>

@@ -1,4 +1,5 @@
 using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Connections;
 using Coordination.Ctl.Printing;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
@@ -27,6 +28,7 @@ internal static class GetCommand
             Flag.Switch("print-value-only", "Only write values when using the \"simple\" output format"),
             Flag.Number("rev", "Specify the kv revision"),
             Flag.Text("sort-by", "Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION"),
+            Flag.Switch("stream", "Receive the keys in several messages"),
         ],
     };
 
@@ -83,9 +85,29 @@ internal static class GetCommand
             throw CommandException.BadArguments("--count-only is only for `--write-out=fields` and `--write-out=json`");
         }
 
-        var response = await invocation.Connection.CallAsync((server, call) => server.KeyValues.RangeAsync(request, call));
+        var response = invocation.Parsed.Is("stream")
+            ? await StreamAsync(invocation.Connection, request)
+            : await invocation.Connection.CallAsync((server, call) => server.KeyValues.RangeAsync(request, call));
         invocation.Output.Write(KeyReplies.Of(response, invocation.Output.IsHex, isValueOnly));
         return ExitCode.Success;
+    }
+
+    private static async Task<RangeResponse> StreamAsync(Connection connection, RangeRequest request)
+    {
+        using var limit = new CancellationTokenSource(connection.Timeout);
+        return await connection.OpenAsync(
+            async (server, headers) =>
+            {
+                var whole = new RangeResponse();
+                using var stream = server.KeyValues.RangeStream(request, headers, cancellationToken: limit.Token);
+                while (await stream.ResponseStream.MoveNext(limit.Token))
+                {
+                    whole.MergeFrom(stream.ResponseStream.Current.RangeResponse);
+                }
+
+                return whole;
+            },
+            limit.Token);
     }
 
     /// <summary>Reads the smallest and largest revision. Without a limit, they are 0.</summary>

@@ -34,7 +34,8 @@ internal static class MergedRange
         return merged;
     }
 
-    private static RangeRequest PartOf(RangeRequest request, KeyRange range)
+    /// <summary>Returns a copy of a request for a part of its range.</summary>
+    public static RangeRequest PartOf(RangeRequest request, KeyRange range)
     {
         var part = request.Clone();
         part.Key = ByteString.CopyFrom(range.Start is [] ? [0] : range.Start);

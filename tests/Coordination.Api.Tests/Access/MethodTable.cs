@@ -41,6 +41,7 @@ internal static class MethodTable
     private static IEnumerable<MethodRow> Etcd() =>
     [
         Row(KV.Descriptor, "Range", new RangeRequest { Key = Key }),
+        Row(KV.Descriptor, "RangeStream", new RangeRequest { Key = Key }),
         Row(KV.Descriptor, "Put", new PutRequest { Key = Key }),
         Row(KV.Descriptor, "DeleteRange", new DeleteRangeRequest { Key = Key }),
         Row(KV.Descriptor, "Txn", new TxnRequest { Success = { new RequestOp { RequestPut = new PutRequest { Key = Key } } } }),
