@@ -7,8 +7,8 @@ namespace Coordination.Metrics;
 internal sealed class MetricFamily
 {
     /// <summary>
-    /// The maximum number of series. When it is reached, series without a measurement for <see cref="IdleMax"/> are removed, for example
-    /// those of a service that was deleted. If there are none, further sets of labels are dropped.
+    /// The maximum number of series. When it is reached, series without a measurement for <see cref="IdleMax"/> are removed. If there
+    /// are none, further sets of labels are dropped.
     /// </summary>
     public const int SeriesMax = 20_000;
 
@@ -45,7 +45,7 @@ internal sealed class MetricFamily
         if (_kind == MetricKind.Histogram && !isForeign)
         {
             // Until the first measurement, a histogram without labels is exported with zeros, as other Prometheus clients do.
-            _series[string.Empty] = new MetricSeries(_bounds);
+            _series[string.Empty] = new MetricSeries(_bounds, []);
         }
     }
 
@@ -68,6 +68,24 @@ internal sealed class MetricFamily
         if (IsAbsolute)
         {
             _series.Clear();
+        }
+    }
+
+    /// <summary>
+    /// Removes series. If a counter is used again, it restarts at zero, as after a restart of the process. Gauges are removed only if they
+    /// are zero, since their next measurement can be a change.
+    /// </summary>
+    public void Remove(Func<MetricSeries, bool> hasEnded)
+    {
+        var hasRemoved = false;
+        foreach ((var labels, var series) in _series)
+        {
+            hasRemoved |= hasEnded(series) && (_kind != MetricKind.Gauge || series.Value == 0) && _series.TryRemove(labels, out _);
+        }
+
+        if (hasRemoved)
+        {
+            _known.Clear();
         }
     }
 
@@ -103,7 +121,7 @@ internal sealed class MetricFamily
                 return null;
             }
 
-            series = _series.GetOrAdd(labels, static (_, bounds) => new MetricSeries(bounds), _bounds);
+            series = _series.GetOrAdd(labels, new MetricSeries(_bounds, tags.ToArray()));
             if (_kind == MetricKind.Histogram && labels.Length > 0)
             {
                 // An instrument has labels in all measurements or in none.
@@ -127,10 +145,6 @@ internal sealed class MetricFamily
         return series;
     }
 
-    /// <summary>
-    /// Removes idle series. If a counter is used again, it restarts at zero, as after a restart of the process. Gauges are removed only if
-    /// they are zero, since their next measurement can be a change.
-    /// </summary>
     private bool TryMakeRoom()
     {
         var before = Interlocked.Read(ref _sweptAt);
@@ -140,15 +154,7 @@ internal sealed class MetricFamily
             return false;
         }
 
-        foreach ((var labels, var series) in _series)
-        {
-            if (_time.GetElapsedTime(series.RecordedAt) >= IdleMax && (_kind != MetricKind.Gauge || series.Value == 0))
-            {
-                _series.TryRemove(labels, out _);
-            }
-        }
-
-        _known.Clear();
+        Remove(series => _time.GetElapsedTime(series.RecordedAt) >= IdleMax);
         return _series.Count < SeriesMax;
     }
 

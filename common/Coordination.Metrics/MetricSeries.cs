@@ -1,13 +1,15 @@
 namespace Coordination.Metrics;
 
 /// <summary>The value of an instrument for one set of labels. Thread-safe.</summary>
-internal sealed class MetricSeries(double[] bounds)
+internal sealed class MetricSeries(double[] bounds, KeyValuePair<string, object?>[] tags)
 {
     private readonly Lock _gate = new();
     private readonly long[] _buckets = new long[bounds.Length];
     private double _value;
     private long _count;
     private long _recordedAt;
+
+    public IReadOnlyList<KeyValuePair<string, object?>> Tags => tags;
 
     /// <summary>Gets the timestamp of the last measurement.</summary>
     public long RecordedAt => Volatile.Read(ref _recordedAt);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 
 namespace Coordination.Metrics;
@@ -14,6 +15,7 @@ internal sealed class PrometheusExporter : IDisposable
     private readonly Lock _exporting = new();
     private readonly Lock _gate = new();
     private readonly List<MetricFamily> _families = [];
+    private readonly ConcurrentDictionary<string, Func<string, bool>> _names = new(StringComparer.Ordinal);
 
     /// <summary>
     /// Starts to listen to the instruments of a node, whose meters <paramref name="meters"/> created, and to those of the process.
@@ -33,6 +35,9 @@ internal sealed class PrometheusExporter : IDisposable
         _listener.Start();
     }
 
+    /// <summary>Lets series end with what their label names, such as a service. Each export checks that.</summary>
+    public void KeepOnly(string label, Func<string, bool> exists) => _names[label] = exists;
+
     /// <summary>Returns all current values.</summary>
     public string Export()
     {
@@ -43,6 +48,7 @@ internal sealed class PrometheusExporter : IDisposable
             foreach (var family in families)
             {
                 family.BeginObservation();
+                family.Remove(HasEnded);
             }
 
             _listener.RecordObservableInstruments();
@@ -61,6 +67,9 @@ internal sealed class PrometheusExporter : IDisposable
 
     private static void Record(object? state, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
         ((MetricFamily?)state)?.Record(value, tags);
+
+    private bool HasEnded(MetricSeries series) =>
+        series.Tags.Any(tag => _names.TryGetValue(tag.Key, out var exists) && tag.Value is string name && !exists(name));
 
     private MetricFamily[] Families()
     {

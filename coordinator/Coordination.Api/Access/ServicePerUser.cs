@@ -1,6 +1,7 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Coordination.Api.Local;
+using Coordination.Client;
 using Coordination.Partitioning.Access;
 
 namespace Coordination.Api.Access;
@@ -13,11 +14,11 @@ internal sealed class ServicePerUser<[DynamicallyAccessedMembers(DynamicallyAcce
     IServiceProvider provider, TService anonymous, LocalClients clients)
     where TService : class
 {
-    private readonly ConcurrentDictionary<string, TService> _services = new(StringComparer.Ordinal);
+    private readonly ConditionalWeakTable<CoordinationClient, TService> _services = [];
 
     /// <summary>Returns the service for a caller.</summary>
     /// <exception cref="Grpc.Core.RpcException">The caller must sign in.</exception>
     public TService For(Caller caller) => caller.Identify() is { User: var user }
-        ? _services.GetOrAdd(user, name => ActivatorUtilities.CreateInstance<TService>(provider, clients.Get(name)))
+        ? _services.GetOrAdd(clients.Get(user), client => ActivatorUtilities.CreateInstance<TService>(provider, client))
         : anonymous;
 }

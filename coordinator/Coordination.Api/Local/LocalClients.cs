@@ -18,7 +18,21 @@ internal sealed class LocalClients(LocalMethods methods, WatchService watches, L
     public CoordinationClient Anonymous { get => field ??= Create(new Caller(access, null)); }
 
     /// <summary>Returns the client of an identified user.</summary>
-    public CoordinationClient Get(string user) => _clients.GetOrAdd(user, name => Create(new Caller(access, name)));
+    public CoordinationClient Get(string user)
+    {
+        if (_clients.TryGetValue(user, out var known))
+        {
+            return known;
+        }
+
+        // Sites that create a user for each job would otherwise keep a client for each.
+        foreach (var deleted in _clients.Keys.Where(name => access.Rules.FindUser(name) is null))
+        {
+            _clients.TryRemove(deleted, out _);
+        }
+
+        return _clients.GetOrAdd(user, name => Create(new Caller(access, name)));
+    }
 
     /// <summary>Returns what carries the calls of a client that the caller creates.</summary>
     public LocalCalls CreateCalls(string user) => new(methods, watches, leaders, new Caller(access, user), audit);

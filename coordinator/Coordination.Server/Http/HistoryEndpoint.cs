@@ -37,6 +37,7 @@ internal sealed class HistoryEndpoint(
 
     private void WriteState(Utf8JsonWriter json)
     {
+        json.WriteString("version", ProductVersion.Release);
         json.WriteNumber("keys", store.Partitions.Sum(static replica => replica.View.KeyCount));
         json.WriteNumber("watches", store.Partitions.Sum(static replica => replica.Watches.WatcherCount));
         json.WriteNumber("memory_bytes", Environment.WorkingSet);

@@ -74,6 +74,7 @@ internal sealed class NodeMetrics
 
     private void ObserveIdentity(PartitionHost store, ClusterMembers members, NodeOptions options)
     {
+        Label("coordination_version", "Which release of the coordinator is running: 1 for it.", "version", () => ProductVersion.Release);
         Label("etcd_server_version", "Which version is running: 1 for it.", "server_version", static () => EtcdVersion.Server);
         Label(
             "etcd_cluster_version", "Which version all members support: 1 for it.", "cluster_version",

@@ -17,7 +17,7 @@ internal sealed class PeerMetrics
     private readonly PeerNetwork _network;
 
     /// <summary>Starts to measure.</summary>
-    public PeerMetrics(IMeterFactory meters, ReplicaNetwork replicas, NodeIdentity identity)
+    public PeerMetrics(IMeterFactory meters, ReplicaNetwork replicas, NodeIdentity identity, PrometheusExporter exporter)
     {
         _meter = meters.Create(NodeMetrics.MeterName);
         _network = replicas.Network;
@@ -47,6 +47,7 @@ internal sealed class PeerMetrics
             new InstrumentAdvice<double> { HistogramBucketBoundaries = RoundTripBuckets });
         _network.RoundTripMeasured = (peer, duration) => roundTrips.Record(duration.TotalSeconds, new KeyValuePair<string, object?>(
             "To", peer.ToString()));
+        exporter.KeepOnly("To", member => _network.GetStatus().Any(peer => peer.Peer.ToString() == member));
     }
 
     private void Counter(string name, string help, string label, Func<LinkStatus, long> read) => _meter.CreateObservableCounter(
