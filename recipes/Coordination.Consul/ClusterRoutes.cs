@@ -43,7 +43,7 @@ internal sealed class ClusterRoutes(ConsulOptions options)
             },
             ["Member"] = Member(options.NodeName, await options.GetAddress(request.Aborted), request.Http.Connection.LocalPort, "node"),
             ["Stats"] = new JsonObject(),
-            ["Meta"] = new JsonObject(),
+            ["Meta"] = Json.Map(options.NodeMeta),
         });
     }
 

@@ -1,5 +1,5 @@
+using System.Collections.ObjectModel;
 using System.Net;
-using Coordination.Discovery;
 
 namespace Coordination.Consul;
 
@@ -23,6 +23,14 @@ internal sealed record ConsulOptions
     public Func<bool> HasLeader { get; init; } = static () => true;
 
     public string NodeName { get; init; } = Environment.MachineName;
+
+    public IReadOnlyDictionary<string, string> NodeMeta { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>Gets a value that indicates whether the agent is an instance of the service <c>consul</c>.</summary>
+    public bool IsMember { get; init; }
+
+    /// <summary>Gets a value that indicates whether the agent runs the checks of loopback addresses for its machine.</summary>
+    public bool ChecksLoopback { get; init; } = true;
 
     /// <summary>Gets the name of this machine. All of its agents share the ids of its services.</summary>
     public string Machine { get; init; } = Dns.GetHostName();

@@ -1,5 +1,4 @@
 using System.Net;
-using Coordination.Discovery;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -26,6 +25,8 @@ internal sealed partial class ConsulServer(ConsulOptions options, ILoggerFactory
     /// <summary>Gets the addresses with the actual ports.</summary>
     public IReadOnlyList<IPEndPoint> EndPoints => _server?.EndPoints ?? [];
 
+    private AgentNode Node => field ??= new AgentNode(_catalog, options);
+
     /// <inheritdoc/>
     /// <exception cref="IOException">An address cannot be used.</exception>
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -33,9 +34,9 @@ internal sealed partial class ConsulServer(ConsulOptions options, ILoggerFactory
         var json = new CatalogJson(options.Datacenter);
         Route[] routes =
         [
-            .. new ClusterRoutes(options).All, .. new CatalogRoutes(_catalog, json).All, .. new AgentRoutes(_catalog, json).All,
-            .. new RegisterRoutes(_catalog, options).All, .. new ExternalRoutes(_catalog).All, .. new KvRoutes(_keys.Changes).All,
-            .. new SessionRoutes(_sessions, options.NodeName).All,
+            .. new ClusterRoutes(options).All, .. new CatalogRoutes(_catalog, json, Node).All, .. new AgentRoutes(_catalog, json, Node).All,
+            .. new RegisterRoutes(_catalog, Node, options).All, .. Node.All, .. new ExternalRoutes(_catalog).All,
+            .. new KvRoutes(_keys.Changes).All, .. new SessionRoutes(_sessions, options.NodeName).All,
         ];
         _server = await PlainHttpServer.StartAsync(
             "Consul's API", options.Listen, new Router(routes, options, _logger).RespondAsync, SetLimits, loggers, cancellationToken);
@@ -61,7 +62,10 @@ internal sealed partial class ConsulServer(ConsulOptions options, ILoggerFactory
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        var port = EndPoints is [var first, ..] ? first.Port : 0;
         return Task.WhenAll(
+            RepeatAsync("register the node", token => Node.RunAsync(port, token)),
+            options.ChecksLoopback ? RepeatAsync("run local checks", new LocalChecks(_catalog, options).RunAsync) : Task.CompletedTask,
             RepeatAsync("follow the registry", _catalog.FollowAsync),
             RepeatAsync("follow the sessions", _sessions.FollowAsync),
             RepeatAsync("follow the keys", _keys.FollowAsync),

@@ -39,7 +39,8 @@ public sealed class BlockingQueryTests(SharedCluster shared)
     {
         var waiting = _reader.GetAsync("kv/moved?index=99999999999&wait=10m");
 
-        await Eventually.Holds(async () => (await _writer.PutAsync("kv/moved")).Status == 200 && waiting.IsCompleted);
+        var value = 0;
+        await Eventually.Holds(async () => (await _writer.PutAsync("kv/moved", $"{value++}")).Status == 200 && waiting.IsCompleted);
 
         Assert.InRange((await waiting).Index, 1, 99_999_999);
     }
@@ -60,8 +61,8 @@ public sealed class BlockingQueryTests(SharedCluster shared)
     public void A_change_wakes_only_the_subscribers_of_its_key()
     {
         var changes = new ChangeTracker();
-        using var first = changes.Subscribe(KeyRange.Prefix("a/"));
-        using var second = changes.Subscribe(KeyRange.Prefix("b/"));
+        using var first = changes.Subscribe(KeyRange.Prefix("a/").Contains);
+        using var second = changes.Subscribe(KeyRange.Prefix("b/").Contains);
 
         changes.Publish(["a/1", "c/1"], revision: 5);
         Assert.Equal((true, false), (first.Changed.IsCompleted, second.Changed.IsCompleted));

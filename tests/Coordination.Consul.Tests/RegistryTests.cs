@@ -6,7 +6,9 @@ namespace Coordination.Consul.Tests;
 public sealed class RegistryTests(SharedCluster shared)
 {
     private readonly ConsulCluster _cluster = shared.Cluster;
-    private readonly Agent _agent = shared.Cluster.Agents[2];
+
+    /// <summary>The callers are on another machine, so the members run all checks.</summary>
+    private readonly Agent _agent = shared.Cluster.Agents[2] with { Header = ("X-Forwarded-For", "192.0.2.9") };
 
     [Fact]
     public async Task Instances_of_the_client_are_services_of_Consul()

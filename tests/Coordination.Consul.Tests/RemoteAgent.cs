@@ -28,6 +28,8 @@ internal sealed class RemoteAgent : IAsyncDisposable
                 GetAddress = static _ => Task.FromResult("127.0.0.1"),
                 Time = time,
                 Machine = machine,
+                NodeName = machine,
+                NodeMeta = new Dictionary<string, string> { ["rack"] = machine },
             },
             NullLoggerFactory.Instance);
 

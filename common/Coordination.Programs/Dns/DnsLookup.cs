@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -12,7 +11,6 @@ namespace Coordination.Programs;
 internal sealed class DnsLookup(DnsConfiguration configuration)
 {
     private const int Attempts = 2;
-    private const int MessageMax = ushort.MaxValue;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the records of a name.</summary>
@@ -48,7 +46,7 @@ internal sealed class DnsLookup(DnsConfiguration configuration)
             limit.CancelAfter(Timeout);
             try
             {
-                var response = await AskAsync(configuration.Servers[i % configuration.Servers.Count], query, id, type, limit.Token);
+                var response = await AskAsync(configuration.Servers[i % configuration.Servers.Count], query, type, limit.Token);
                 if (response.IsFinal)
                 {
                     return response;
@@ -67,36 +65,10 @@ internal sealed class DnsLookup(DnsConfiguration configuration)
         return failed;
     }
 
-    private static async Task<DnsResponse> AskAsync(
-        IPEndPoint server, byte[] query, ushort id, DnsQueryType type, CancellationToken cancellationToken)
+    /// <summary>Asks by UDP, and again by TCP if the response is too long for a datagram.</summary>
+    private static async Task<DnsResponse> AskAsync(IPEndPoint server, byte[] query, DnsQueryType type, CancellationToken cancellationToken)
     {
-        using var udp = new UdpClient(server.AddressFamily);
-        udp.Connect(server);
-        await udp.SendAsync(query, cancellationToken);
-        DnsResponse response;
-        do
-        {
-            response = DnsMessage.Read((await udp.ReceiveAsync(cancellationToken)).Buffer, type);
-        }
-        while (response.Id != id);
-
-        return response.IsTruncated
-            ? DnsMessage.Read(await AskByTcpAsync(server, query, cancellationToken), type)
-            : response;
-    }
-
-    /// <summary>Repeats a query whose response is too long for a datagram. By TCP, each message follows its length.</summary>
-    private static async Task<byte[]> AskByTcpAsync(IPEndPoint server, byte[] query, CancellationToken cancellationToken)
-    {
-        using var tcp = new TcpClient(server.AddressFamily);
-        await tcp.ConnectAsync(server, cancellationToken);
-        var stream = tcp.GetStream();
-        var length = new byte[sizeof(ushort)];
-        BinaryPrimitives.WriteUInt16BigEndian(length, (ushort)Math.Min(query.Length, MessageMax));
-        await stream.WriteAsync((byte[])[.. length, .. query], cancellationToken);
-        await stream.ReadExactlyAsync(length, cancellationToken);
-        var answer = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
-        await stream.ReadExactlyAsync(answer, cancellationToken);
-        return answer;
+        var response = DnsMessage.Read(await DnsExchange.ByUdpAsync(server, query, cancellationToken), type);
+        return response.IsTruncated ? DnsMessage.Read(await DnsExchange.ByTcpAsync(server, query, cancellationToken), type) : response;
     }
 }

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Runtime.InteropServices;
 using Coordination.Api;
 
@@ -13,11 +12,9 @@ internal static class HelpText
     /// </summary>
     public static string Version()
     {
-        var attribute = typeof(HelpText).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>();
-        var version = attribute?.InformationalVersion ?? "unknown";
         return $"""
             etcd Version: {EtcdVersion.Server}
-            coordinator {version}, a coordination store that serves the API of this etcd release
+            coordinator {ProductVersion.Full}, a coordination store that serves the API of this etcd release
             {RuntimeInformation.FrameworkDescription} on {RuntimeInformation.RuntimeIdentifier}
 
             """;

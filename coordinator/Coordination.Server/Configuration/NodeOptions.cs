@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Net;
 using Coordination.Discovery;
 using Coordination.Partitioning.Requests;
@@ -76,6 +77,12 @@ public sealed record NodeOptions
 
     /// <summary>Gets the name of the datacenter in Consul's API. Default <c>dc1</c>.</summary>
     public string ConsulDatacenter { get; init; } = DiscoveryHostOptions.ConsulDatacenterDefault;
+
+    /// <summary>Gets the name of this member's node in Consul's API. Default null: the name of the member.</summary>
+    public string? ConsulNode { get; init; }
+
+    /// <summary>Gets the metadata of this member's node in Consul's API. Default none.</summary>
+    public IReadOnlyDictionary<string, string> ConsulNodeMeta { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>
     /// Gets the networks in which this member checks the health of instances that declare a check. Default none: the member connects to

@@ -1,4 +1,3 @@
-using System.Net;
 using Coordination.Discovery;
 
 namespace Coordination.Server.Configuration;
@@ -9,16 +8,6 @@ internal static class RegistrySettings
     private static readonly SettingSection Section = new(SettingGroup.Member);
     private static readonly DiscoveryFlags Shared = new(nameof(SettingGroup.Member), joinsLists: false);
 
-    private static readonly SettingForm<IReadOnlyList<IPNetwork>> Networks = new(
-        static (GivenSetting given, out IReadOnlyList<IPNetwork> value) =>
-        {
-            var parts = given.Text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-            IPNetwork?[] networks = [.. parts.Select(CheckNetworks.Find)];
-            value = [.. networks.OfType<IPNetwork>()];
-            return value.Count == networks.Length ? null : CheckNetworks.Problem;
-        },
-        static networks => string.Join(',', networks));
-
     /// <summary>Gets all settings in the order of the help text.</summary>
     public static IReadOnlyList<IDescribedSetting> All { get; } =
     [
@@ -28,7 +17,8 @@ internal static class RegistrySettings
             "User whose roles allow reading the registry, for DNS, lists, health checks and Consul's API; the last two also write. "
                 + "Required while authentication is enabled."),
         Section.Option(
-            "check-networks", Networks, static node => node.CheckNetworks, static (node, value) => node with { CheckNetworks = value },
+            "check-networks", CheckNetworks.Form, static node => node.CheckNetworks,
+            static (node, value) => node with { CheckNetworks = value },
             "Networks in which this member checks the health of instances that declare a check, such as 10.0.0.0/8; the same on all "
                 + "members."),
         .. Shared.All.Cast<IDescribedSetting>(),
@@ -37,12 +27,20 @@ internal static class RegistrySettings
     /// <summary>Returns the options with those of DNS, lists and Consul's API, and reports what the DNS server would refuse.</summary>
     public static NodeOptions Fill(NodeOptions options, SettingValues values, ConfigurationReport report)
     {
-        var (dns, lists, consul, datacenter) = Shared.Read(values);
+        var (dns, lists, consul, datacenter, node, meta) = Shared.Read(values);
         foreach (var (option, problem) in dns.FindProblems())
         {
             report.Refuse($"{values.Describe(Shared.OfDnsOption[option])} {problem}.");
         }
 
-        return options with { Dns = dns, ListsListen = lists, ConsulListen = consul, ConsulDatacenter = datacenter };
+        return options with
+        {
+            Dns = dns,
+            ListsListen = lists,
+            ConsulListen = consul,
+            ConsulDatacenter = datacenter,
+            ConsulNode = node,
+            ConsulNodeMeta = meta,
+        };
     }
 }

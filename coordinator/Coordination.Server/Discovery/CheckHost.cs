@@ -1,11 +1,13 @@
+using System.Diagnostics.Metrics;
 using Coordination.Discovery;
 using Coordination.Partitioning.Requests;
+using Coordination.Server.Metrics;
 
 namespace Coordination.Server.Discovery;
 
 /// <summary>Runs health checks of registered instances while the member serves clients.</summary>
 internal sealed class CheckHost(
-    NodeOptions options, NodeIdentity identity, RegistryHost registry, TimeProvider time, ILogger<CheckHost> logger)
+    NodeOptions options, NodeIdentity identity, RegistryHost registry, TimeProvider time, IMeterFactory meters, ILogger<CheckHost> logger)
     : BackgroundService
 {
     private readonly HealthChecker _checker = new(
@@ -13,5 +15,11 @@ internal sealed class CheckHost(
         new NetworkProbe(new CheckNetworks(options.CheckNetworks)), time, logger);
 
     /// <inheritdoc/>
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => _checker.RunAsync(stoppingToken);
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        meters.Create(NodeMetrics.MeterName).CreateObservableGauge(
+            "coordination_checks_in_doubt", () => _checker.IsDoubtful ? 1 : 0, null,
+            "1 while most checked instances do not reply, so that this member suspects its network and takes none of them out.");
+        return _checker.RunAsync(stoppingToken);
+    }
 }

@@ -1,8 +1,10 @@
+using System.Net;
 using Coordination.Api.Access;
 using Coordination.Api.Calls;
 using Coordination.Api.Local;
 using Coordination.Client;
 using Coordination.Consul;
+using Coordination.Discovery;
 using Coordination.Server.Http;
 using Grpc.Core;
 
@@ -20,7 +22,10 @@ internal sealed class ConsulHost(
         {
             Listen = options.ConsulListen,
             Datacenter = options.ConsulDatacenter,
-            NodeName = options.Name,
+            NodeName = options.ConsulNode ?? options.Name,
+            NodeMeta = options.ConsulNodeMeta,
+            IsMember = true,
+            ChecksLoopback = new CheckNetworks(options.CheckNetworks).IsAllowed(IPAddress.Loopback),
             Client = registry.Client,
             Registry = registry.Copy,
             SignIn = SignInAsync,

@@ -20,8 +20,10 @@ internal static class DiscoveryHosting
         {
             var registry = provider.GetRequiredService<RegistryHost>();
             return new DiscoveryHost(
-                new(options.Dns, options.ListsListen, options.ConsulListen, options.ConsulDatacenter), () => registry.Content,
-                () => provider.GetRequiredService<ConsulHost>().CreateServer(), provider);
+                new(
+                    options.Dns, options.ListsListen, options.ConsulListen, options.ConsulDatacenter, options.ConsulNode,
+                    options.ConsulNodeMeta),
+                () => registry.Content, () => provider.GetRequiredService<ConsulHost>().CreateServer(), provider);
         });
         services.AddHostedService(static provider => provider.GetRequiredService<DiscoveryHost>());
         if (options.CheckNetworks.Count > 0)

@@ -1,3 +1,4 @@
+using System.Net;
 using Coordination.Api.Local;
 using Coordination.Client;
 using Grpc.Core;
@@ -21,8 +22,15 @@ internal sealed class NodeCalls : CallInvoker
     private CallInvoker Node => Volatile.Read(ref _node) ?? throw new RpcException(NotStarted);
 
     /// <summary>Returns a client of the node.</summary>
-    public CoordinationClient CreateClient(ILoggerFactory? loggers) =>
-        new(new CoordinationClientOptions { Endpoints = { Address }, CallInvokers = _ => this, LoggerFactory = loggers });
+    /// <param name="loggers">The client's loggers; null for none.</param>
+    /// <param name="getOwnAddress">Returns the address at which other machines reach this process.</param>
+    public CoordinationClient CreateClient(ILoggerFactory? loggers, Func<IPAddress> getOwnAddress) => new(new CoordinationClientOptions
+    {
+        Endpoints = { Address },
+        CallInvokers = _ => this,
+        GetOwnAddress = getOwnAddress,
+        LoggerFactory = loggers,
+    });
 
     /// <summary>Sends all calls to a node; null when it stops.</summary>
     public void Attach(CoordinatorNode? node) =>

@@ -18,8 +18,8 @@ internal static class DiscoveryHosting
             var (proxy, view) = (OptionsOf(provider), provider.GetRequiredService<RegistryView>());
             var dns = proxy.Dns with { Zone = proxy.Dns.Zone ?? proxy.Zone };
             return new DiscoveryHost(
-                new(dns, proxy.ListsListen, proxy.ConsulListen, proxy.ConsulDatacenter), () => view.Content,
-                () => CreateConsul(provider, proxy, view), provider);
+                new(dns, proxy.ListsListen, proxy.ConsulListen, proxy.ConsulDatacenter, proxy.ConsulNode, proxy.ConsulNodeMeta),
+                () => view.Content, () => CreateConsul(provider, proxy, view), provider);
         });
         services.AddHostedService(static provider => provider.GetRequiredService<DiscoveryHost>());
     }
@@ -35,6 +35,8 @@ internal static class DiscoveryHosting
             {
                 Listen = proxy.ConsulListen,
                 Datacenter = proxy.ConsulDatacenter,
+                NodeName = proxy.ConsulNode ?? Environment.MachineName,
+                NodeMeta = proxy.ConsulNodeMeta,
                 Client = client,
                 Registry = view.CopyOf(RegistryNames.First),
                 SignIn = (_, credentials) => users.GetAsync(credentials),

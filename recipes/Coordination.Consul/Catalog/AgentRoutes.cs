@@ -1,24 +1,44 @@
 namespace Coordination.Consul;
 
-/// <summary>The routes that read the services of an agent: all but those of other machines, and those of catalog/register.</summary>
-internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json)
+/// <summary>
+/// The routes that read the services of an agent: all but those of other machines, of catalog/register and of the import. Programs such as
+/// Nomad deregister what they find here and do not know, and register only what is missing.
+/// </summary>
+internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json, AgentNode agent)
 {
     public Route[] All =>
     [
-        Route.Get("agent/services", request => ListAsync(request, one => [(one, one.Id, json.Service(one))])),
-        Route.Get(
-            "agent/checks",
-            request => ListAsync(request, static one => one.Checks.Select(check => (one, check.Id, CatalogJson.Check(one, check))))),
+        Route.Get("agent/services", GetServicesAsync), Route.Get("agent/checks", GetChecksAsync),
         Route.Get("agent/service/", request => GetByIdAsync(request, one => Reply.Of(json.Service(one)))),
         Route.Get("agent/health/service/id/", request => GetByIdAsync(request, one => HealthReply(request, one.Status, Health(one)))),
         Route.Get("agent/health/service/name/", GetHealthByNameAsync),
     ];
 
-    private Task<Reply> ListAsync(ConsulRequest request, Func<Registration, IEnumerable<(Registration, string, JsonObject Json)>> entries)
+    private Task<Reply> GetServicesAsync(ConsulRequest request)
     {
         var filter = Filter.Read(request);
-        return catalog.QueryAllAsync(
-            request, all => Reply.Of(CatalogJson.ById(OfAgent(request, all).SelectMany(entries).Where(entry => filter(entry.Json)))));
+        return catalog.QueryAllAsync(request, all => Reply.Of(CatalogJson.ById(
+            OfAgent(request, all).Select(one => (one, one.Id, Json: json.Service(one))).Where(entry => filter(entry.Json)))));
+    }
+
+    private Task<Reply> GetChecksAsync(ConsulRequest request)
+    {
+        var filter = Filter.Read(request);
+        return catalog.QueryAllAsync(request, all =>
+        {
+            var checks = CatalogJson.ById(
+                from one in OfAgent(request, all)
+                from check in one.Checks
+                let entry = CatalogJson.Check(one, check)
+                where check.Id != Check.NodeMaintenanceId && filter(entry)
+                select (one, check.Id, entry));
+            if (agent.Maintenance is { } reason && CatalogJson.Check(agent.Name, Check.OfNodeMaintenance(reason)) is var own && filter(own))
+            {
+                checks[Check.NodeMaintenanceId] = own;
+            }
+
+            return Reply.Of(checks);
+        });
     }
 
     private async Task<Reply> GetByIdAsync(ConsulRequest request, Func<Registration, Reply> create)
@@ -36,7 +56,7 @@ internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json)
             : throw ConsulException.NotFound($"ServiceName {request.Name} Not Found"));
 
     private static IEnumerable<Registration> OfAgent(ConsulRequest request, IEnumerable<Registration> all) =>
-        all.Where(one => one.Section?.Node is null && request.Origin.CanSee(one));
+        all.Where(one => one.IsOfAgent && request.Origin.CanSee(one));
 
     private JsonObject Health(Registration registration) => new()
     {

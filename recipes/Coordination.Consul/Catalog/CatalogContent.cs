@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Numerics;
 using Index = System.Collections.Immutable.ImmutableDictionary<
     (string? Machine, string Id), System.Collections.Immutable.ImmutableSortedSet<Coordination.Client.Key>>;
 
@@ -14,6 +15,9 @@ internal sealed class CatalogContent
     // Each id is listed without a machine, and also with its own, because thousands of machines can have the same id.
     private Index _services = Index.Empty;
     private Index _checks = Index.Empty;
+    private ImmutableDictionary<string, ImmutableSortedSet<Key>> _machines = ImmutableDictionary<string, ImmutableSortedSet<Key>>.Empty;
+    private ImmutableDictionary<string, ImmutableSortedSet<Key>> _names =
+        ImmutableDictionary.Create<string, ImmutableSortedSet<Key>>(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Creates the content after some keys have changed.</summary>
     public CatalogContent(Key prefix, CatalogContent? before, RegistryState registry, IEnumerable<Key> changed)
@@ -22,6 +26,7 @@ internal sealed class CatalogContent
         if (before is not null)
         {
             (_instances, _failing, _services, _checks) = (before._instances, before._failing, before._services, before._checks);
+            (_machines, _names) = (before._machines, before._names);
         }
 
         foreach (var key in changed.Select(key => InstanceOf(prefix, key)).Distinct())
@@ -50,7 +55,25 @@ internal sealed class CatalogContent
 
     /// <summary>Returns the instances in a range, sorted by their keys.</summary>
     public IEnumerable<Registration> GetRange(KeyRange range) =>
-        _snapshot.GetRange(range).Select(key => _instances.GetValueOrDefault(key.Key)).OfType<Registration>();
+        from instance in _snapshot.GetRange(range).Select(key => _instances.GetValueOrDefault(key.Key)).OfType<Registration>()
+        group instance by instance.Instance.Service into service
+        let unit = service.Aggregate(
+            Registration.WeightFactor, static (unit, one) => (int)BigInteger.GreatestCommonDivisor(unit, one.Instance.Weight))
+        from one in service
+        select unit == one.WeightUnit ? one : one with { WeightUnit = unit };
+
+    /// <summary>Returns the instances whose ids count for a machine.</summary>
+    public IEnumerable<Registration> GetOnMachine(string machine) =>
+        _machines.GetValueOrDefault(machine, []).Select(key => _instances[key]);
+
+    /// <summary>Returns the name of a service as it is registered, which can differ in upper and lower case.</summary>
+    public string GetSpelling(string service)
+    {
+        var names = _names.GetValueOrDefault(service, []).Select(key => _instances[key].Instance.Service);
+        return names.Contains(service) ? service : names.FirstOrDefault(service);
+    }
+
+    public string? FindText(Key key) => _snapshot.Find(key)?.Value.ToString();
 
     /// <summary>Returns the instance that a caller means by an id.</summary>
     public Registration? FindService(string id, Origin origin) => Find(_services, id, origin);
@@ -59,7 +82,8 @@ internal sealed class CatalogContent
 
     /// <summary>Returns the earlier registration that a new one replaces. It can have another name.</summary>
     public Registration? FindReplaced(RegistrationDraft draft, Origin origin) => List(_services, null, draft.Section.Id)
-        .Where(old => old.Section is not null && origin.Replaces(old, draft.Instance)).MinBy(old => old.Machine != origin.Machine);
+        .Where(old => old.Section is not null && origin.Replaces(old, draft.Instance))
+        .MinBy(old => (old.Machine != origin.Machine, !origin.IsOnNodeOf(old)));
 
     /// <summary>Returns the key of the instance that a key belongs to: the part before a second slash.</summary>
     private static Key InstanceOf(Key prefix, Key key)
@@ -76,8 +100,11 @@ internal sealed class CatalogContent
 
     private void UpdateIndexes(Registration registration, Func<ImmutableSortedSet<Key>, ImmutableSortedSet<Key>> change)
     {
-        // Registrations in the catalogue belong to no agent.
-        if (registration.Section?.Node is null)
+        _names = UpdateEntry(_names, registration.Instance.Service);
+        _machines = registration.Machine is { } machine ? UpdateEntry(_machines, machine) : _machines;
+
+        // Nodes and registrations in the catalogue belong to no agent.
+        if (registration.IsOfAgent || registration is { OwnNode: null, Section.ImportedFrom: not null })
         {
             _services = Update(_services, registration.Id);
             _checks = (registration.Section?.Checks ?? []).Select(static check => check.Id).Aggregate(_checks, Update);
@@ -85,7 +112,8 @@ internal sealed class CatalogContent
 
         Index Update(Index index, string id) => UpdateEntry(UpdateEntry(index, (null, id)), (registration.Machine, id));
 
-        Index UpdateEntry(Index index, (string?, string) name) =>
+        ImmutableDictionary<T, ImmutableSortedSet<Key>> UpdateEntry<T>(ImmutableDictionary<T, ImmutableSortedSet<Key>> index, T name)
+            where T : notnull =>
             change(index.GetValueOrDefault(name, [])) is { IsEmpty: false } keys ? index.SetItem(name, keys) : index.Remove(name);
     }
 }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Coordination.Consul;
 
 /// <summary>
@@ -35,15 +37,27 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
         }
     }
 
-    /// <summary>Runs a blocking query for all instances.</summary>
+    /// <summary>Runs a blocking query for all instances of services.</summary>
     public Task<Reply> QueryAllAsync(ConsulRequest request, Func<IEnumerable<Registration>, Reply> create) =>
+        QueryNodesAsync(request, all => create(all.Where(static one => !one.IsOnlyNode)));
+
+    /// <summary>Runs a blocking query for all instances, including the nodes without a service.</summary>
+    public Task<Reply> QueryNodesAsync(ConsulRequest request, Func<IEnumerable<Registration>, Reply> create) =>
         Copy.QueryAsync(request, Copy.Range, content => create(content.GetRange(Copy.Range)));
 
-    /// <summary>Runs a blocking query for the instances of a service.</summary>
+    /// <summary>Runs a blocking query for the instances of a service. Its name can have other upper and lower case letters.</summary>
     public Task<Reply> QueryServiceAsync(ConsulRequest request, string service, Func<IEnumerable<Registration>, Reply> create)
     {
-        var range = KeyRange.Prefix(registry.Prefix.Append($"{service}/"));
-        return Copy.QueryAsync(request, range, content => create(content.GetRange(range)));
+        var prefix = registry.Prefix.Append($"{service}/");
+        return BlockingQuery.RunAsync(request, Copy.Changes, Concerns, async () =>
+        {
+            var range = KeyRange.Prefix(registry.Prefix.Append($"{Copy.Current?.GetSpelling(service) ?? service}/"));
+            var (content, index) = await Copy.ReadAsync(request.Client, range, request.IsStale, request.Aborted);
+            return (index, () => create(content.GetRange(range).Where(static one => !one.IsOnlyNode)));
+        });
+
+        bool Concerns(Key key) => key.StartsWith(prefix)
+            || (key.Bytes.Length > prefix.Bytes.Length && Ascii.EqualsIgnoreCase(key.Bytes.Span[..prefix.Bytes.Length], prefix.Bytes.Span));
     }
 
     /// <summary>Returns the instance with the id in a request's path. The caller has to check the permission.</summary>

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Coordination.Discovery;
 
 namespace Coordination.Consul;
 
@@ -12,30 +11,54 @@ internal sealed class CatalogJson(string datacenter)
     /// <summary>Returns a UUID that depends only on a name.</summary>
     public static string NodeIdOf(string name) => new Guid(SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan(0, 16)).ToString();
 
-    public static Dictionary<string, string> NodeMetaOf(Registration registration) => registration.Section?.Node?.Meta ?? [];
-
-    public static JsonObject Check(Registration registration, Check check) => WithIndexes(registration, new JsonObject
+    /// <summary>Returns a check of a node.</summary>
+    public static JsonObject Check(string node, Check check) => new()
     {
-        ["Node"] = registration.Node,
+        ["Node"] = node,
         ["CheckID"] = check.Id,
         ["Name"] = check.Name,
         ["Status"] = Consul.Check.TextOf(check.Status),
         ["Notes"] = check.Notes ?? "",
         ["Output"] = check.Output ?? (check.Probe is null ? "" : NotChecked),
-        ["ServiceID"] = registration.Id,
-        ["ServiceName"] = registration.Instance.Service,
-        ["ServiceTags"] = Json.Texts(registration.Instance.Tags),
-        ["Type"] = check.TtlSeconds > 0 ? "ttl"
-            : check.Id.StartsWith(Consul.Check.MaintenancePrefix, StringComparison.Ordinal) ? "maintenance"
-            : check.Probe?.GetValueOrDefault(CheckDefinition.Key)?.Split(':')[0].TrimEnd('s') ?? "",
+        ["ServiceID"] = "",
+        ["ServiceName"] = "",
+        ["ServiceTags"] = new JsonArray(),
+        ["Type"] = (check.Probe ?? check.LocalProbe)?.GetValueOrDefault(CheckDefinition.Key) is { } kind ? kind.Split(':')[0].TrimEnd('s')
+            : check.TtlSeconds > 0 ? "ttl"
+            : check.Id.Split(':')[0].EndsWith("_maintenance", StringComparison.Ordinal) ? "maintenance"
+            : "",
         ["Definition"] = new JsonObject(),
-    });
+    };
+
+    public static JsonObject Check(Registration registration, Check check)
+    {
+        var json = WithIndexes(registration, Check(registration.Node.Name, check));
+        if (check.Id != Consul.Check.NodeMaintenanceId)
+        {
+            (json["ServiceID"], json["ServiceName"]) = (registration.Id, registration.Instance.Service);
+            json["ServiceTags"] = Json.Texts(registration.Instance.Tags);
+        }
+
+        return json;
+    }
 
     public static IEnumerable<JsonObject> Checks(Registration registration) =>
         registration.Checks.Select(check => Check(registration, check));
 
+    /// <summary>Returns the checks of several instances, and the maintenance of each node once.</summary>
+    public static IEnumerable<JsonObject> Checks(IEnumerable<Registration> all, InstanceHealth? status = null)
+    {
+        HashSet<string> nodes = [];
+        return from one in all
+               from check in one.Checks
+               where (status is null || check.Status == status) && (check.Id != Consul.Check.NodeMaintenanceId || nodes.Add(one.Node.Name))
+               select Check(one, check);
+    }
+
     /// <summary>Returns the node of an instance, for lists of nodes.</summary>
-    public JsonObject Node(Registration registration) => Node(registration, NodeIdOf(registration.Node));
+    public JsonObject Node(Registration registration) => WithIndexes(registration, Node(registration.Node));
+
+    public JsonObject Node(ConsulNode node) => Node(node, NodeIdOf(node.Name), "Meta");
 
     public JsonObject Service(Registration registration) => WithIndexes(registration, new JsonObject
     {
@@ -55,7 +78,7 @@ internal sealed class CatalogJson(string datacenter)
     /// <summary>Returns an entry of <c>health/service</c>.</summary>
     public JsonObject HealthEntry(Registration registration) => new()
     {
-        ["Node"] = Node(registration, InstanceNodeId(registration)),
+        ["Node"] = InstanceNode(registration, "Meta"),
         ["Service"] = Service(registration),
         ["Checks"] = Json.List(Checks(registration)),
     };
@@ -63,7 +86,7 @@ internal sealed class CatalogJson(string datacenter)
     /// <summary>Returns an entry of <c>catalog/service</c>.</summary>
     public JsonObject FlatEntry(Registration registration)
     {
-        var entry = Node(registration, InstanceNodeId(registration), metaField: "NodeMeta");
+        var entry = InstanceNode(registration, "NodeMeta");
         entry["ServiceID"] = registration.Id;
         entry["ServiceName"] = registration.Instance.Service;
         entry["ServiceKind"] = "";
@@ -94,27 +117,27 @@ internal sealed class CatalogJson(string datacenter)
         return map;
     }
 
-    /// <summary>Traefik identifies an instance by the ids of node and service, so each instance has its own.</summary>
-    private static string InstanceNodeId(Registration registration) => NodeIdOf(registration.Stored.Key.ToString());
-
-    private JsonObject Node(Registration registration, string id, string metaField = "Meta")
+    /// <summary>Traefik identifies an instance by the ids of node and service. Only an agent keeps the ids of services apart.</summary>
+    private JsonObject InstanceNode(Registration registration, string metaField)
     {
-        var address = registration.Section?.Node?.Address ?? registration.Instance.Address;
-        return WithIndexes(registration, new JsonObject
-        {
-            ["ID"] = id,
-            ["Node"] = registration.Node,
-            ["Address"] = address,
-            ["Datacenter"] = datacenter,
-            ["TaggedAddresses"] = new JsonObject { ["lan"] = address, ["wan"] = address },
-            [metaField] = Json.Map(NodeMetaOf(registration)),
-        });
+        var name = (registration.OwnNode ?? registration.Section?.Agent)?.Name ?? registration.Stored.Key.ToString();
+        return WithIndexes(registration, Node(registration.Node, NodeIdOf(name), metaField));
     }
+
+    private JsonObject Node(ConsulNode node, string id, string metaField) => new()
+    {
+        ["ID"] = id,
+        ["Node"] = node.Name,
+        ["Address"] = node.Address,
+        ["Datacenter"] = datacenter,
+        ["TaggedAddresses"] = new JsonObject { ["lan"] = node.Address, ["wan"] = node.Address },
+        [metaField] = Json.Map(node.Meta ?? []),
+    };
 
     private static JsonObject Meta(Registration registration)
     {
         var instance = registration.Instance;
-        var meta = Json.Map(instance.Metadata.Where(static pair => !CheckDefinition.IsKey(pair.Key)));
+        var meta = Json.Map(instance.Metadata.Where(pair => registration.OwnNode is null && !CheckDefinition.IsKey(pair.Key)));
         (string Name, string? Value)[] others =
             [(CheckDefinition.Key, registration.Section?.CheckMeta), ("zone", instance.Zone), ("version", instance.Version)];
         foreach (var (name, value) in others.Where(static other => other.Value is not null))
@@ -129,8 +152,11 @@ internal sealed class CatalogJson(string datacenter)
         (registration.Section?.TaggedAddresses ?? []).Select(
             static pair => (pair.Key, (JsonNode)new JsonObject { ["Address"] = pair.Value.Address, ["Port"] = pair.Value.Port })));
 
-    private static JsonObject Weights(Registration registration) =>
-        new() { ["Passing"] = registration.Instance.Weight, ["Warning"] = registration.Section?.WarningWeight ?? 1 };
+    private static JsonObject Weights(Registration registration) => new()
+    {
+        ["Passing"] = registration.Instance.Weight / registration.WeightUnit,
+        ["Warning"] = registration.Section?.WarningWeight ?? 1,
+    };
 
     private static JsonObject WithIndexes(Registration registration, JsonObject json)
     {

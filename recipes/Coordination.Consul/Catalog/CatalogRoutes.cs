@@ -1,7 +1,7 @@
 namespace Coordination.Consul;
 
 /// <summary>The routes that read <c>catalog</c> and <c>health</c>.</summary>
-internal sealed class CatalogRoutes(CatalogCopy catalog, CatalogJson json)
+internal sealed class CatalogRoutes(CatalogCopy catalog, CatalogJson json, AgentNode agent)
 {
     public Route[] All =>
     [
@@ -25,25 +25,34 @@ internal sealed class CatalogRoutes(CatalogCopy catalog, CatalogJson json)
     private Task<Reply> GetServiceAsync(ConsulRequest request) =>
         catalog.QueryServiceAsync(request, request.RequireName("service name"), ListOf(request, all => all.Select(json.FlatEntry)));
 
-    private Task<Reply> GetNodesAsync(ConsulRequest request) => catalog.QueryAllAsync(
+    private Task<Reply> GetNodesAsync(ConsulRequest request) => catalog.QueryNodesAsync(
         request,
-        ListOf(request, all => all.DistinctBy(static one => one.Node).OrderBy(static one => one.Node, StringComparer.Ordinal)
-            .Select(json.Node)));
+        ListOf(request, all => NodesFirst(all).DistinctBy(static one => one.Node.Name, StringComparer.OrdinalIgnoreCase)
+            .OrderBy(static one => one.Node.Name, StringComparer.Ordinal).Select(json.Node)));
 
-    private Task<Reply> GetNodeAsync(ConsulRequest request, bool asList)
+    private async Task<Reply> GetNodeAsync(ConsulRequest request, bool asList)
     {
         var (name, filter) = (request.RequireName("node name"), Filter.Read(request));
-        return catalog.QueryAllAsync(request, all =>
+
+        // An agent that has just started is not registered yet.
+        var own = agent.IsNamed(name) ? await agent.GetAsync(request.Aborted) : null;
+        return await catalog.QueryNodesAsync(request, all =>
         {
-            Registration[] found = [.. all.Where(registration => registration.Node == name)];
-            var services = found.Select(one => (one, one.Id, Json: json.Service(one))).Where(service => filter(service.Json));
-            return Reply.Of(found is [] ? null : new JsonObject
+            Registration[] found = [.. NodesFirst(all.Where(one => one.IsOn(name)))];
+            var node = found is [var first, ..] ? json.Node(first) : own is null ? null : json.Node(own);
+            var services = found.Where(static one => !one.IsOnlyNode).Select(one => (one, one.Id, Json: json.Service(one)))
+                .Where(service => filter(service.Json));
+            return Reply.Of(node is null ? null : new JsonObject
             {
-                ["Node"] = json.Node(found[0]),
+                ["Node"] = node,
                 ["Services"] = asList ? Json.List(services.Select(static service => service.Json)) : CatalogJson.ById(services),
             });
         });
     }
+
+    /// <summary>A running agent describes its node best. It has a lease.</summary>
+    private static IEnumerable<Registration> NodesFirst(IEnumerable<Registration> all) =>
+        all.OrderBy(static one => one.OwnNode is null ? 2 : one.Instance.Lease == LeaseId.None ? 1 : 0);
 
     private Task<Reply> GetHealthAsync(ConsulRequest request)
     {
@@ -54,22 +63,19 @@ internal sealed class CatalogRoutes(CatalogCopy catalog, CatalogJson json)
     }
 
     private Task<Reply> GetServiceChecksAsync(ConsulRequest request) => catalog.QueryServiceAsync(
-        request, request.RequireName("service name"), ListOf(request, static all => all.SelectMany(CatalogJson.Checks)));
+        request, request.RequireName("service name"),
+        ListOf(request, static all => CatalogJson.Checks(all).Where(static check => (string?)check["ServiceID"] != "")));
 
     private Task<Reply> GetNodeChecksAsync(ConsulRequest request)
     {
         var name = request.RequireName("node name");
-        return catalog.QueryAllAsync(request, ListOf(request, all => all.Where(one => one.Node == name).SelectMany(CatalogJson.Checks)));
+        return catalog.QueryAllAsync(request, ListOf(request, all => CatalogJson.Checks(all.Where(one => one.IsOn(name)))));
     }
 
     private Task<Reply> GetStateAsync(ConsulRequest request)
     {
         InstanceHealth? status = request.RequireName("check state") == "any" ? null : Check.ParseStatus(request.Name);
-        return catalog.QueryAllAsync(request, ListOf(request, all =>
-            from registration in all
-            from check in registration.Checks
-            where status is null || check.Status == status
-            select CatalogJson.Check(registration, check)));
+        return catalog.QueryAllAsync(request, ListOf(request, all => CatalogJson.Checks(all, status)));
     }
 
     /// <summary>Returns a function that creates a list from the instances and entries that a request selects.</summary>
@@ -85,6 +91,6 @@ internal sealed class CatalogRoutes(CatalogCopy catalog, CatalogJson json)
         var tags = request.GetAll("tag");
         string[][] meta = [.. request.GetAll("node-meta").Select(static text => text.Split(':', 2))];
         return registration => tags.All(tag => registration.Instance.Tags.Contains(tag, StringComparer.OrdinalIgnoreCase))
-            && meta.All(pair => CatalogJson.NodeMetaOf(registration).GetValueOrDefault(pair[0]) == pair.ElementAtOrDefault(1));
+            && meta.All(pair => registration.Node.Meta?.GetValueOrDefault(pair[0]) == pair.ElementAtOrDefault(1));
     }
 }

@@ -9,11 +9,19 @@ namespace Coordination.Consul;
 /// <param name="TtlSeconds">The time without a heartbeat after which the check is critical; 0 for none.</param>
 /// <param name="DeregisterSeconds">The critical time after which the instance is deregistered; 0 for never.</param>
 /// <param name="Probe">The metadata with which the members check the instance; see docs/health-checks.md.</param>
+/// <param name="LocalProbe">
+/// The same for a check that the agent of the machine runs. It reports the results as heartbeats, so the check fails if the machine does.
+/// </param>
 internal sealed record Check(
     string Id, string Name, InstanceHealth Status = InstanceHealth.Passing, string? Output = null, string? Notes = null,
-    long TtlSeconds = 0, long DeregisterSeconds = 0, Dictionary<string, string>? Probe = null)
+    long TtlSeconds = 0, long DeregisterSeconds = 0, Dictionary<string, string>? Probe = null,
+    Dictionary<string, string>? LocalProbe = null)
 {
     public const string MaintenancePrefix = "_service_maintenance:";
+    public const string NodeMaintenanceId = "_node_maintenance";
+
+    public static Check OfNodeMaintenance(string reason) =>
+        new(NodeMaintenanceId, "Node Maintenance Mode", InstanceHealth.Critical, Notes: reason);
 
     public static string TextOf(InstanceHealth status) => status switch
     {

@@ -1,5 +1,3 @@
-using Coordination.Discovery;
-
 namespace Coordination.Consul;
 
 /// <summary>The field <c>consul</c> in the value of an instance: the parts of a registration that only Consul has.</summary>
@@ -13,10 +11,13 @@ namespace Coordination.Consul;
 /// <param name="EnableTagOverride">Returned as it was given.</param>
 /// <param name="ImportedFrom">The datacenter that the instance was imported from; null if it was registered here.</param>
 /// <param name="Machine">The machine that the id counts for; null for the whole cluster. See <see cref="Origin"/>.</param>
+/// <param name="Agent">The node of the agent on that machine, or the node in Consul of an imported instance; null for none.</param>
+/// <param name="NodeMaintenance">The reason for the maintenance of that machine; null without it.</param>
 internal sealed record ConsulSection(
-    string Id, IReadOnlyList<Check> Checks, string? Maintenance = null, ConsulSection.GivenNode? Node = null,
+    string Id, IReadOnlyList<Check> Checks, string? Maintenance = null, ConsulNode? Node = null,
     Dictionary<string, ConsulSection.TaggedAddress>? TaggedAddresses = null, string? CheckMeta = null, int? WarningWeight = null,
-    bool EnableTagOverride = false, string? ImportedFrom = null, string? Machine = null)
+    bool EnableTagOverride = false, string? ImportedFrom = null, string? Machine = null, ConsulNode? Agent = null,
+    string? NodeMaintenance = null)
 {
     public const int ChecksMax = 32;
 
@@ -35,8 +36,6 @@ internal sealed record ConsulSection(
             : null;
 
     internal sealed record Holder(ConsulSection? Consul = null);
-
-    internal sealed record GivenNode(string Name, string Address, Dictionary<string, string>? Meta = null);
 
     internal sealed record TaggedAddress(string Address, int Port = 0);
 }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Coordination.Discovery;
 
 namespace Coordination.Consul;
 
@@ -10,11 +9,15 @@ namespace Coordination.Consul;
 /// below that of the instance, with a lease that heartbeats renew. A check without its timer has expired.
 /// </para>
 /// </summary>
-internal sealed class Registration
+internal sealed record Registration
 {
+    /// <summary>The weight in the registry for Consul's weight 1. Both are the defaults.</summary>
+    public const int WeightFactor = 100;
+
     public Registration(KeyValue stored, ServiceInstance instance, IReadOnlyList<KeyValue> timers)
     {
         (Stored, Instance, Timers) = (stored, instance, timers);
+        OwnNode = ConsulNode.Find(instance);
         var section = ConsulSection.Find(stored.Value);
         HasExpiredCheck = section?.Checks.Any(IsExpired) ?? false;
         Section = section is null ? null : section with { Checks = [.. Update(section.Checks)] };
@@ -36,13 +39,25 @@ internal sealed class Registration
     /// <summary>Gets a value that indicates whether a check has expired, and the value of the instance does not say so yet.</summary>
     public bool HasExpiredCheck { get; }
 
-    public string Id => Section?.Id ?? Instance.Id;
+    /// <summary>Gets the node that this instance stands for; null for an instance of an application.</summary>
+    public ConsulNode? OwnNode { get; }
+
+    /// <summary>Gets a value that indicates whether this is a node without a service.</summary>
+    public bool IsOnlyNode => OwnNode is not null && Instance.Service == ConsulNode.Others;
+
+    /// <summary>Gets the weight that clients see as 1. It is smaller if the ratios within the service need that.</summary>
+    public int WeightUnit { get; init; } = WeightFactor;
+
+    public string Id => OwnNode is not null ? Instance.Service : Section?.Id ?? Instance.Id;
 
     /// <summary>Gets the machine that the id counts for; null for the whole cluster.</summary>
     public string? Machine => Section?.Machine;
 
-    /// <summary>Gets the name of the node. It is the address by default, because some clients connect to it.</summary>
-    public string Node => Section?.Node?.Name ?? Instance.Address;
+    /// <summary>Gets the node. Without a known one, its name is the address, because some clients connect to the name.</summary>
+    public ConsulNode Node => OwnNode ?? Section?.Node ?? Section?.Agent ?? new ConsulNode(Instance.Address, Instance.Address);
+
+    /// <summary>Gets a value that indicates whether a program has registered this instance with an agent or with the cluster.</summary>
+    public bool IsOfAgent => OwnNode is null && Section is null or { Node: null, ImportedFrom: null };
 
     public InstanceHealth Status => Checks.Select(static check => check.Status).DefaultIfEmpty(InstanceHealth.Passing).Max();
 
@@ -65,6 +80,9 @@ internal sealed class Registration
 
     public static Key TimerOf(Key instance, string check) => instance.Append($"/ttl/{check}");
 
+    /// <summary>Returns whether the instance is on a node. Earlier releases named each node of an agent after the address.</summary>
+    public bool IsOn(string node) => Node.IsNamed(node) || (IsOfAgent && Instance.Address == node);
+
     public KeyValue? FindTimer(Check check)
     {
         var key = TimerOf(Stored.Key, check.Id);
@@ -80,7 +98,8 @@ internal sealed class Registration
         Queue<ProbeResult> results = new(CheckResults.Split(Instance, probed));
         foreach (var check in checks)
         {
-            yield return IsExpired(check) ? check with { Status = InstanceHealth.Critical, Output = "TTL expired" }
+            var reason = check.LocalProbe is null ? "TTL expired" : "The agent that runs this check does not report";
+            yield return IsExpired(check) ? check with { Status = InstanceHealth.Critical, Output = reason }
                 : check.Probe is not null && results.TryDequeue(out var result)
                     ? check with { Status = result.Health ?? Instance.Health, Output = result.Text is "" ? null : result.Text }
                 : check;
@@ -94,7 +113,11 @@ internal sealed class Registration
             yield return check;
         }
 
-        if (Section is null || (Section is { Checks: [], Maintenance: null } && Instance.Health != InstanceHealth.Passing))
+        if (Section?.NodeMaintenance is { } nodeReason)
+        {
+            yield return Check.OfNodeMaintenance(nodeReason);
+        }
+        else if (Section is null || (Section is { Checks: [], Maintenance: null } && Instance.Health != InstanceHealth.Passing))
         {
             yield return new Check($"service:{Id}", $"Service '{Instance.Service}' check", Instance.Health, Instance.Note);
         }

@@ -14,10 +14,10 @@ internal static class BlockingQuery
     /// <summary>Returns the reply as soon as its index is greater than that of the request, or when the wait ends.</summary>
     /// <param name="request">The request.</param>
     /// <param name="changes">The source of changes.</param>
-    /// <param name="range">The keys that the reply depends on.</param>
+    /// <param name="concerns">Selects the keys that the reply depends on.</param>
     /// <param name="read">Returns the current index, and a function that creates the reply for it.</param>
     public static async Task<Reply> RunAsync(
-        ConsulRequest request, ChangeTracker changes, KeyRange range, Func<Task<(long Index, Func<Reply> Create)>> read)
+        ConsulRequest request, ChangeTracker changes, Predicate<Key> concerns, Func<Task<(long Index, Func<Reply> Create)>> read)
     {
         var known = request.FindNumber("index") ?? 0;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted);
@@ -26,7 +26,7 @@ internal static class BlockingQuery
         while (true)
         {
             // Subscribes before the read, so that no change is between the two.
-            using var subscription = changes.Subscribe(range);
+            using var subscription = changes.Subscribe(concerns);
             var (index, create) = await read();
             first ??= index;
 

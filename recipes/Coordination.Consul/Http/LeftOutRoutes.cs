@@ -14,7 +14,6 @@ internal static class LeftOutRoutes
         (["acl/", "agent/token/"], "ACLs are not supported. Manage users and roles with coordctl, and send NAME:PASSWORD as the token."),
         (["coordinate/"], "Network coordinates and WAN federation are not supported."),
         (["event/"], "Events are not supported. Write a key, and wait for it with a blocking query."),
-        (["agent/maintenance"], "Maintenance of a node is not supported. Use /v1/agent/service/maintenance/ID for each service."),
         (
             ["operator/", "snapshot", "agent/join/", "agent/leave", "agent/force-leave/", "agent/reload", "agent/monitor", "agent/metrics"],
             "The cluster cannot be operated through Consul's API. Use coordctl, and /metrics of the members."),

@@ -54,7 +54,7 @@ internal sealed partial class Router(Route[] routes, ConsulOptions options, ILog
         }
 
         var client = await options.SignIn(http, Credentials.Read(http.Request));
-        var request = new ConsulRequest(http, path[found.Path.Length..], client, Origin.Of(http, options.Machine));
+        var request = new ConsulRequest(http, path[found.Path.Length..], client, Origin.Of(http, options));
         CheckParameters(request);
         return await found.Handle(request);
     }

@@ -1,5 +1,3 @@
-using Coordination.Discovery;
-
 namespace Coordination.Consul;
 
 /// <summary>
@@ -36,10 +34,11 @@ internal sealed class ServiceImport(ConsulSource source, CoordinationClient clie
         {
             var entries = (await source.GetAsync($"health/service/{Uri.EscapeDataString(name)}", cancellationToken)).Items("instances");
             report($"Service {number + 1} of {names.Length}: {name}, instances: {entries.Length}");
+            var own = await ListOwnAsync(name, datacenter, cancellationToken);
             var byId = entries.ToLookup(static entry => entry.Object("Service").Text("ID"));
             foreach (var (id, entry) in byId.SelectMany(static same => same, static (same, entry) => (same.Key, entry)))
             {
-                if (await CopyAsync(entry, datacenter, isIdUnique: byId[id].Count() == 1, cancellationToken) is { } reason)
+                if (await CopyAsync(entry, datacenter, own[id], isIdUnique: byId[id].Count() == 1, cancellationToken) is { } reason)
                 {
                     _leftOut++;
                     report($"Left out the instance {id} of {name}: {reason}");
@@ -47,31 +46,39 @@ internal sealed class ServiceImport(ConsulSource source, CoordinationClient clie
             }
         }
 
+        if (only.Count == 0)
+        {
+            await CopyNodesAsync(datacenter, cancellationToken);
+        }
+
         var removed = source.IsFiltered ? 0 : await RemoveOthersAsync(datacenter, only, cancellationToken);
         report($"Instances: {_imported} imported, {_leftOut} left out, {removed} removed.");
     }
 
+    /// <summary>Returns the instances of a service that have registered here, by their ids.</summary>
+    private async Task<ILookup<string, Registration>> ListOwnAsync(string service, string datacenter, CancellationToken cancellationToken)
+    {
+        var read = await client.KeyValues.GetRangeAsync(KeyRange.Prefix($"{Prefix}{service}/"), cancellationToken: cancellationToken);
+        return read.KeyValues.Select(static stored => Registration.Find(Prefix, stored, [])).OfType<Registration>()
+            .Where(one => one.Section?.ImportedFrom != datacenter).ToLookup(static one => one.Id);
+    }
+
     /// <summary>Returns why an instance was left out; null if it was copied.</summary>
-    private async Task<string?> CopyAsync(Fields entry, string datacenter, bool isIdUnique, CancellationToken cancellationToken)
+    private async Task<string?> CopyAsync(
+        Fields entry, string datacenter, IEnumerable<Registration> sameId, bool isIdUnique, CancellationToken cancellationToken)
     {
         try
         {
-            var draft = Read(entry, datacenter, isIdUnique);
-            var key = _registrar.KeyOf(draft.Instance);
-            Registration? own = null;
-            _found.Add(key);
-            await _registrar.ChangeAsync(
-                client, key, current => (own = current?.Section?.ImportedFrom == datacenter ? null : current) is null ? draft : null,
-                cancellationToken);
-            if (isIdUnique && own?.Machine is { } machine && machine != entry.Object("Node").Text("Node")
-                && own.Instance.Address != draft.Instance.Address)
+            var (draft, node) = (Read(entry, datacenter), ReadNode(entry.Object("Node")));
+            var hasMoved = sameId.Any(own => own.Node.IsNamed(node.Name) || node.IsNamed(own.Machine)
+                || own.Instance.Address == draft.Instance.Address || (isIdUnique && own is { Machine: null, IsOfAgent: true }));
+            if (hasMoved || !await TryWriteAsync(isIdUnique && !sameId.Any() ? draft : draft.WithKeyOf(node.Name), cancellationToken))
             {
-                // Another machine with this id has moved already.
-                return await CopyAsync(entry, datacenter, isIdUnique: false, cancellationToken);
+                return "It is registered here already.";
             }
 
-            _imported += own is null ? 1 : 0;
-            return own is null ? null : "It is registered here already.";
+            _imported++;
+            return null;
         }
         catch (ConsulException invalid)
         {
@@ -79,23 +86,51 @@ internal sealed class ServiceImport(ConsulSource source, CoordinationClient clie
         }
     }
 
-    private static RegistrationDraft Read(Fields entry, string datacenter, bool isIdUnique)
+    /// <summary>Copies the nodes whose agents have not moved, so that their names stay in DNS.</summary>
+    private async Task CopyNodesAsync(string datacenter, CancellationToken cancellationToken)
     {
-        var (node, service) = (entry.Object("Node"), entry.Object("Service"));
-        if (service.Text("Service") == "consul")
+        var own = (await ListOwnAsync(ConsulNode.Servers, datacenter, cancellationToken))
+            .Concat(await ListOwnAsync(ConsulNode.Others, datacenter, cancellationToken))
+            .SelectMany(static same => same, static (_, one) => one.Node.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var copied = 0;
+        foreach (var node in (await source.GetAsync("catalog/nodes", cancellationToken)).Items("nodes").Select(ReadNode))
+        {
+            if (!own.Contains(node.Name) && HostAddress.Find(node.Address) is not null)
+            {
+                copied += await TryWriteAsync(RegistrationDraft.Of(node, datacenter), cancellationToken) ? 1 : 0;
+            }
+        }
+
+        report($"Nodes: {copied} imported.");
+    }
+
+    /// <summary>Writes an instance, unless one that has registered here has its key.</summary>
+    private async Task<bool> TryWriteAsync(RegistrationDraft draft, CancellationToken cancellationToken)
+    {
+        var (key, isFree) = (_registrar.KeyOf(draft.Instance), false);
+        _found.Add(key);
+        await _registrar.ChangeAsync(
+            client, key,
+            current => (isFree = current is null || current.Section?.ImportedFrom == draft.Section.ImportedFrom) ? draft : null,
+            cancellationToken);
+        return isFree;
+    }
+
+    private static RegistrationDraft Read(Fields entry, string datacenter)
+    {
+        var (node, service) = (ReadNode(entry.Object("Node")), entry.Object("Service"));
+        if (service.Text("Service") == ConsulNode.Servers)
         {
             throw ConsulException.LeftOut("It is a server of Consul.");
         }
 
-        var (instance, section) = RegistrationReader.Read(service, "Service", node.Text("Address"));
-
-        // Consul's default weight is 1, and that of the registry 100.
-        var weighted = instance is { Weight: 1 } && section.WarningWeight == 1 ? instance with { Weight = 100 } : instance;
-        var draft = new RegistrationDraft(weighted, section with { ImportedFrom = datacenter }).WithChecks(
+        var (instance, section) = RegistrationReader.Read(service, "Service", node.Address);
+        return new RegistrationDraft(instance, section with { ImportedFrom = datacenter, Agent = node }).WithChecks(
             entry.Objects("Checks").Select(static check => new Check(
                 check.Text("CheckID"), check.Text("Name"), Check.ParseStatus(check.Text("Status")), Notes: check.FindText("Notes"))));
-        return isIdUnique ? draft : draft.OnNode(new ConsulSection.GivenNode(node.Text("Node"), node.Text("Address"), node.Map("Meta")));
     }
+
+    private static ConsulNode ReadNode(Fields node) => new(node.Text("Node"), node.Text("Address"), node.Map("Meta"));
 
     private async Task<int> RemoveOthersAsync(string datacenter, IReadOnlyList<string> only, CancellationToken cancellationToken)
     {
@@ -107,7 +142,8 @@ internal sealed class ServiceImport(ConsulSource source, CoordinationClient clie
                 if (Registration.Find(Prefix, stored, []) is { } old && old.Section?.ImportedFrom == datacenter
                     && (only.Count == 0 || only.Contains(old.Instance.Service)))
                 {
-                    removed += await Registrar.DeleteAsync(client, old, onlyIfUnchanged: true, cancellationToken) > 0 ? 1 : 0;
+                    var revision = await Registrar.DeleteAsync(client, old, onlyIfUnchanged: true, cancellationToken);
+                    removed += revision > 0 && !old.IsOnlyNode ? 1 : 0;
                 }
             }
         }

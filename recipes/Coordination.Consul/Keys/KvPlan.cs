@@ -13,6 +13,7 @@ internal sealed class KvPlan
     private readonly IReadOnlyDictionary<Key, KeyValue> _stored;
     private readonly Dictionary<string, KvEntry?> _entries;
     private readonly Dictionary<Key, bool> _lockKeys = [];
+    private readonly Dictionary<string, KvEntry> _unchanged = [];
 
     /// <summary>Each function gets the stored entries of all trees, which are read together with the commit.</summary>
     private readonly List<Func<IEnumerable<KvEntry>, IEnumerable<KvEntry>>> _results = [];
@@ -39,6 +40,9 @@ internal sealed class KvPlan
 
     /// <summary>Gets the operations that have failed. After a failure, nothing may be written.</summary>
     public List<(int Operation, string Text)> Errors { get; } = [];
+
+    /// <summary>Gets the entries that were written with what they have already. As in Consul, they keep their index.</summary>
+    public IReadOnlyDictionary<string, KvEntry> Unchanged => _unchanged;
 
     public IEnumerable<Operation> GetWrites()
     {
@@ -103,12 +107,19 @@ internal sealed class KvPlan
         }
 
         var entry = new KvEntry(operation.Key, operation.Value, attributes with { Flags = operation.Flags }, before?.CreateIndex ?? 0, 0);
+        if (before is { ModifyIndex: > 0 } && before with { ModifyIndex = 0 } == entry)
+        {
+            _unchanged[operation.Key] = before;
+            return Return(before with { Value = default });
+        }
+
         return Change(operation.Key, entry) ?? Return(entry with { Value = default });
     }
 
     private string? Change(string key, KvEntry? entry)
     {
         _entries[key] = entry;
+        _unchanged.Remove(key);
         _written = _written.SetItem(key, entry);
         return null;
     }
@@ -117,6 +128,7 @@ internal sealed class KvPlan
     {
         string[] keys = [.. _entries.Keys.Where(key => IsIn(key, prefix))];
         Array.ForEach(keys, key => _entries.Remove(key));
+        Array.ForEach(keys, key => _unchanged.Remove(key));
         _written = _written.RemoveRange(keys);
         _deletedTrees = _deletedTrees.Add(prefix);
         return null;

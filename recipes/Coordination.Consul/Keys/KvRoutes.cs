@@ -15,7 +15,7 @@ internal sealed class KvRoutes(ChangeTracker changes)
         var isTree = request.Has("recurse") || request.Has("keys");
         var range = isTree ? KvLayout.TreeOf(KvLayout.Check(request.Name)) : KvLayout.RangeOf(KeyOf(request));
         var options = new RangeOptions { Read = new ReadOptions { AllowStale = request.IsStale, KeysOnly = request.Has("keys") } };
-        return BlockingQuery.RunAsync(request, changes, range, async () =>
+        return BlockingQuery.RunAsync(request, changes, range.Contains, async () =>
         {
             var read = await request.Client.KeyValues.GetRangeAsync(range, options, request.Aborted);
             if (!await changes.TryReachAsync(1, request.Aborted))

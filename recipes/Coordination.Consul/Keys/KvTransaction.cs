@@ -31,14 +31,14 @@ internal static class KvTransaction
             var read = reads is [] ? [] : (await client.KeyValues.When().Then(reads).CommitAsync(cancellationToken)).Results;
             var stored = read.Cast<RangeResult>().SelectMany(static range => range.KeyValues).ToDictionary(static key => key.Key);
             var plan = new KvPlan(operations, stored, EntriesOf(read.Take(byKey.Count)));
-            Operation[] commit = [.. trees, .. plan.GetWrites()];
+            Operation[] commit = [.. trees, .. plan.GetWrites(), .. plan.Unchanged.Values.Select(entry => Permission(client, entry))];
             if (plan.Errors.Count > 0 || commit is [])
             {
                 return new Outcome(plan.Errors, plan.GetResults([], 0), 0);
             }
 
             var written = await client.KeyValues
-                .When([.. byKey.Select(GuardOf).Concat(lockKeys).Select(key => Unchanged(key, stored))])
+                .When([.. byKey.Select(key => GuardOf(key, plan)).Concat(lockKeys).Select(key => Unchanged(key, stored))])
                 .Then(commit).CommitAsync(cancellationToken);
             if (written.Succeeded)
             {
@@ -51,12 +51,16 @@ internal static class KvTransaction
 
     /// <summary>
     /// Returns the key that must not change. Each write of an entry changes its value's key. A plain write depends only on the attributes,
-    /// so simultaneous plain writes need no repetition.
+    /// so simultaneous plain writes need no repetition, unless it is left out because of the value.
     /// </summary>
-    private static Key GuardOf(IGrouping<string, KvOperation> operations) =>
-        operations.All(static operation => operation.Verb is KvVerb.Set or KvVerb.Delete)
+    private static Key GuardOf(IGrouping<string, KvOperation> operations, KvPlan plan) =>
+        operations.All(static operation => operation.Verb is KvVerb.Set or KvVerb.Delete) && !plan.Unchanged.ContainsKey(operations.Key)
             ? KvLayout.AttributesOf(operations.Key)
             : KvLayout.ValueOf(operations.Key);
+
+    /// <summary>Returns a write that never happens, because the key exists. The store checks the permission for it all the same.</summary>
+    private static Operation Permission(CoordinationClient client, KvEntry entry) => Operation.Transaction(
+        client.KeyValues.When(Condition.Missing(KvLayout.ValueOf(entry.Key))).Then(Operation.Put(KvLayout.ValueOf(entry.Key), default)));
 
     private static Condition Unchanged(Key key, Dictionary<Key, KeyValue> stored) =>
         Condition.ModRevision(key, Comparison.Equal, stored.GetValueOrDefault(key)?.ModRevision ?? 0);

@@ -19,7 +19,11 @@ internal static class CheckReader
         [.. owner.Objects("Check").Concat(owner.Objects("Checks")).Where(static check => !check.IsEmpty)];
 
     /// <summary>Reads a check that is registered at an agent.</summary>
-    public static Check Read(Fields check, string idDefault, string nameDefault)
+    /// <param name="check">The fields of the check.</param>
+    /// <param name="idDefault">The id of a check without one.</param>
+    /// <param name="nameDefault">The name of a check without one.</param>
+    /// <param name="isLocal">Whether the agent runs the check if it connects to a loopback address.</param>
+    public static Check Read(Fields check, string idDefault, string nameDefault, bool isLocal)
     {
         var ttl = check.FindDuration("TTL") ?? TimeSpan.Zero;
         if (ttl > TimeSpan.Zero && check.FindDuration("Interval") > TimeSpan.Zero)
@@ -28,7 +32,8 @@ internal static class CheckReader
         }
 
         var read = Read(check, check, idDefault, nameDefault);
-        return read.Probe is not null ? read
+        return isLocal && ProbeReader.FindLoopback(check) is { } host ? LocalChecks.Take(read, host)
+            : read.Probe is not null ? read
             : ttl > TimeSpan.Zero && ttl <= TtlMax ? read with { TtlSeconds = SecondsOf(ttl) }
             : throw Invalid("TTL must be > 0 for TTL checks, and at most 87600h");
     }

@@ -9,15 +9,21 @@ internal sealed class ExternalRoutes(CatalogCopy catalog)
     {
         var body = await request.ReadFieldsAsync();
         var meta = RegistrationReader.ReadMeta(body, "NodeMeta");
-        var node = new ConsulSection.GivenNode(
+        var node = new ConsulNode(
             ReadNode(body), body.FindText("Address") ?? throw ConsulException.BadRequest("Must provide address"),
             meta.Count > 0 ? meta : null);
         var draft = body.Has("Service") ? RegistrationReader.Read(body.Object("Service"), "Service", node.Address).OnNode(node) : null;
 
         // Without a service, the request changes the checks of one that exists.
         var given = CheckReader.List(body);
+        if (draft is null && given is [])
+        {
+            await catalog.ConfirmAsync(request, await WriteAsync(request, node));
+            return Reply.Of(true);
+        }
+
         var id = draft?.Section.Id ?? given.Select(static check => check.FindText("ServiceID")).FirstOrDefault()
-            ?? throw ConsulException.LeftOut("Nodes without a service are not supported. Give a Service, or a Check with a ServiceID.");
+            ?? throw ConsulException.LeftOut("Checks of nodes are not supported. Give a Service, or a Check with a ServiceID.");
         if (given.Any(check => (check.FindText("ServiceID") ?? id) != id))
         {
             throw CheckReader.Invalid("all checks of a request must belong to the same service");
@@ -31,8 +37,30 @@ internal sealed class ExternalRoutes(CatalogCopy catalog)
             request.Client, key,
             current => (draft?.WithChecks(current?.Section?.Checks ?? []) ?? RegistrationDraft.Find(current))?.WithChanged(checks),
             request.Aborted);
-        await catalog.ConfirmAsync(request, revision);
+        await catalog.ConfirmAsync(request, Math.Max(revision, await IfAllowedAsync(WriteAsync(request, node))));
         return Reply.Of(true);
+    }
+
+    /// <summary>Writes the node itself, which gives it a name in DNS.</summary>
+    private Task<long> WriteAsync(ConsulRequest request, ConsulNode node)
+    {
+        var draft = RegistrationDraft.Of(node);
+        return HostAddress.Find(node.Address) is null
+            ? Task.FromResult(0L)
+            : catalog.Registrar.ChangeAsync(request.Client, catalog.Registrar.KeyOf(draft.Instance), _ => draft, request.Aborted);
+    }
+
+    /// <summary>Returns the revision of a change of a node; 0 for a user who may change only the service.</summary>
+    private static async Task<long> IfAllowedAsync(Task<long> change)
+    {
+        try
+        {
+            return await change;
+        }
+        catch (RequestRefusedException refusal) when (refusal.Error == CoordinationError.PermissionDenied)
+        {
+            return 0;
+        }
     }
 
     private async Task<Reply> DeregisterAsync(ConsulRequest request)
@@ -44,7 +72,8 @@ internal sealed class ExternalRoutes(CatalogCopy catalog)
         {
             if (service is not null ? one.Id == service : check is null)
             {
-                revision = Math.Max(revision, await Registrar.DeleteAsync(request.Client, one, onlyIfUnchanged: false, request.Aborted));
+                var deletion = Registrar.DeleteAsync(request.Client, one, onlyIfUnchanged: false, request.Aborted);
+                revision = Math.Max(revision, await (one.IsOnlyNode ? IfAllowedAsync(deletion) : deletion));
             }
             else if (service is null && one.Checks.Any(other => other.Id == check))
             {
@@ -63,6 +92,7 @@ internal sealed class ExternalRoutes(CatalogCopy catalog)
     private async Task<IEnumerable<Registration>> ListAsync(ConsulRequest request, string node)
     {
         await request.CheckUserAsync();
-        return (await catalog.Copy.ReadLatestAsync(request.Aborted)).GetRange(catalog.Copy.Range).Where(one => one.Node == node);
+        return (await catalog.Copy.ReadLatestAsync(request.Aborted)).GetRange(catalog.Copy.Range)
+            .Where(one => one.IsOn(node) && (one.OwnNode is null || one.Instance.Lease == LeaseId.None));
     }
 }

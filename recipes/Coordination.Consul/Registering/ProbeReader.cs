@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Coordination.Discovery;
 
 namespace Coordination.Consul;
 
@@ -45,8 +44,8 @@ internal static class ProbeReader
             [CheckDefinition.SuccessesKey] = ReadCount(check, "SuccessBeforePassing"),
         };
 
-        // Consul's agent runs on the machine of the service. A member finds that machine by the address of the instance.
-        if (!url.IsLoopback && !(IPAddress.TryParse(url.IdnHost, out var address) && RegistrationReader.IsAny(address)))
+        // A member finds the machine of the service by the address of the instance.
+        if (FindLoopback(url) is null)
         {
             probe[CheckDefinition.AddressKey] = url.IdnHost;
         }
@@ -54,6 +53,13 @@ internal static class ProbeReader
         AddRequest(check, kind, url, probe);
         return CheckDefinition.Find(probe)?.Problem is { } problem ? throw CheckReader.Invalid(problem) : probe;
     }
+
+    /// <summary>Returns the host of a check that connects to its own machine; otherwise null.</summary>
+    public static string? FindLoopback(Fields check) => FindTarget(check) is var (_, url) ? FindLoopback(url) : null;
+
+    private static string? FindLoopback(Uri url) => url.IsLoopback ? url.IdnHost
+        : IPAddress.TryParse(url.IdnHost, out var address) && RegistrationReader.IsAny(address) ? "localhost"
+        : null;
 
     private static void AddRequest(Fields check, string kind, Uri url, Dictionary<string, string> probe)
     {

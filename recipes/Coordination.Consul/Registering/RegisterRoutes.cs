@@ -4,7 +4,7 @@ namespace Coordination.Consul;
 /// The routes with which services register at an agent, and report their health. The state is in the store, so each call can go to
 /// another agent. Thread-safe.
 /// </summary>
-internal sealed class RegisterRoutes(CatalogCopy catalog, ConsulOptions options)
+internal sealed class RegisterRoutes(CatalogCopy catalog, AgentNode agent, ConsulOptions options)
 {
     private const string ReasonDefault = "Maintenance mode is enabled for this service, but no reason was provided.";
 
@@ -31,11 +31,15 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, ConsulOptions options)
             body, "Name", body.FindText("Address") ?? origin.Address ?? await options.GetAddress(request.Aborted));
         var (id, name, given) = (draft.Section.Id, $"Service '{draft.Instance.Service}' check", CheckReader.List(body));
         Check[] checks =
-            [.. given.Select((check, i) => CheckReader.Read(check, given.Length == 1 ? $"service:{id}" : $"service:{id}:{i + 1}", name))];
+        [
+            .. given.Select((check, i) => CheckReader.Read(
+                check, given.Length == 1 ? $"service:{id}" : $"service:{id}:{i + 1}", name, IsLocal(origin.Machine))),
+        ];
         var replacesChecks = request.FindSwitch("replace-existing-checks") ?? false;
         var earlier = (catalog.Copy.Current ?? await catalog.Copy.ReadLatestAsync(request.Aborted)).FindReplaced(draft, origin);
         var key = earlier?.Instance.Service == draft.Instance.Service ? earlier.Stored.Key : catalog.Registrar.KeyOf(draft.Instance);
         var isTaken = false;
+        var (node, maintenance) = origin.Machine is null ? default : (await agent.GetAsync(request.Aborted), agent.Maintenance);
         var revision = await catalog.Registrar.ChangeAsync(
             request.Client, key,
             current => (isTaken = current is not null && !origin.Replaces(current, draft.Instance)) ? null : Merge(current),
@@ -53,17 +57,32 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, ConsulOptions options)
             revision = Math.Max(revision, await Registrar.DeleteAsync(request.Client, earlier, onlyIfUnchanged: false, request.Aborted));
         }
 
-        return await catalog.ConfirmAsync(request, revision);
+        var reply = await catalog.ConfirmAsync(request, revision);
+        if (node is not null && agent.Maintenance != maintenance)
+        {
+            // The maintenance has begun or ended meanwhile, and can have missed this service.
+            await agent.UpdateServicesAsync(options.Client, request.Aborted);
+        }
+
+        return reply;
 
         RegistrationDraft Merge(Registration? current)
         {
             var before = current?.Section ?? new ConsulSection(id, []);
             var kept = replacesChecks || before.ImportedFrom is not null ? [] : before.Checks;
-            var machine = origin.Machine ?? before.Machine;
-            var section = draft.Section with { Checks = kept, Maintenance = before.Maintenance, Machine = machine };
+            var section = draft.Section with
+            {
+                Checks = kept,
+                Maintenance = before.Maintenance,
+                Machine = origin.Machine ?? before.Machine,
+                Agent = node ?? (before.Machine is null ? null : before.Agent),
+                NodeMaintenance = node is null ? before.NodeMaintenance : maintenance,
+            };
             return Add(draft with { Section = section }, before, checks);
         }
     }
+
+    private bool IsLocal(string? machine) => options.ChecksLoopback && machine == options.Machine;
 
     /// <summary>Adds checks, which keep an earlier status.</summary>
     private static RegistrationDraft Add(RegistrationDraft draft, ConsulSection before, Check[] checks) => draft.WithChanged(
@@ -101,10 +120,10 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, ConsulOptions options)
     {
         var body = await request.ReadFieldsAsync();
         var name = body.FindText("Name") ?? throw ConsulException.BadRequest("Missing check name");
-        var check = CheckReader.Read(body, body.FindText("ID") ?? name, name);
         var service = body.FindText("ServiceID")
             ?? throw ConsulException.LeftOut("Checks of nodes are not supported. Give the ServiceID of the service that it concerns.");
         var known = await catalog.GetServiceAsync(request, service);
+        var check = CheckReader.Read(body, body.FindText("ID") ?? name, name, IsLocal(request.Origin.Machine) && IsLocal(known.Machine));
         return known.Section is null
             ? throw CheckReader.Invalid("the service was not registered through Consul's API, and reports its health itself")
             : await ChangeAsync(request, known, draft => Add(draft, draft.Section, [check]));
@@ -124,32 +143,20 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, ConsulOptions options)
     {
         var id = request.RequireName("check ID");
         var known = await catalog.GetByCheckAsync(request, id);
-        var same = known.Checks.FirstOrDefault(check => check.Id == id && check.Status == status);
-        if (same is not null && known.FindTimer(same) is { } timer)
+        if (known.Checks.Any(check => check.Id == id && check.LocalProbe is not null))
         {
-            try
-            {
-                Func<Task> renew = () => request.Client.Leases.RenewAsync(timer.Lease, request.Aborted);
-                await (same.TtlSeconds < BatchedTtlSecondsMin ? renew() : _batches.RunAsync(request.Http, renew));
-                return Reply.Empty;
-            }
-            catch (LeaseNotFoundException)
-            {
-                // The check has expired or changed a moment ago.
-            }
+            throw CatalogCopy.UnknownCheck(id);
         }
 
-        var revision = await catalog.Registrar.ChangeAsync(request.Client, known.Stored.Key, SetStatus, request.Aborted);
-        return await catalog.ConfirmAsync(request, revision);
+        return await TimedChecks.TryRenewAsync(known, id, status, RenewAsync)
+            ? Reply.Empty
+            : await catalog.ConfirmAsync(request, await catalog.Registrar.ChangeAsync(
+                request.Client, known.Stored.Key, current => TimedChecks.SetStatus(current, id, status, output), request.Aborted));
 
-        RegistrationDraft? SetStatus(Registration? current)
+        Task RenewAsync(Check check, LeaseId lease)
         {
-            var check = current?.Section?.Checks.FirstOrDefault(check => check.Id == id && check.TtlSeconds > 0)
-                ?? throw CatalogCopy.UnknownCheck(id);
-            var staysCritical = status == InstanceHealth.Critical && check is { Status: InstanceHealth.Critical, Output: not null };
-            return staysCritical
-                ? null
-                : RegistrationDraft.Find(current)?.WithChanged(check with { Status = status, Output = CheckReader.Shorten(output ?? "") });
+            Func<Task> renew = () => request.Client.Leases.RenewAsync(lease, request.Aborted);
+            return check.TtlSeconds < BatchedTtlSecondsMin ? renew() : _batches.RunAsync(request.Http, renew);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Coordination.Discovery;
 
 namespace Coordination.Consul;
 
@@ -11,6 +10,11 @@ internal sealed record RegistrationDraft(ServiceInstance Instance, ConsulSection
 
     /// <summary>Returns a draft with the current state; null if the instance was not registered through this API.</summary>
     public static RegistrationDraft? Find(Registration? current) => current?.Section is { } section ? new(current.Instance, section) : null;
+
+    /// <summary>Returns the draft of a node that has no agent here.</summary>
+    public static RegistrationDraft Of(ConsulNode node, string? importedFrom = null) => new(
+        node.ToInstance(ConsulNode.Others, RegistrationReader.Escape(node.Name)),
+        new ConsulSection(node.Name, [], ImportedFrom: importedFrom));
 
     public RegistrationDraft WithChecks(IEnumerable<Check> checks) => this with { Section = Section with { Checks = [.. checks] } };
 
@@ -24,7 +28,7 @@ internal sealed record RegistrationDraft(ServiceInstance Instance, ConsulSection
     public RegistrationDraft Without(string check) => WithChecks(Section.Checks.Where(other => other.Id != check));
 
     /// <summary>Returns the draft for a node of the catalogue. Several nodes can have a service with the same id.</summary>
-    public RegistrationDraft OnNode(ConsulSection.GivenNode node) =>
+    public RegistrationDraft OnNode(ConsulNode node) =>
         WithKeyOf(node.Name) with { Section = Section with { Node = node } };
 
     /// <summary>Returns the draft with a key that no other machine uses.</summary>
@@ -44,7 +48,7 @@ internal sealed record RegistrationDraft(ServiceInstance Instance, ConsulSection
                 $"a service can have {ConsulSection.ChecksMax} checks, and {CheckDefinition.ChecksMax} of them can be HTTP, TCP or gRPC");
         }
 
-        var worst = Section.Maintenance is { } reason
+        var worst = (Section.Maintenance ?? Section.NodeMaintenance) is { } reason
             ? new Check("", "", InstanceHealth.Critical, $"maintenance: {reason}")
             : Section.Checks.Where(static check => check.Probe is null).MaxBy(static check => check.Status);
         Check[] probed = worst?.Status == InstanceHealth.Critical ? [] : [.. Section.Checks.Where(static check => check.Probe is not null)];

@@ -1,5 +1,4 @@
 using System.Net;
-using Coordination.Discovery;
 
 namespace Coordination.Consul;
 
@@ -42,7 +41,7 @@ internal static class RegistrationReader
             Metadata = meta,
         };
         return new RegistrationDraft(
-            weights.Has("Passing") ? instance with { Weight = (int)weights.Number("Passing", ushort.MaxValue) } : instance,
+            instance with { Weight = Math.Max((int)weights.Number("Passing", ushort.MaxValue), 1) * Registration.WeightFactor },
             new ConsulSection(
                 id, [], TaggedAddresses: ReadTaggedAddresses(service), CheckMeta: checkMeta,
                 WarningWeight: weights.IsEmpty ? null : (int)weights.Number("Warning", ushort.MaxValue),

@@ -67,7 +67,7 @@ internal sealed class ChangeTracker
             {
                 for (var i = 0; i < keys.Count && !subscription.Changed.IsCompleted; i++)
                 {
-                    if (subscription.Range.Contains(keys[i]))
+                    if (subscription.Concerns(keys[i]))
                     {
                         subscription.Wake();
                     }
@@ -88,9 +88,9 @@ internal sealed class ChangeTracker
         }
     }
 
-    public Subscription Subscribe(KeyRange range)
+    public Subscription Subscribe(Predicate<Key> concerns)
     {
-        var subscription = new Subscription(this, range);
+        var subscription = new Subscription(this, concerns);
         lock (_lock)
         {
             _subscriptions.Add(subscription);
@@ -111,7 +111,7 @@ internal sealed class ChangeTracker
         limit.CancelAfter(LagMax);
         while (!limit.IsCancellationRequested)
         {
-            using var subscription = Subscribe(KeyRange.All);
+            using var subscription = Subscribe(static _ => true);
             if (Volatile.Read(ref _revision) >= revision)
             {
                 return true;
@@ -130,12 +130,12 @@ internal sealed class ChangeTracker
         _floor = revision;
     }
 
-    /// <summary>Waits for the first change of a range.</summary>
-    internal sealed class Subscription(ChangeTracker tracker, KeyRange range) : IDisposable
+    /// <summary>Waits for the first change of some keys.</summary>
+    internal sealed class Subscription(ChangeTracker tracker, Predicate<Key> concerns) : IDisposable
     {
         private readonly TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public KeyRange Range => range;
+        public Predicate<Key> Concerns => concerns;
 
         public Task Changed => _changed.Task;
 

@@ -59,7 +59,7 @@ internal sealed class RangeQueries<T>(CoordinationClient client, Key prefix)
 
     /// <summary>Runs a blocking query for a part of the range.</summary>
     public Task<Reply> QueryAsync(ConsulRequest request, KeyRange range, Func<T, Reply> create) => BlockingQuery.RunAsync(
-        request, Changes, range, async () =>
+        request, Changes, range.Contains, async () =>
         {
             var (content, index) = await ReadAsync(request.Client, range, request.IsStale, request.Aborted);
             return (index, () => create(content));
@@ -78,7 +78,7 @@ internal sealed class RangeQueries<T>(CoordinationClient client, Key prefix)
         do
         {
             store ??= await caller.KeyValues.GetRangeAsync(range, allowsStale ? AnyKey : NewestKey, cancellationToken);
-            using var subscription = Changes.Subscribe(range);
+            using var subscription = Changes.Subscribe(range.Contains);
             if (_state is var (snapshot, content))
             {
                 var (count, index) = (0, Math.Min(Changes.GetLastDeletion(range), snapshot.Revision));

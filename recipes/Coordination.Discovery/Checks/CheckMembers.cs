@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coordination.Client;
+using Coordination.Formats;
 using Microsoft.Extensions.Logging;
 using Suspects = System.Collections.Immutable.ImmutableHashSet<(string Service, string Id)>;
 
@@ -11,18 +12,16 @@ namespace Coordination.Discovery;
 /// </summary>
 internal sealed partial class CheckMembers(CoordinationClient client, string member, TimeProvider time, ILogger logger)
 {
-    private const string GroupName = "services-checks";
-
     /// <summary>The largest number of instances to report. Others follow when these are confirmed.</summary>
     private const int SuspectsMax = 1_000;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
 
-    private readonly MemberGroup _group = new(client.Root, GroupName);
+    private readonly MemberGroup _group = new(client.Root, CheckReports.Group);
     private ImmutableSortedDictionary<string, Suspects> _current =
         ImmutableSortedDictionary.Create<string, Suspects>(StringComparer.Ordinal);
     private MemberRegistration? _registration;
-    private Suspects _reported = [];
+    private Value _reported;
     private Task _reporting = Task.CompletedTask;
 
     /// <summary>Gets the members with the instances that they find failing; empty until this member has joined.</summary>
@@ -51,8 +50,8 @@ internal sealed partial class CheckMembers(CoordinationClient client, string mem
         }
     }
 
-    /// <summary>Reports the instances that this member finds failing. Writes only changes, one at a time.</summary>
-    public void Report(IEnumerable<(string Service, string Id)> suspects)
+    /// <summary>Reports the instances that this member finds failing, and its doubt. Writes only changes, one at a time.</summary>
+    public void Report(IEnumerable<(string Service, string Id)> suspects, bool isDoubtful)
     {
         if (!_reporting.IsCompleted || Volatile.Read(ref _registration) is not { } registration)
         {
@@ -61,16 +60,18 @@ internal sealed partial class CheckMembers(CoordinationClient client, string mem
 
         // A lost report is repeated by the registration itself.
         _reporting.Exception?.Handle(static _ => true);
-        Suspects reported = [.. suspects.Take(SuspectsMax)];
-        if (!reported.SetEquals(_reported))
+        var report = Write(suspects.Take(SuspectsMax), isDoubtful);
+        if (report != _reported)
         {
-            _reported = reported;
-            _reporting = registration.UpdateAsync(Write(reported));
+            _reported = report;
+            _reporting = registration.UpdateAsync(report);
         }
     }
 
-    private static Value Write(Suspects suspects) =>
-        string.Join('\n', suspects.Select(static name => $"{name.Service}/{name.Id}").Order(StringComparer.Ordinal));
+    private static Value Write(IEnumerable<(string Service, string Id)> suspects, bool isDoubtful) => string.Join(
+        '\n',
+        suspects.Select(static name => $"{name.Service}/{name.Id}").Order(StringComparer.Ordinal)
+            .Concat(isDoubtful ? [CheckReports.Doubt] : []));
 
     private static Suspects Read(Value value) =>
     [
@@ -80,9 +81,9 @@ internal sealed partial class CheckMembers(CoordinationClient client, string mem
 
     private async Task JoinAsync(CancellationToken cancellationToken)
     {
-        var registration = await _group.JoinAsync(member, Write([]), cancellationToken: cancellationToken).ConfigureAwait(false);
+        var registration = await _group.JoinAsync(member, string.Empty, cancellationToken: cancellationToken).ConfigureAwait(false);
         await using var disposal = registration.ConfigureAwait(false);
-        _reported = [];
+        _reported = default;
         Volatile.Write(ref _registration, registration);
         try
         {

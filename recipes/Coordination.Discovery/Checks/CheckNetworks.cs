@@ -10,7 +10,15 @@ namespace Coordination.Discovery;
 /// <param name="allowed">The networks.</param>
 internal sealed class CheckNetworks(IReadOnlyList<IPNetwork> allowed)
 {
-    public const string Problem = "is not a list of networks such as 10.0.0.0/8 or 10.0.0.7";
+    /// <summary>The form of a setting with networks.</summary>
+    public static readonly SettingForm<IReadOnlyList<IPNetwork>> Form = new(
+        static (GivenSetting given, out IReadOnlyList<IPNetwork> value) =>
+        {
+            var parts = given.Text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+            value = [.. parts.Select(Find).OfType<IPNetwork>()];
+            return value.Count == parts.Length ? null : "is not a list of networks such as 10.0.0.0/8 or 10.0.0.7";
+        },
+        static networks => string.Join(',', networks));
 
     private const int V4Offset = 12;
 

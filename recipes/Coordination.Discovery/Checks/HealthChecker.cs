@@ -34,8 +34,11 @@ internal sealed partial class HealthChecker(
     private readonly ServiceRegistry _registry = new(client.Root);
     private ImmutableSortedDictionary<string, Instances> _services = RegistryContent.Unknown.Services;
     private ImmutableSortedDictionary<string, Suspects>? _assigned;
-    private bool _isDoubtful;
+    private volatile bool _isDoubtful;
     private string? _logged;
+
+    /// <summary>Gets a value that indicates whether this member suspects its own network, and takes no silent instance out.</summary>
+    public bool IsDoubtful => _isDoubtful;
 
     /// <summary>Runs checks until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -168,7 +171,7 @@ internal sealed partial class HealthChecker(
             }
         }
 
-        _members.Report(suspects);
+        _members.Report(suspects, _isDoubtful);
     }
 
     /// <summary>Returns the result to write. An instance that stays usable only because of the doubt gets a note that says so.</summary>

@@ -44,6 +44,17 @@ public sealed record DnsOptions
     /// <value>The default is 1,232.</value>
     public int UdpReplyBytes { get; init; } = 1_232;
 
+    /// <summary>Gets the resolvers that answer questions for other domains, in the order in which they are asked.</summary>
+    /// <value>The default is none: these questions are refused.</value>
+    public IReadOnlyList<IPEndPoint> Forward { get; init; } = [];
+
+    /// <summary>Gets the networks whose questions are forwarded, besides those from loopback addresses.</summary>
+    /// <value>The default is none.</value>
+    public IReadOnlyList<IPNetwork> ForwardClients { get; init; } = [];
+
+    /// <summary>Gets the datacenter that Consul's names can contain.</summary>
+    internal string Datacenter { get; init; } = DiscoveryHostOptions.ConsulDatacenterDefault;
+
     /// <summary>Returns the names of the invalid options, each with what its value must be.</summary>
     internal IEnumerable<(string Option, string Problem)> FindProblems()
     {
@@ -55,6 +66,12 @@ public sealed record DnsOptions
         if (TimeToLive < TimeSpan.Zero || TimeToLive > TimeToLiveMax || TimeToLive.Ticks % TimeSpan.TicksPerSecond != 0)
         {
             yield return (nameof(TimeToLive), "must be a number of whole seconds, up to a day");
+        }
+
+        if (Forward.Any(resolver => Listen.Any(own => own.Port == resolver.Port && (own.Address.Equals(resolver.Address)
+            || (IPAddress.IsLoopback(resolver.Address) && own.Address.GetAddressBytes().All(static part => part == 0))))))
+        {
+            yield return (nameof(Forward), "must not be this server");
         }
 
         if (RepliesPerSecond < 0)

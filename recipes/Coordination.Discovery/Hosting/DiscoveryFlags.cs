@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Net;
 using Coordination.Programs;
 
@@ -6,6 +7,19 @@ namespace Coordination.Discovery;
 /// <summary>The flags of DNS, lists and Consul's API, for the server and the proxy. Immutable.</summary>
 internal sealed class DiscoveryFlags
 {
+    private const ushort ResolverPort = 53;
+
+    /// <summary>Consul's own flag has a colon between key and value.</summary>
+    private static readonly SettingForm<IReadOnlyDictionary<string, string>> Pairs = new(
+        static (GivenSetting given, out IReadOnlyDictionary<string, string> value) =>
+        {
+            const StringSplitOptions Options = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
+            var pairs = given.Text.Split(',', Options).Select(static pair => pair.Split(['=', ':'], 2, StringSplitOptions.TrimEntries));
+            value = pairs.GroupBy(static pair => pair[0]).ToDictionary(static same => same.Key, static same => same.Last()[^1]);
+            return pairs.All(static pair => pair is [{ Length: > 0 }, _]) ? null : "is not a list of pairs such as rack=r1,os=linux";
+        },
+        static pairs => string.Join(',', pairs.Select(static pair => $"{pair.Key}={pair.Value}")));
+
     private readonly List<Setting> _all = [];
     private readonly Func<SettingValues, DiscoveryHostOptions> _read;
 
@@ -29,6 +43,12 @@ internal sealed class DiscoveryFlags
         var udpSize = Add(
             "dns-udp-size", SettingForms.Int32(0, int.MaxValue), defaults.UdpReplyBytes,
             "Size of the largest UDP reply to another machine, in bytes.");
+        var forward = Add(
+            "dns-forward", ListenEndPoints.Form(ResolverPort), defaults.Forward,
+            "Resolvers that answer questions for other domains, such as 10.0.0.53. Without them, these are refused.", joinsLists);
+        var forwardClients = Add(
+            "dns-forward-clients", CheckNetworks.Form, defaults.ForwardClients,
+            "Networks whose questions are forwarded, besides those from loopback addresses.", joinsLists);
         var lists = AddListen(
             "lists-listen", ListServer.PortDefault, "Addresses that offer lists of services over HTTP",
             "Everyone who can reach them can read the registry.");
@@ -38,6 +58,12 @@ internal sealed class DiscoveryFlags
         var datacenter = Add(
             "consul-datacenter", SettingForms.Text, DiscoveryHostOptions.ConsulDatacenterDefault,
             "Name of the datacenter in Consul's API.");
+        var node = Add(
+            "consul-node", SettingForms.OptionalText, null,
+            "Name of this agent's node in Consul's API; by default the name of the member, or the host name of the proxy.");
+        var meta = Add(
+            "consul-node-meta", Pairs, ReadOnlyDictionary<string, string>.Empty, "Metadata of this agent's node, such as rack=r1,os=linux.",
+            joinsLists);
 
         OfDnsOption = new Dictionary<string, Setting>
         {
@@ -45,6 +71,7 @@ internal sealed class DiscoveryFlags
             [nameof(DnsOptions.TimeToLive)] = timeToLive,
             [nameof(DnsOptions.RepliesPerSecond)] = replies,
             [nameof(DnsOptions.UdpReplyBytes)] = udpSize,
+            [nameof(DnsOptions.Forward)] = forward,
         };
         _read = values => new DiscoveryHostOptions(
             new DnsOptions
@@ -55,8 +82,10 @@ internal sealed class DiscoveryFlags
                 Zone = values.Get(zone),
                 RepliesPerSecond = values.Get(replies),
                 UdpReplyBytes = values.Get(udpSize),
+                Forward = values.Get(forward),
+                ForwardClients = values.Get(forwardClients),
             },
-            values.Get(lists), values.Get(consul), values.Get(datacenter));
+            values.Get(lists), values.Get(consul), values.Get(datacenter), values.Get(node), values.Get(meta));
 
         Setting<IReadOnlyList<IPEndPoint>> AddListen(string name, ushort port, string purpose, string risk) => Add(
             name, ListenEndPoints.Form(port), [], $"{purpose}, such as 127.0.0.1; port {port} by default. {risk}", joinsLists);

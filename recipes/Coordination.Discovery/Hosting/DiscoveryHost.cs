@@ -33,8 +33,8 @@ internal sealed class DiscoveryHost(
         if (options.Dns.Listen.Count > 0)
         {
             _dns = new DnsServer(
-                options.Dns, source, services.GetRequiredService<TimeProvider>(), services.GetRequiredService<IMeterFactory>(),
-                loggers.CreateLogger<DnsServer>());
+                options.Dns with { Datacenter = options.ConsulDatacenter }, source, services.GetRequiredService<TimeProvider>(),
+                services.GetRequiredService<IMeterFactory>(), loggers.CreateLogger<DnsServer>());
         }
 
         if (options.ListsListen.Count > 0)

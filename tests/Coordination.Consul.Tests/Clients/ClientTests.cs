@@ -74,8 +74,8 @@ public sealed class ClientTests(SharedCluster shared)
         Assert.Equal("10.4.0.1", (await client.Agent.Services(Cancelled)).Response["nuget"].Address);
         Assert.Equal("fine", (await client.Agent.Checks(Cancelled)).Response["service:nuget"].Output);
         Assert.Equal(3, (await client.Agent.Members(wan: false, Cancelled)).Response.Length);
-        Assert.Contains((await client.Catalog.Nodes(Cancelled)).Response, static node => node.Name == "10.4.0.1");
-        Assert.Contains("nuget", (await client.Catalog.Node("10.4.0.1", Cancelled)).Response.Services.Keys);
+        Assert.Contains((await client.Catalog.Nodes(Cancelled)).Response, static node => node.Name == "m0");
+        Assert.Contains("nuget", (await client.Catalog.Node("m0", Cancelled)).Response.Services.Keys);
         Assert.Equal("nuget", Assert.Single((await client.Catalog.Service("nuget", Cancelled)).Response).ServiceID);
 
         var semaphore = await client.AcquireSemaphore(

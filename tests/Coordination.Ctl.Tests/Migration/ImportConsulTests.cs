@@ -18,6 +18,7 @@ public sealed class ImportConsulTests
         {
             ["/v1/catalog/datacenters"] = """["east"]""",
             ["/v1/catalog/services"] = """{"consul":[],"web":["blue"],"db":[]}""",
+            ["/v1/catalog/nodes"] = """[{"Node":"n1","Address":"n1.example"}]""",
             ["/v1/health/service/consul"] = $"[{Entry("n1", "consul", "consul")}]",
             ["/v1/health/service/web"] = $"[{Entry("n1", "web", "w/1")},{Entry("n2", "web", "w2", "critical")},{Entry("n3", "web", "w3")}]",
             ["/v1/health/service/db"] = $"[{Entry("n1", "db", "db")},{Entry("n2", "db", "db")}]",
@@ -37,6 +38,7 @@ public sealed class ImportConsulTests
             Service 2 of 3: web, instances: 3
             Left out the instance w3 of web: It is registered here already.
             Service 3 of 3: db, instances: 2
+            Nodes: 1 imported.
             Instances: 4 imported, 2 left out, 0 removed.
             Left out the key leader: a session holds it, and sessions are not imported.
             Keys: 1 imported, 1 left out.

@@ -22,6 +22,8 @@ public sealed class SettingsTests
     {
         var node = NodeOptions.Default;
 
-        Assert.Equal(new(node.Dns, node.ListsListen, node.ConsulListen, node.ConsulDatacenter), Shared.Read(new SettingValues()));
+        Assert.Equal(
+            new(node.Dns, node.ListsListen, node.ConsulListen, node.ConsulDatacenter, node.ConsulNode, node.ConsulNodeMeta),
+            Shared.Read(new SettingValues()));
     }
 }

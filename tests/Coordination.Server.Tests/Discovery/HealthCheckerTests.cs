@@ -96,6 +96,8 @@ public sealed class HealthCheckerTests : IAsyncLifetime
         await Eventually.Holds(() => hosts.All(host => _checks.GetValueOrDefault(("a", host)) >= 4));
         Assert.Equal(5, (await _registry.GetInstancesAsync("db", cancellationToken: Cancelled)).Count);
         await ExpectAsync(hosts[1], InstanceHealth.Passing, "not checked: most instances do not reply to the member; check its network");
+        await Eventually.Holds(
+            async () => (await _client.KeyValues.GetAsync("services-checks/a", cancellationToken: Cancelled)).KeyValue?.Value == "doubt");
 
         // Now one instance is the problem.
         foreach (var host in hosts.Skip(1))

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Coordination.Discovery;
 
 /// <summary>The labels of an encoded name that <see cref="DnsQueryReader"/> has checked, without the empty one at the end.</summary>
@@ -59,4 +61,7 @@ internal readonly ref struct DnsLabels
 
     /// <summary>Returns whether a label starts with an underscore, as names of protocols do (RFC 2782).</summary>
     public bool IsProtocol(int index) => this[index].StartsWith("_"u8);
+
+    /// <summary>Returns the labels with dots between them.</summary>
+    public string ToText() => Count == 0 ? "" : (Count == 1 ? "" : Slice(0, Count - 1).ToText() + ".") + Encoding.UTF8.GetString(Last);
 }

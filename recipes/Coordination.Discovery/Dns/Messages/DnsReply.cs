@@ -27,7 +27,10 @@ internal sealed class DnsReply(Memory<byte> buffer)
     /// <summary>The largest UDP query that is read, which clients get to know.</summary>
     private const ushort QuerySizeMax = 1232;
 
-    private readonly int[] _counts = new int[4];
+    private Memory<byte> _buffer = buffer;
+    private int[] _counts = new int[4];
+    private byte[] _name = new byte[2];
+    private int _aliases;
     private int _start;
     private int _length;
     private int _end;
@@ -35,8 +38,23 @@ internal sealed class DnsReply(Memory<byte> buffer)
     private bool _hasExtensions;
     private bool _wantsSignatures;
 
-    /// <summary>Gets the encoded reference to the name of the question. It repeats the client's upper and lower case letters.</summary>
-    public static ReadOnlySpan<byte> QuestionName => [0xC0, DnsQuery.HeaderSize];
+    /// <summary>
+    /// Gets the encoded reference to the name that is being answered: the question with the client's upper and lower case letters, or the
+    /// target of an alias.
+    /// </summary>
+    public ReadOnlySpan<byte> Name => _name;
+
+    /// <summary>Gets the encoded target of the last alias, until it is followed; otherwise null.</summary>
+    public byte[]? Alias { get; private set; }
+
+    /// <summary>Gets or sets a value that indicates whether the reply waits for another server.</summary>
+    public bool IsPending { get; set; }
+
+    /// <summary>Gets the size that the client accepts.</summary>
+    public int ClientSizeMax => _end + (_hasExtensions ? ExtensionsSize : 0);
+
+    /// <summary>Gets the time to live of the last record.</summary>
+    public uint TimeToLive { get; private set; }
 
     /// <summary>Gets the position of the data of the last record that was added.</summary>
     public int DataOffset { get; private set; }
@@ -63,23 +81,48 @@ internal sealed class DnsReply(Memory<byte> buffer)
     public void Begin(in DnsQuery query, int sizeMax, ulong client)
     {
         Client = client;
+        (Alias, IsPending, _aliases) = (null, false, 0);
+        WritePointer(_name, DnsQuery.HeaderSize);
         (Code, IsCut, IsOwn) = (query.Error, false, false);
         (_hasExtensions, _wantsSignatures) = (query.HasExtensions, query.WantsSignatures);
         _flags = (ushort)(IsResponse | (query.Flags & RepeatedFlags));
         Array.Clear(_counts);
-        BinaryPrimitives.WriteUInt16BigEndian(buffer.Span, query.Id);
-        query.Question.CopyTo(buffer.Span[DnsQuery.HeaderSize..]);
+        BinaryPrimitives.WriteUInt16BigEndian(_buffer.Span, query.Id);
+        query.Question.CopyTo(_buffer.Span[DnsQuery.HeaderSize..]);
         _start = _length = DnsQuery.HeaderSize + query.Question.Length;
         _counts[0] = query.Question.IsEmpty ? 0 : 1;
-        _end = Math.Min(sizeMax, buffer.Length) - (_hasExtensions ? ExtensionsSize : 0);
+        _end = Math.Min(sizeMax, _buffer.Length) - (_hasExtensions ? ExtensionsSize : 0);
     }
 
-    /// <summary>Removes all records.</summary>
+    /// <summary>Removes all records after the aliases that were followed.</summary>
     public void Clear()
     {
         _length = _start;
-        IsCut = false;
+        (IsCut, Alias) = (false, null);
         Array.Clear(_counts, 1, _counts.Length - 1);
+        _counts[(int)DnsSection.Answer] = _aliases;
+    }
+
+    /// <summary>Answers with the encoded name that has the records.</summary>
+    public void AddAlias(uint timeToLive, byte[] target) =>
+        Alias = TryAdd(DnsSection.Answer, Name, DnsRecordType.Alias, timeToLive, target) ? target : null;
+
+    /// <summary>Makes the target of the last alias the name of the next records.</summary>
+    public void FollowAlias()
+    {
+        WritePointer(_name, DataOffset);
+        (Alias, _start) = (null, _length);
+        _aliases++;
+    }
+
+    /// <summary>Returns a pending reply with a buffer of its own, so that this one can be used for the next query.</summary>
+    public DnsReply Detach()
+    {
+        IsPending = false;
+        var copy = (DnsReply)MemberwiseClone();
+        (copy._buffer, copy._counts, copy._name) = (new byte[ClientSizeMax], [.. _counts], [.. _name]);
+        _buffer[.._length].CopyTo(copy._buffer);
+        return copy;
     }
 
     /// <summary>Adds a record. Returns false if it does not fit.</summary>
@@ -96,11 +139,11 @@ internal sealed class DnsReply(Memory<byte> buffer)
             return false;
         }
 
-        owner.CopyTo(buffer.Span[_length..]);
+        owner.CopyTo(_buffer.Span[_length..]);
         _length += owner.Length;
         WriteFields(type, Internet, timeToLive, data.Length);
-        DataOffset = _length;
-        data.CopyTo(buffer.Span[_length..]);
+        (DataOffset, TimeToLive) = (_length, timeToLive);
+        data.CopyTo(_buffer.Span[_length..]);
         _length += data.Length;
         _counts[(int)section]++;
         return true;
@@ -112,20 +155,20 @@ internal sealed class DnsReply(Memory<byte> buffer)
         if (_hasExtensions)
         {
             // The last record, because some clients do not read what follows it.
-            buffer.Span[_length++] = 0;
+            _buffer.Span[_length++] = 0;
             WriteFields(
                 DnsRecordType.Options, QuerySizeMax, ((uint)Code >> 4 << 24) | (_wantsSignatures ? 0x8000u : 0), dataLength: 0);
             _counts[(int)DnsSection.Additional]++;
         }
 
         var flags = _flags | (IsOwn ? IsAuthoritative : 0) | (IsCut ? IsTruncated : 0) | ((int)Code & 0xF);
-        BinaryPrimitives.WriteUInt16BigEndian(buffer.Span[2..], (ushort)flags);
+        BinaryPrimitives.WriteUInt16BigEndian(_buffer.Span[2..], (ushort)flags);
         for (var section = 0; section < _counts.Length; section++)
         {
-            BinaryPrimitives.WriteUInt16BigEndian(buffer.Span[(4 + (2 * section))..], (ushort)_counts[section]);
+            BinaryPrimitives.WriteUInt16BigEndian(_buffer.Span[(4 + (2 * section))..], (ushort)_counts[section]);
         }
 
-        return buffer[.._length];
+        return _buffer[.._length];
     }
 
     /// <summary>
@@ -136,7 +179,7 @@ internal sealed class DnsReply(Memory<byte> buffer)
 
     private void WriteFields(DnsRecordType type, ushort recordClass, uint timeToLive, int dataLength)
     {
-        var fields = buffer.Span[_length..];
+        var fields = _buffer.Span[_length..];
         BinaryPrimitives.WriteUInt16BigEndian(fields, (ushort)type);
         BinaryPrimitives.WriteUInt16BigEndian(fields[2..], recordClass);
         BinaryPrimitives.WriteUInt32BigEndian(fields[4..], timeToLive);

@@ -8,6 +8,7 @@ internal sealed class DnsMetrics
     private const string Label = "result";
 
     private static readonly KeyValuePair<string, object?> Limited = new(Label, "limited");
+    private static readonly KeyValuePair<string, object?> Forwarded = new(Label, "forwarded");
     private static readonly KeyValuePair<string, object?> BadVersion = new(Label, "BADVERS");
 
     /// <summary>The names of the first codes, as other DNS tools write them.</summary>
@@ -27,4 +28,6 @@ internal sealed class DnsMetrics
         _replies.Add(1, code == DnsResponseCode.BadVersion ? BadVersion : Results[(int)code]);
 
     public void OnLimited() => _replies.Add(1, Limited);
+
+    public void OnForwarded() => _replies.Add(1, Forwarded);
 }

@@ -3,9 +3,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Coordination.Discovery;
 
-/// <summary>Turns a client's message into the reply. Thread-safe, as long as each reply has one caller.</summary>
+/// <summary>
+/// Turns a client's message into the reply. A reply that needs another server is returned empty and marked as pending; the caller then
+/// continues with <see cref="CompleteAsync"/>. Thread-safe, as long as each reply has one caller.
+/// </summary>
 internal sealed partial class DnsResponder(
-    DnsZone zone, ReplyLimiter limiter, DnsMetrics? metrics, int udpReplyBytes, ILogger logger)
+    DnsZone zone, ReplyLimiter limiter, DnsMetrics? metrics, int udpReplyBytes, ILogger logger, OutsideNames? outside = null)
 {
     /// <summary>The largest UDP reply to clients on the same machine.</summary>
     public const int UdpReplyMax = 8_192;
@@ -52,6 +55,20 @@ internal sealed partial class DnsResponder(
         return Answer(query, reply, server);
     }
 
+    /// <summary>Returns the reply that was pending. The caller can use the message and the reply again immediately.</summary>
+    public async Task<ReadOnlyMemory<byte>> CompleteAsync(ReadOnlyMemory<byte> message, DnsReply pending, IPAddress client, bool isTcp)
+    {
+        var reply = pending.Detach();
+        if (await outside!.CompleteAsync(message.ToArray(), reply, client, isTcp).ConfigureAwait(false) is { } forwarded)
+        {
+            metrics?.OnForwarded();
+            return forwarded;
+        }
+
+        metrics?.OnReply(reply.Code);
+        return reply.Finish();
+    }
+
     private ReadOnlyMemory<byte> Answer(in DnsQuery query, DnsReply reply, IPAddress server)
     {
         if (query.Error == DnsResponseCode.NoError)
@@ -67,6 +84,11 @@ internal sealed partial class DnsResponder(
             else
             {
                 AnswerOrFail(query, reply, server);
+                if (outside?.IsNeeded(query.Type, reply) == true)
+                {
+                    reply.IsPending = true;
+                    return default;
+                }
             }
         }
 

@@ -29,7 +29,7 @@ internal sealed partial class DnsServer : IDisposable
         var zone = new DnsZone(options, source, time, Random.Shared);
         _responder = new DnsResponder(
             zone, new ReplyLimiter(options.RepliesPerSecond, time), meters is null ? null : new DnsMetrics(meters), options.UdpReplyBytes,
-            logger);
+            logger, new OutsideNames(options));
         try
         {
             foreach (var endPoint in options.Listen)

@@ -164,7 +164,16 @@ internal sealed class TcpPort : IDisposable
         try
         {
             await stream.ReadExactlyAsync(query.AsMemory(0, length), limit.Token).ConfigureAwait(false);
-            var reply = _responder.AnswerMessage(query.AsSpan(0, length), new DnsReply(buffer.AsMemory(PrefixSize)), server);
+            var writer = new DnsReply(buffer.AsMemory(PrefixSize));
+            var reply = _responder.AnswerMessage(query.AsSpan(0, length), writer, server);
+            if (writer.IsPending)
+            {
+                limit.CancelAfter(Timeout.InfiniteTimeSpan);
+                var client = ((IPEndPoint)stream.Socket.RemoteEndPoint!).Address;
+                reply = await _responder.CompleteAsync(query.AsMemory(0, length), writer, client, isTcp: true).ConfigureAwait(false);
+                reply.CopyTo(buffer.AsMemory(PrefixSize));
+            }
+
             if (reply.IsEmpty)
             {
                 return false;

@@ -121,7 +121,7 @@ internal sealed class UdpPort : IDisposable
         {
             var length = _socket.ReceiveFrom(_packet, SocketFlags.None, client);
             var reply = _responder.AnswerPacket(_packet.AsSpan(0, length), _reply, ClientNetwork.Of(client), _local.Address);
-            Send(_socket, reply.Span, client);
+            Reply(_socket, reply, client, length);
         }
     }
 
@@ -134,7 +134,36 @@ internal sealed class UdpPort : IDisposable
         var client = sender.Serialize();
         var server = information.Address ?? _local.Address;
         var reply = _responder.AnswerPacket(_packet.AsSpan(0, length), _reply, ClientNetwork.Of(client), server);
-        Send(GetSocket(server), reply.Span, client);
+        Reply(GetSocket(server), reply, client, length);
+    }
+
+    private void Reply(Socket socket, ReadOnlyMemory<byte> reply, SocketAddress client, int queryLength)
+    {
+        if (_reply.IsPending)
+        {
+            _ = ReplyLaterAsync(socket, _packet.AsMemory(0, queryLength), (IPEndPoint)_local.Create(client));
+        }
+        else
+        {
+            Send(socket, reply.Span, client);
+        }
+    }
+
+    private async Task ReplyLaterAsync(Socket socket, ReadOnlyMemory<byte> query, IPEndPoint client)
+    {
+        var reply = await _responder.CompleteAsync(query, _reply, client.Address, isTcp: false).ConfigureAwait(false);
+        try
+        {
+            // This is a thread of the pool, which must not wait.
+            if (socket.Poll(0, SelectMode.SelectWrite))
+            {
+                Send(socket, reply.Span, client.Serialize());
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            // The server has stopped.
+        }
     }
 
     private static void Send(Socket socket, ReadOnlySpan<byte> reply, SocketAddress client)

@@ -5,18 +5,20 @@ using System.Text;
 namespace Coordination.Discovery;
 
 /// <summary>
-/// Decides what a name means, and writes the records that it has. Names below the domain are those of services, zones, addresses and the
-/// server itself; addresses of instances also have names in the reverse domains. All other names are refused. Thread-safe.
+/// Decides what a name means, and writes the records that it has. Names below the domain are those of services, zones, nodes, addresses
+/// and the server itself; addresses of instances also have names in the reverse domains. All other names are refused. Thread-safe.
 /// </summary>
 internal sealed class DnsZone
 {
     private const int AuthorityNumbersSize = 20;
+    private const int AliasesMax = 4;
     private const uint Refresh = 3600;
     private const uint Retry = 600;
     private const uint Expire = 86_400;
 
     private readonly byte[] _domain;
     private readonly byte[] _server;
+    private readonly byte[] _datacenter;
     private readonly byte[] _authority;
     private readonly uint _timeToLive;
     private readonly ServiceTables _tables;
@@ -30,6 +32,7 @@ internal sealed class DnsZone
     {
         _domain = DnsName.Encode(options.Domain) ?? throw new ArgumentException($"'{options.Domain}' is no domain name.", nameof(options));
         _server = DnsName.Join(["ns"u8.ToArray()], _domain);
+        _datacenter = Encoding.UTF8.GetBytes(options.Datacenter);
         _timeToLive = (uint)options.TimeToLive.TotalSeconds;
         _authority = [.. _server, .. DnsName.Join(["hostmaster"u8.ToArray()], _domain), .. new byte[AuthorityNumbersSize]];
         var serial = (uint)time.GetUtcNow().ToUnixTimeSeconds();
@@ -49,18 +52,39 @@ internal sealed class DnsZone
         var apex = labels.CountBefore(_domain);
         if (apex >= 0)
         {
-            Complete(reply, FindOwn(query.Type, reply, labels.Slice(0, apex), server), labels, apex);
+            var exists = FindOwn(query.Type, reply, labels.Slice(0, apex), server);
+            Complete(reply, FollowAliases(query.Type, reply, server, exists), labels, apex);
         }
         else if (ReverseNames.CountBeforeDomain(labels) is >= 0 and var reverse
-            && FindReverse(query.Type, reply, labels, reverse) is not false and var exists)
+            && FindReverse(query.Type, reply, labels, reverse) is not false and var isKnown)
         {
-            Complete(reply, exists, labels, reverse);
+            Complete(reply, isKnown, labels, reverse);
         }
         else
         {
             // The client then asks its next server, which may know an address that no instance has.
             reply.Code = DnsResponseCode.Refused;
         }
+    }
+
+    /// <summary>Adds the addresses of aliases in the own domain, because resolvers of programs do not ask for them.</summary>
+    private bool? FollowAliases(DnsRecordType type, DnsReply reply, IPAddress server, bool? exists)
+    {
+        Span<byte> starts = stackalloc byte[DnsLabels.CountMax];
+        for (var aliases = 0; type is DnsRecordType.Address or DnsRecordType.AddressV6 && reply.Alias is { } alias; aliases++)
+        {
+            var labels = new DnsLabels(alias, starts);
+            var apex = labels.CountBefore(_domain);
+            if (apex < 0)
+            {
+                break;
+            }
+
+            reply.FollowAlias();
+            exists = aliases < AliasesMax ? FindOwn(type, reply, labels.Slice(0, apex), server) : null;
+        }
+
+        return exists;
     }
 
     /// <summary>
@@ -95,6 +119,17 @@ internal sealed class DnsZone
             return true;
         }
 
+        // Consul's names can have the datacenter in the place of a zone.
+        if (DnsName.AreSame(labels.Last, _datacenter) && !_tables.Current.HasZone(_datacenter))
+        {
+            return labels.Count == 1 ? true : FindKind(type, reply, labels.Slice(0, labels.Count - 1), server);
+        }
+
+        return FindKind(type, reply, labels, server);
+    }
+
+    private bool? FindKind(DnsRecordType type, DnsReply reply, scoped DnsLabels labels, IPAddress server)
+    {
         var last = labels.Last;
         if (DnsName.AreSame(last, "service"u8))
         {
@@ -112,18 +147,31 @@ internal sealed class DnsZone
             return labels.Count == 1 && AddAddress(type, reply, DnsSection.Answer, server.GetAddressBytes());
         }
 
-        return FindZone(type, reply, labels);
+        if (_tables.Current.HasZone(last))
+        {
+            return FindInZone(type, reply, labels);
+        }
+
+        // As in Consul, _orders._tcp can do without "service".
+        return labels.IsProtocol(labels.Count - 1) ? FindService(type, reply, labels, zone: default)
+            : DnsName.AreSame(last, "node"u8) ? FindNode(type, reply, labels.Slice(0, labels.Count - 1))
+            : MissingIn(_tables.Current);
+    }
+
+    private bool? FindNode(DnsRecordType type, DnsReply reply, scoped DnsLabels labels)
+    {
+        var (table, name) = (_tables.Current, labels.ToText());
+        if (labels.Count > 0 && table.FindNode(name) is { } node)
+        {
+            return _services.TryAnswer(reply, type, new ServiceName(labels.Slice(0, 1), zone: default), node);
+        }
+
+        return labels.Count == 0 || table.EndsNode(name) ? true : MissingIn(table);
     }
 
     /// <summary>Writes the records of a name below a zone: <c>orders.service.ZONE</c>.</summary>
-    private bool? FindZone(DnsRecordType type, DnsReply reply, scoped DnsLabels labels)
+    private bool? FindInZone(DnsRecordType type, DnsReply reply, scoped DnsLabels labels)
     {
-        var table = _tables.Current;
-        if (!table.HasZone(labels.Last))
-        {
-            return MissingIn(table);
-        }
-
         if (labels.Count == 1)
         {
             return true;
@@ -171,7 +219,7 @@ internal sealed class DnsZone
             exists = true;
             if (type is DnsRecordType.Pointer or DnsRecordType.Any
                 && !reply.TryAdd(
-                    DnsSection.Answer, DnsReply.QuestionName, DnsRecordType.Pointer, _timeToLive,
+                    DnsSection.Answer, reply.Name, DnsRecordType.Pointer, _timeToLive,
                     DnsName.Join([service, "service"u8.ToArray()], _domain)))
             {
                 break;
@@ -188,10 +236,10 @@ internal sealed class DnsZone
     {
         if (type is DnsRecordType.Authority or DnsRecordType.Any)
         {
-            reply.TryAdd(DnsSection.Answer, DnsReply.QuestionName, DnsRecordType.Authority, _timeToLive, _authority);
+            reply.TryAdd(DnsSection.Answer, reply.Name, DnsRecordType.Authority, _timeToLive, _authority);
         }
         else if (type == DnsRecordType.NameServer
-            && reply.TryAdd(DnsSection.Answer, DnsReply.QuestionName, DnsRecordType.NameServer, _timeToLive, _server))
+            && reply.TryAdd(DnsSection.Answer, reply.Name, DnsRecordType.NameServer, _timeToLive, _server))
         {
             Span<byte> owner = stackalloc byte[2];
             DnsReply.WritePointer(owner, reply.DataOffset);
@@ -206,7 +254,7 @@ internal sealed class DnsZone
         var own = address.Length == 4 ? DnsRecordType.Address : DnsRecordType.AddressV6;
         if (type == own || type == DnsRecordType.Any)
         {
-            reply.TryAdd(section, owner.IsEmpty ? DnsReply.QuestionName : owner, own, _timeToLive, address);
+            reply.TryAdd(section, owner.IsEmpty ? reply.Name : owner, own, _timeToLive, address);
         }
 
         return true;

@@ -88,7 +88,7 @@ internal sealed class ServiceAnswers(byte[]? ownZone, uint timeToLiveDefault, Ra
 
             hasAddress = true;
             if ((type == DnsRecordType.Any || type == instance.AddressType)
-                && !reply.TryAdd(DnsSection.Answer, DnsReply.QuestionName, instance.AddressType, timeToLive, data))
+                && !reply.TryAdd(DnsSection.Answer, reply.Name, instance.AddressType, timeToLive, data))
             {
                 return;
             }
@@ -96,7 +96,7 @@ internal sealed class ServiceAnswers(byte[]? ownZone, uint timeToLiveDefault, Ra
 
         if (!hasAddress && host is not null)
         {
-            reply.TryAdd(DnsSection.Answer, DnsReply.QuestionName, DnsRecordType.Alias, timeToLive, host.Target);
+            reply.AddAlias(timeToLive, host.Target);
         }
     }
 
@@ -119,7 +119,7 @@ internal sealed class ServiceAnswers(byte[]? ownZone, uint timeToLiveDefault, Ra
             BinaryPrimitives.WriteUInt16BigEndian(data[4..], instance.Port);
             instance.Target.CopyTo(data[ServiceFieldsSize..]);
             if (!reply.TryAdd(
-                DnsSection.Answer, DnsReply.QuestionName, DnsRecordType.Service, timeToLive,
+                DnsSection.Answer, reply.Name, DnsRecordType.Service, timeToLive,
                 data[..(ServiceFieldsSize + instance.Target.Length)]))
             {
                 break;
@@ -160,7 +160,7 @@ internal sealed class ServiceAnswers(byte[]? ownZone, uint timeToLiveDefault, Ra
         while (draw.MoveNext(service.TextIds))
         {
             if (draw.Current.Text is { Length: > 0 } text
-                && !reply.TryAdd(DnsSection.Answer, DnsReply.QuestionName, DnsRecordType.Text, timeToLive, text))
+                && !reply.TryAdd(DnsSection.Answer, reply.Name, DnsRecordType.Text, timeToLive, text))
             {
                 return;
             }

@@ -9,11 +9,14 @@ internal sealed class ServiceTable
     private readonly Dictionary<byte[], ServiceRecords>.AlternateLookup<ReadOnlySpan<byte>> _byLabel;
     private readonly Lazy<HashSet<byte[]>> _zones;
     private readonly Lazy<ILookup<IPAddress, byte[]>> _names;
+    private readonly Lazy<Dictionary<string, ServiceRecords>> _nodes;
 
     /// <param name="services">The services by label.</param>
     /// <param name="isComplete">Whether there are no other services.</param>
-    public ServiceTable(Dictionary<byte[], ServiceRecords> services, bool isComplete)
+    /// <param name="listNodes">Returns the nodes of Consul's API by name.</param>
+    public ServiceTable(Dictionary<byte[], ServiceRecords> services, bool isComplete, Func<Dictionary<string, ServiceRecords>> listNodes)
     {
+        _nodes = new(listNodes);
         IsComplete = isComplete;
         _services = services;
         _byLabel = services.GetAlternateLookup<ReadOnlySpan<byte>>();
@@ -29,6 +32,12 @@ internal sealed class ServiceTable
 
     /// <summary>Returns the service with a name; null if it does not exist, or has no instance that clients may use.</summary>
     public ServiceRecords? Find(ReadOnlySpan<byte> label) => _byLabel.TryGetValue(label, out var service) ? service : null;
+
+    /// <summary>Returns a node as a service with one instance; null if it does not exist.</summary>
+    public ServiceRecords? FindNode(string name) => _nodes.Value.GetValueOrDefault(name);
+
+    /// <summary>Returns whether a name is the end of a node's name. Some resolvers ask for it first.</summary>
+    public bool EndsNode(string name) => _nodes.Value.Keys.Any(node => node.EndsWith($".{name}", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Returns whether a zone has instances.</summary>
     public bool HasZone(ReadOnlySpan<byte> label) => _zones.Value.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(label);

@@ -69,7 +69,25 @@ internal sealed class ServiceTables(
         }
 
         _prepared = prepared;
-        return new ServiceTable(table, content.IsComplete);
+        return new ServiceTable(table, content.IsComplete, () => ListNodes(content));
+    }
+
+    /// <summary>A running agent, which has a lease, hides an imported or external node with its name.</summary>
+    private Dictionary<string, ServiceRecords> ListNodes(RegistryContent content)
+    {
+        Dictionary<string, ServiceRecords> nodes = new(StringComparer.OrdinalIgnoreCase);
+        string[] services = [ConsulNode.Servers, ConsulNode.Others];
+        foreach (var instance in services.SelectMany(name => content.Services.GetValueOrDefault(name)?.Values ?? [])
+            .OrderBy(static instance => instance.Lease.Value == 0))
+        {
+            if (ConsulNode.Find(instance) is { } node
+                && InstanceRecords.Find(instance with { Port = 0, Metadata = node.Meta! }, domain) is { } records)
+            {
+                nodes.TryAdd(node.Name, new ServiceRecords([records]));
+            }
+        }
+
+        return nodes;
     }
 
     private PreparedService Prepare(string name, ImmutableSortedDictionary<string, ServiceInstance> instances)
