@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Net;
 using Coordination.Discovery;
 
@@ -27,7 +28,7 @@ public sealed class CoordinationProxyOptions
     /// document <c>proxy</c> begin with <c>config/proxy/</c>.
     /// </summary>
     /// <value>The default is <c>proxy</c>.</value>
-    public string ConfigurationName { get; set; } = "proxy";
+    public string ConfigurationName { get; set; } = ProxyDocument.NameDefault;
 
     /// <summary>Gets or sets the user name for the store; null to connect without one.</summary>
     /// <value>The default is null.</value>
@@ -135,6 +136,14 @@ public sealed class CoordinationProxyOptions
     /// <value>The default is <c>dc1</c>.</value>
     public string ConsulDatacenter { get; set; } = DiscoveryHostOptions.ConsulDatacenterDefault;
 
+    /// <summary>Gets or sets the name of this agent's node in Consul's API.</summary>
+    /// <value>The default is null: the host name.</value>
+    public string? ConsulNode { get; set; }
+
+    /// <summary>Gets or sets the metadata of this agent's node in Consul's API.</summary>
+    /// <value>The default is none.</value>
+    public IReadOnlyDictionary<string, string> ConsulNodeMeta { get; set; } = ReadOnlyDictionary<string, string>.Empty;
+
     /// <summary>
     /// Gets or sets how long an instance may take to accept a connection, including the TLS handshake. Then the request is sent to another
     /// instance.
@@ -159,6 +168,9 @@ public sealed class CoordinationProxyOptions
     /// <summary>Gets or sets how long the host waits for the registry when it starts. After this time it starts without routes.</summary>
     /// <value>The default is 5 seconds.</value>
     public TimeSpan StartupWait { get; set; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>Gets or sets how long a connection to an instance gets new requests. The next one resolves the host name again.</summary>
+    internal TimeSpan ConnectionLifetime { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Returns all errors in these options; empty if they are valid.</summary>
     public IReadOnlyList<string> FindErrors() => ProxyOptionsRules.FindErrors(this);

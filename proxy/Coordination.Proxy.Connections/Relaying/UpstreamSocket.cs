@@ -6,9 +6,6 @@ namespace Coordination.Proxy;
 /// <summary>Creates the sockets of connections to instances.</summary>
 internal static class UpstreamSocket
 {
-    private const int LinuxTcpLevel = 6;
-    private const int LinuxTcpUserTimeout = 18;
-
     /// <summary>Connects to an instance.</summary>
     /// <param name="endPoint">The address of the instance.</param>
     /// <param name="silenceMax">How long its machine may leave packets unanswered; zero for the system's defaults.</param>
@@ -60,7 +57,7 @@ internal static class UpstreamSocket
 
         if (OperatingSystem.IsLinux())
         {
-            socket.SetRawSocketOption(LinuxTcpLevel, LinuxTcpUserTimeout, BitConverter.GetBytes((int)silenceMax.TotalMilliseconds));
+            UserTimeout.Start(socket, silenceMax);
         }
     }
 }

@@ -20,8 +20,11 @@ internal static class AdminEndpoints
         endpoints.MapGet("/metrics", () => Results.Text(exporter.Export(), PrometheusText.ContentType));
 
     /// <summary>Maps the readiness check for load balancers.</summary>
-    public static IEndpointConventionBuilder MapReadiness(IEndpointRouteBuilder endpoints, AdminView view) =>
-        endpoints.MapGet("/readyz", () => view.IsReady
-            ? Results.Text("ok\n")
-            : Results.Text("not ready: the registry has not responded yet\n", statusCode: StatusCodes.Status503ServiceUnavailable));
+    public static IEndpointConventionBuilder MapReadiness(IEndpointRouteBuilder endpoints, AdminView view, ProxyLifetime lifetime) =>
+        endpoints.MapGet("/readyz", () => lifetime.AskIsStopping() ? NotReady("the proxy is stopping")
+            : view.IsReady ? Results.Text("ok\n")
+            : NotReady("the registry has not responded yet"));
+
+    private static IResult NotReady(string reason) =>
+        Results.Text($"not ready: {reason}\n", statusCode: StatusCodes.Status503ServiceUnavailable);
 }

@@ -8,7 +8,8 @@ namespace Coordination.Proxy;
 /// The program's second web application. It has its own ports, so that clients of the proxy cannot read its internal state. It runs as long
 /// as the first one.
 /// </summary>
-internal sealed class AdminServer(ProxySettings settings, AdminView view, PrometheusExporter exporter, ServerTls tls)
+internal sealed class AdminServer(
+    ProxySettings settings, AdminView view, ProxyLifetime lifetime, PrometheusExporter exporter, ServerTls tls)
     : IHostedService, IAsyncDisposable
 {
     private WebApplication? _application;
@@ -27,6 +28,8 @@ internal sealed class AdminServer(ProxySettings settings, AdminView view, Promet
             return;
         }
 
+        exporter.KeepOnly(ProxyMetrics.Service, service => service.Length == 0 || view.HasService(service)
+            || settings.Proxy.TcpRoutes.Any(route => route.Service == service));
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddRouting();
 
@@ -44,7 +47,7 @@ internal sealed class AdminServer(ProxySettings settings, AdminView view, Promet
         _application.UseRouting();
         AdminEndpoints.MapReport(_application, view);
         AdminEndpoints.MapMetrics(_application, exporter);
-        AdminEndpoints.MapReadiness(_application, view);
+        AdminEndpoints.MapReadiness(_application, view, lifetime);
         await _application.StartAsync(cancellationToken);
     }
 

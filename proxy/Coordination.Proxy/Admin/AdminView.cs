@@ -11,6 +11,9 @@ internal sealed class AdminView(
     /// <summary>Gets a value that indicates whether there are routes from the registry or the state file.</summary>
     public bool IsReady => applied.First.IsCompletedSuccessfully;
 
+    /// <summary>Returns whether a service has instances or routes.</summary>
+    public bool HasService(string name) => state.TryGetCluster(name, out _);
+
     public AdminReport Report()
     {
         var plan = applied.Plan;
@@ -32,7 +35,7 @@ internal sealed class AdminView(
     private static AdminRoute Describe(RouteConfig route) => new(
         route.RouteId, route.ClusterId!, route.Match.Path!, [.. (route.Match.Hosts ?? []).Where(host => !HostNames.HasFinalDot(host))],
         (route.Match.Headers ?? []).ToDictionary(header => header.Name, header => header.Values![0]), route.Match.Methods ?? [],
-        route.Order ?? 0, RouteRules.Of(route));
+        route.Order ?? 0, RoutePolicy.Of(route));
 
     /// <summary>Returns all services, including those that have only unreadable registrations.</summary>
     private IEnumerable<AdminService> DescribeServices(ProxyPlan plan)

@@ -23,7 +23,7 @@ internal sealed class Rotation
     public bool Contains(DestinationState destination) => _used.Contains(destination);
 
     /// <summary>Returns the share of the split that a destination belongs to; null for none.</summary>
-    public SplitShare? FindShare(DestinationState destination) => _shares.FirstOrDefault(share => share.Takes(TraitsOf(destination)));
+    public SplitShare? FindShare(DestinationState destination) => _shares.FirstOrDefault(share => TraitsOf(destination).IsIn(share));
 
     /// <summary>Returns why a healthy destination gets no requests; null if it gets some, is unhealthy or is draining.</summary>
     public string? FindReason(DestinationState destination)

@@ -91,7 +91,7 @@ internal sealed class TrafficSplit(Random random)
                 var traits = DestinationTraits.Read(destination.Model.Config.Metadata);
                 for (var i = 0; i < shares.Count; i++)
                 {
-                    if (shares[i].Takes(traits))
+                    if (traits.IsIn(shares[i]))
                     {
                         members[i].Add(destination);
                         break;

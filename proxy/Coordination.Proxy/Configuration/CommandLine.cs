@@ -1,4 +1,3 @@
-using System.Reflection;
 using Coordination.Discovery;
 using Microsoft.Extensions.Options;
 
@@ -28,11 +27,7 @@ internal static class CommandLine
 
             """,
             Table),
-        Version = static () =>
-        {
-            var version = typeof(CommandLine).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;
-            return $"coordination-proxy {version?.Split('+')[0]}\n";
-        },
+        Version = static () => $"coordination-proxy {ProductVersion.Release}\n",
     };
 
     /// <summary>Reads the settings.</summary>
@@ -54,7 +49,8 @@ internal static class CommandLine
         }
 
         var proxy = settings.Proxy;
-        (proxy.Dns, proxy.ListsListen, proxy.ConsulListen, proxy.ConsulDatacenter) = Discovery.Read(values);
+        (proxy.Dns, proxy.ListsListen, proxy.ConsulListen, proxy.ConsulDatacenter, proxy.ConsulNode, proxy.ConsulNodeMeta) =
+            Discovery.Read(values);
         foreach (var problem in new ProxySettingsValidator().Validate(Options.DefaultName, settings).Failures ?? [])
         {
             report.Refuse(problem);

@@ -80,6 +80,10 @@ internal static class GeneralSettings
             "startup-wait", "How long to wait for the registry before starting without routes; 5s by default.",
             (settings, time) => settings.Proxy.StartupWait = time),
         ProxySetting.Duration(
+            "stop-delay",
+            "How long the ports stay open after a signal to stop, if a load balancer has asked /readyz in the last minute; 5s by default.",
+            (settings, time) => settings.StopDelay = time),
+        ProxySetting.Duration(
             "drain-time", "How long pending requests may take to finish when the process stops; 20s by default.",
             (settings, time) => settings.DrainTime = time),
         ProxySetting.Of<LogLevel>(

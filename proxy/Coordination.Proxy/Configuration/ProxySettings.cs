@@ -56,6 +56,9 @@ internal sealed class ProxySettings
     /// </summary>
     public double? TraceShare { get; set; }
 
+    /// <summary>Gets or sets how long the ports stay open after <c>/readyz</c> has begun to report the stop.</summary>
+    public TimeSpan StopDelay { get; set; } = TimeSpan.FromSeconds(5);
+
     /// <summary>Gets or sets how long pending requests may take to finish when the process stops.</summary>
     public TimeSpan DrainTime { get; set; } = TimeSpan.FromSeconds(20);
 

@@ -56,7 +56,7 @@ internal sealed class EdgeErrorResponses(ProxySettings settings)
     }
 
     /// <summary>ASP.NET Core throws an exception when routing reads an invalid international name.</summary>
-    private static ErrorResponse? FindInvalidHost(HttpContext context) => HostNames.IsReadable(context.Request)
+    private static ErrorResponse? FindInvalidHost(HttpContext context) => HasReadableHost(context.Request)
         ? null
         : new ErrorResponse(StatusCodes.Status400BadRequest, ProxyError.RequestError, "The host is not a valid international name.");
 
@@ -69,4 +69,21 @@ internal sealed class EdgeErrorResponses(ProxySettings settings)
             new ErrorResponse(status, ProxyError.DestinationUnavailable, "The proxy cannot forward requests now."),
         _ => new ErrorResponse(status, ProxyError.RequestError, "The request is not valid."),
     };
+
+    private static bool HasReadableHost(HttpRequest request)
+    {
+        if (!request.Headers.Host.ToString().Contains(HostNames.AsciiPrefix, StringComparison.Ordinal))
+        {
+            return true;
+        }
+
+        try
+        {
+            return request.Host.HasValue;
+        }
+        catch (ArgumentException)
+        {
+            return false;
+        }
+    }
 }

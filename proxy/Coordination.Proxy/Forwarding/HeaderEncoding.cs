@@ -5,7 +5,8 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// UTF-8 for the values of headers, without losses: bytes that are not valid UTF-8, such as those of Latin-1, become lone surrogates from
-/// U+DC80 to U+DCFF, and the same bytes again. HTTP allows any of them (RFC 9110, section 5.5). Thread-safe.
+/// U+DC80 to U+DCFF, and the same bytes again. HTTP allows any of them (RFC 9110, section 5.5). Control characters are
+/// decoded as spaces, because Kestrel refuses a response that has one. Thread-safe.
 /// </summary>
 internal sealed unsafe class HeaderEncoding : Encoding
 {
@@ -56,7 +57,7 @@ internal sealed unsafe class HeaderEncoding : Encoding
 
     private static int Decode(ReadOnlySpan<byte> bytes, Span<char> chars, bool isCounted)
     {
-        if (Ascii.IsValid(bytes))
+        if (!bytes.ContainsAnyExceptInRange((byte)' ', (byte)'~'))
         {
             return isCounted ? bytes.Length : Latin1.GetChars(bytes, chars);
         }
@@ -73,6 +74,8 @@ internal sealed unsafe class HeaderEncoding : Encoding
                 one[0] = (char)(EscapeBase + bytes[0]);
             }
 
+            // Line breaks and the zero byte stay, since the parsers look for them in the decoded text.
+            rune = rune.Value is (> 0 and < ' ' and not ('\t' or '\r' or '\n')) or 0x7F ? new Rune(' ') : rune;
             var written = isValid ? rune.EncodeToUtf16(one) : 1;
             if (!isCounted)
             {

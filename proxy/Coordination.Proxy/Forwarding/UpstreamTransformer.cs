@@ -18,6 +18,7 @@ internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEje
         proxyRequest.RequestUri = RequestTarget.Restore(
             proxyRequest.RequestUri ?? RequestUtilities.MakeDestinationAddress(destinationPrefix, request.Path, request.QueryString),
             request);
+        OtherUpgrades.Offer(httpContext, proxyRequest);
     }
 
     /// <inheritdoc/>
@@ -31,10 +32,11 @@ internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEje
             httpContext.Features.Get<CircuitAttempt>()?.OnResponse(httpContext, status);
             var proxied = httpContext.GetReverseProxyFeature();
             outliers.Count(proxied.Route.Cluster!, proxied.ProxiedDestination!, isFailed: false);
+            UnusualResponses.Repair(proxyResponse);
         }
 
         var hasBody = await transforms.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
-        RemoveForbiddenLength(httpContext.Response);
+        hasBody &= UnusualResponses.Complete(proxyResponse, httpContext.Response);
 
         // YARP sends the headers with the first data, which a stream of events may not have for a long time.
         if (hasBody && proxyResponse?.StatusCode == HttpStatusCode.OK
@@ -51,16 +53,4 @@ internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEje
     public override ValueTask TransformResponseTrailersAsync(
         HttpContext httpContext, HttpResponseMessage proxyResponse, CancellationToken cancellationToken) =>
         transforms.TransformResponseTrailersAsync(httpContext, proxyResponse, cancellationToken);
-
-    /// <summary>
-    /// Removes the length from a response whose status allows no content (RFC 9110, section 8.6). Kestrel would replace the response with
-    /// an error, or never end it for a HEAD request over HTTP/2.
-    /// </summary>
-    private static void RemoveForbiddenLength(HttpResponse response)
-    {
-        if (response is { StatusCode: StatusCodes.Status204NoContent or StatusCodes.Status205ResetContent, HasStarted: false })
-        {
-            response.ContentLength = null;
-        }
-    }
 }

@@ -28,6 +28,8 @@ internal static class ProxyApplication
         // Hosted services start in this order. Discovery can take seconds, and /admin and /metrics must respond during that time.
         builder.Services.AddMetrics();
         builder.Services.AddSingleton<PrometheusExporter>();
+        builder.Services.AddSingleton<ProxyLifetime>();
+        builder.Services.AddSingleton<IHostLifetime>(services => services.GetRequiredService<ProxyLifetime>());
         builder.Services.AddSingleton<AdminServer>();
         builder.Services.AddHostedService(services => services.GetRequiredService<AdminServer>());
         builder.Services.AddTransient<IOptionsFactory<CoordinationProxyOptions>, ProxyOptionsFactory>();

@@ -44,7 +44,7 @@ internal static partial class ProxyProcess
             return Failed;
         }
 
-        StopLimit.StartOnSignals(settings.DrainTime + StopMax);
+        StopLimit.StartOnSignals(settings.StopDelay + settings.DrainTime + StopMax);
         var urls = application.Urls.Count > 0 ? string.Join(", ", application.Urls) : "no port";
         var admin = application.Services.GetRequiredService<AdminServer>().Urls;
         Log.Ready(application.Logger, urls, admin.Count > 0 ? string.Join(", ", admin) : "no port");

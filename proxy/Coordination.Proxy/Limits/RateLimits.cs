@@ -20,7 +20,7 @@ internal sealed class RateLimits(TimeProvider time, ProxyMetrics metrics)
     {
         var proxied = context.GetReverseProxyFeature();
         var ofService = ClusterPolicy.Of(proxied.Cluster.Config).Rate;
-        var ofRoute = RouteRules.Of(proxied.Route.Config).Rate;
+        var ofRoute = RoutePolicy.Of(proxied.Route.Config).Rate;
         if (ofService is null && ofRoute is null)
         {
             return next(context);

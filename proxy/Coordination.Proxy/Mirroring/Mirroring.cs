@@ -16,7 +16,7 @@ internal sealed class Mirroring(IProxyStateLookup state, ServiceBalancer balance
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         var proxied = context.GetReverseProxyFeature();
-        var rule = RouteRules.Of(proxied.Route.Config).Mirror ?? ClusterPolicy.Of(proxied.Cluster.Config).Mirror;
+        var rule = RoutePolicy.Of(proxied.Route.Config).Mirror ?? ClusterPolicy.Of(proxied.Cluster.Config).Mirror;
         return rule is null || random.NextDouble() >= rule.Share || IsTunnel(context)
             ? next(context)
             : CopyAsync(context, next, rule, proxied.Cluster.Config.ClusterId);

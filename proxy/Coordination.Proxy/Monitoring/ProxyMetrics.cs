@@ -8,7 +8,7 @@ namespace Coordination.Proxy;
 internal sealed class ProxyMetrics : IClusterChangeListener
 {
     public const string MeterName = ProxyNames.Meter;
-    private const string Service = "service";
+    public const string Service = "service";
     private const string Code = "code";
 
     /// <summary>All status codes as labels, to avoid an allocation for each request.</summary>

@@ -53,6 +53,8 @@ internal sealed record DestinationTraits(int Weight, string? Zone, string? Versi
         return metadata;
     }
 
+    public bool IsIn(SplitShare share) => share.Takes(Version, Tags);
+
     /// <summary>Returns whether a destination with these metadata is draining.</summary>
     public static bool IsDrainingIn(IReadOnlyDictionary<string, string>? metadata) => metadata?.ContainsKey(DrainingKey) == true;
 

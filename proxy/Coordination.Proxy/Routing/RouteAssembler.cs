@@ -112,7 +112,7 @@ internal sealed class RouteAssembler
             RouteId = route.Id,
             ClusterId = route.Service,
             Order = order,
-            Metadata = route.Rules.Write(),
+            Metadata = RoutePolicy.Write(route.Rules),
             Match = new RouteMatch
             {
                 Path = route.Path == "/" ? "/{**rest}" : $"{route.Path}/{{**rest}}",

@@ -30,6 +30,7 @@ internal sealed class UpstreamClients(
         handler.RequestHeaderEncodingSelector = static (_, _) => HeaderEncoding.Instance;
         handler.ResponseHeaderEncodingSelector = static (_, _) => HeaderEncoding.Instance;
         handler.ConnectTimeout = Timeout.InfiniteTimeSpan;
+        handler.PooledConnectionLifetime = _options.ConnectionLifetime;
         handler.ConnectCallback = (connection, cancellationToken) => ConnectAsync(connection, serverName, cancellationToken);
         if (_options.UpstreamPingInterval > TimeSpan.Zero)
         {
@@ -57,6 +58,9 @@ internal sealed class UpstreamClients(
         var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false };
         ConfigureHandler(context, handler);
         handler.MaxConnectionsPerServer = 1;
+
+        // Another connection would need another sign-in.
+        handler.PooledConnectionLifetime = Timeout.InfiniteTimeSpan;
         return handler;
     }
 

@@ -132,6 +132,7 @@ internal static class ReferenceTable
                 "Coordination.Snapshots", "Coordination.Replication", "Coordination.Transport", "Coordination.Protocol",
                 "Coordination.Client", "Coordination.Recipes", "Coordination.Certificates", "Coordination.WebConsole.Hosting",
                 "Coordination.Primitives", "Coordination.Programs", "Coordination.Consul", "Coordination.Storage", "Coordination.Formats",
+                "Coordination.Proxy.Declarations",
             ],
             ["AWSSDK.S3", "AWSSDK.SecurityToken"]),
 
@@ -160,7 +161,7 @@ internal static class ReferenceTable
 
         // Offers the registry in other programs' protocols, in the server and in the proxy.
         ["Coordination.Discovery"] = new(
-            "recipes", ["Coordination.Client", "Coordination.Recipes", "Coordination.Programs"],
+            "recipes", ["Coordination.Client", "Coordination.Recipes", "Coordination.Programs", "Coordination.Formats"],
             ["Microsoft.CodeAnalysis.PublicApiAnalyzers"]),
 
         // Consul's HTTP API, in the server and in the proxy, and its import for coordctl.
@@ -207,13 +208,16 @@ internal static class ReferenceTable
                 "Coordination.Programs", "Coordination.Client",
             ],
             ["Yarp.", .. Grpc]),
+
+        // Routes and settings as users declare them, for the proxy and for coordctl.
+        ["Coordination.Proxy.Declarations"] = new("proxy", ["Coordination.Programs", "Coordination.Recipes"], []),
         ["Coordination.Proxy"] = new(
             "proxy",
             [
                 "Coordination.Formats",
                 .. ForApplications, "Coordination.Protocol", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Discovery",
                 "Coordination.Programs", "Coordination.Consul",
-                "Coordination.Proxy.Connections", "Coordination.Proxy.Etcd",
+                "Coordination.Proxy.Connections", "Coordination.Proxy.Declarations", "Coordination.Proxy.Etcd",
             ],
             ["Yarp.", "Polly.", "YamlDotNet", "Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Hosting]),
     };
@@ -292,7 +296,7 @@ internal static class ReferenceTable
             [
                 "Coordination.Proxy", "Coordination.Client", "Coordination.Recipes", "Coordination.Server", "Coordination.Processes",
                 "Coordination.Certificates", "Coordination.Discovery", "Coordination.Programs",
-                "Coordination.Proxy.Connections", "Coordination.Proxy.Etcd",
+                "Coordination.Proxy.Connections", "Coordination.Proxy.Declarations", "Coordination.Proxy.Etcd",
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Yarp.", .. Grpc]),
 

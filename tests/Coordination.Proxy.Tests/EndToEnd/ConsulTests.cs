@@ -20,6 +20,7 @@ public sealed class ConsulTests
         settings.Proxy.StateFile = null;
         settings.Proxy.ConsulListen = [address];
         settings.Proxy.ConsulDatacenter = "west";
+        settings.Proxy.ConsulNode = "edge";
         await using var application = ProxyApplication.Build(settings);
         await application.StartAsync(Cancelled);
         using var client = new HttpClient { BaseAddress = new Uri($"http://{address}/v1/") };
@@ -30,6 +31,7 @@ public sealed class ConsulTests
         Assert.Equal("""{"cart":["blue"],"orders":[]}""", await client.GetStringAsync("catalog/services?dc=west", Cancelled));
         Assert.Contains(
             "\"ServiceAddress\":\"127.0.0.1\"", await client.GetStringAsync("catalog/service/cart", Cancelled), StringComparison.Ordinal);
+        Assert.Contains("\"cart\"", await client.GetStringAsync("catalog/node/edge", Cancelled), StringComparison.Ordinal);
         await application.StopAsync(Cancelled);
     }
 }

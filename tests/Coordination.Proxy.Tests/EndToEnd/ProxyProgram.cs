@@ -34,6 +34,8 @@ internal sealed class ProxyProgram : IAsyncDisposable
 
     public Uri Url => _ports.ClientUrl;
 
+    public Uri Admin => _ports.PeerUrl;
+
     /// <summary>Gets the last lines of its output.</summary>
     public string Output => Process.Output;
 

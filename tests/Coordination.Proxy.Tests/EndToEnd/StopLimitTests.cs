@@ -22,4 +22,31 @@ public sealed class StopLimitTests
 
         folder.Delete(recursive: true);
     }
+
+    [Fact]
+    public async Task A_stopping_program_is_not_ready_before_it_closes_its_ports()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var store = new TestStore();
+        await store.InitializeAsync();
+        await using var proxy = new ProxyProgram([store.Url.ToString()], "--stop-delay", "10m");
+        await proxy.Start();
+        using var client = new HttpClient { DefaultRequestHeaders = { ConnectionClose = true } };
+        await Eventually.Equal(200, () => GetStatusAsync(new Uri(proxy.Admin, "/readyz")));
+
+        var stopping = proxy.Stop();
+
+        await Eventually.Equal(503, () => GetStatusAsync(new Uri(proxy.Admin, "/readyz")));
+        Assert.Equal(404, await GetStatusAsync(proxy.Url));
+
+        // A second signal ends the delay.
+        var codes = await Task.WhenAll(stopping, proxy.Stop()).WaitAsync(EndMax, token);
+        Assert.Equal([0, 0], codes);
+
+        async Task<int> GetStatusAsync(Uri url)
+        {
+            using var response = await client.GetAsync(url, token);
+            return (int)response.StatusCode;
+        }
+    }
 }

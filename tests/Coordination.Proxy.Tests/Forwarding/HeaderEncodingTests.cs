@@ -13,7 +13,7 @@ public sealed class HeaderEncodingTests(TestStore store) : IClassFixture<TestSto
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public void Valid_text_is_read_as_UTF_8_and_all_bytes_are_written_again()
+    public void Valid_text_is_read_as_UTF_8_and_all_printable_bytes_are_written_again()
     {
         var encoding = HeaderEncoding.Instance;
         var random = new Random(1);
@@ -24,6 +24,7 @@ public sealed class HeaderEncodingTests(TestStore store) : IClassFixture<TestSto
         {
             var bytes = new byte[random.Next(8)];
             random.NextBytes(bytes);
+            bytes = [.. bytes.Where(static part => part is >= (byte)' ' and not 0x7F)];
             Assert.Equal(bytes, encoding.GetBytes(encoding.GetString(bytes)));
         }
     }

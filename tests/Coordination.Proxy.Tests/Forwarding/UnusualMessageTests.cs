@@ -32,6 +32,64 @@ public sealed class UnusualMessageTests(ScriptedProxy fixture) : IClassFixture<S
     }
 
     [Theory]
+    [InlineData("205 X\r\nContent-Length: 2\r\nX-A: a\r\n\r\nok", "205", "X-A: a")]
+    [InlineData("205 X\r\nTransfer-Encoding: chunked\r\nX-A: a\r\n\r\n2\r\nok\r\n0\r\n\r\n", "205", "X-A: a")]
+    [InlineData("200 X\r\nContent-Length: 2\r\nContent-Length: 2\r\n\r\nok", "200", "\r\n\r\nok")]
+    [InlineData("200 X\r\nContent-Length: 2\r\nContent-Length: 1\r\n\r\nok", "502", "Proxy-Status")]
+    [InlineData("200 X\r\nContent-Length: 0\r\nX-A: a\u0001b\u007fc\r\n\r\n", "200", "X-A: a b c")]
+    [InlineData("426 X\r\nContent-Length: 0\r\nUpgrade: websocket\r\n\r\n", "426", "Upgrade: websocket")]
+    public async Task Responses_that_other_proxies_forward_arrive(string response, string status, string part)
+    {
+        await using var instance = new ScriptedInstance { Respond = _ => ($"HTTP/1.1 {response}", true) };
+        var url = await fixture.Add(instance);
+
+        var received = await RawHttp.Get(url, url.AbsolutePath);
+
+        Assert.StartsWith($"HTTP/1.1 {status}", received, StringComparison.Ordinal);
+        Assert.Contains(part, received, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_connection_is_upgraded_to_any_protocol()
+    {
+        const string Upgrade = "Connection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
+        await using var instance = new ScriptedInstance
+        {
+            Respond = static request => (request.Headers.Contains("Upgrade: tcp") ? $"HTTP/1.1 101 X\r\n{Upgrade}" : "pong\n", false),
+        };
+        var url = await fixture.Add(instance);
+        using var connection = await RawHttp.Open(url, $"POST {url.AbsolutePath} HTTP/1.1\r\nHost: x\r\n{Upgrade}");
+        using var reader = new StreamReader(connection.GetStream());
+        List<string> lines = [];
+        while (await reader.ReadLineAsync(Token) is { Length: > 0 } line)
+        {
+            lines.Add(line);
+        }
+
+        await connection.GetStream().WriteAsync("ping\n\n"u8.ToArray(), Token);
+
+        Assert.Contains("Upgrade: tcp", lines);
+        Assert.Equal("pong", await reader.ReadLineAsync(Token));
+        Assert.Equal(["POST / HTTP/1.1", "ping"], instance.Requests.Select(static request => request.Line));
+    }
+
+    [Theory]
+    [InlineData("h2c")]
+    [InlineData("tcp, h2c")]
+    [InlineData("TLS/1.2")]
+    public async Task An_upgrade_that_would_bypass_the_routes_is_not_offered(string protocol)
+    {
+        await using var instance = new ScriptedInstance();
+        var url = await fixture.Add(instance);
+        using var request = new HttpRequestMessage(HttpMethod.Get, url) { Headers = { Connection = { "Upgrade" } } };
+        request.Headers.Add("Upgrade", protocol);
+
+        using var response = await fixture.Proxy.Client.SendAsync(request, Token);
+
+        Assert.DoesNotContain(Assert.Single(instance.Requests).Headers, static line => line.Contains("Upgrade", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(ScriptedInstance.Ok)]
     [InlineData(Chunked)]
     public async Task A_response_that_is_cut_at_any_byte_fails(string response)

@@ -9,6 +9,8 @@ public sealed class ProxyDocumentTests
     [InlineData("""{ "service": "a", "path": "/x" }""", "route 1")]
     [InlineData("""{ "name": "r", "path": "/x" }""", "route 1")]
     [InlineData("""{ "name": "r", "service": "a" }""", "route r")]
+    [InlineData("""{ "name": "r", "service": " ", "path": "/x" }""", "route 1")]
+    [InlineData("""{ "name": "r", "service": "a/b", "path": "/x" }""", "route r")]
     [InlineData("""{ "name": "r", "service": "a", "path": "/x", "order": "first" }""", "route 1")]
     [InlineData("""{ "name": "r", "service": "a", "path": ["/x"] }""", "route 1")]
     [InlineData("7", "route 1")]
@@ -34,6 +36,17 @@ public sealed class ProxyDocumentTests
         var fromStateFile = ProxyDocument.ReadInForce(new StoredDocument(2, text));
         Assert.Empty(fromStateFile.Routes);
         Assert.Equal(failure.Message, Assert.Single(fromStateFile.Refusals).Reason);
+    }
+
+    [Fact]
+    public void Spaces_around_the_names_of_services_are_ignored()
+    {
+        var document = Read("""
+            { "routes": [ { "name": "r", "service": " a ", "path": "/x", "mirror": { "service": "b " } } ], "services": { "a ": {} } }
+            """);
+
+        var route = Assert.Single(document.Routes);
+        Assert.Equal(("a", "b", "a"), (route.Service, route.Rules.Mirror!.Service, Assert.Single(document.Services).Key));
     }
 
     [Fact]

@@ -68,7 +68,7 @@ public sealed class ResilienceReaderTests
             """,
             Sample.Instance("orders", "1"));
 
-        var rules = RouteRules.Of(plan.Routes.Single(route => route.RouteId == "document/shop"));
+        var rules = RoutePolicy.Of(plan.Routes.Single(route => route.RouteId == "document/shop"));
         Assert.Equal(new RateRule(5, 5, new HashKey(HashSource.Address, "")), rules.Rate);
         Assert.Equal(new MirrorRule("next", null, 1, MirrorRule.BodyMaxDefault), rules.Mirror);
         Assert.Null(plan.Routes.Single(route => route.RouteId == "document/bad").Metadata);

@@ -9,9 +9,7 @@ internal static class ResilienceReader
 {
     private const int CountMax = 1_000_000;
 
-    /// <summary>
-    /// The maximum for <see cref="MirrorRule.BodyMax"/>. Up to <see cref="MirrorSender.CopiesMax"/> bodies are in memory at a time.
-    /// </summary>
+    /// <summary>The maximum for <see cref="MirrorRule.BodyMax"/>. The bodies of all running copies are in memory.</summary>
     private const int BodyMaxMax = 1024 * 1024;
 
     private const string ShareProblem = "is not a percentage such as '30%'";
@@ -68,7 +66,7 @@ internal static class ResilienceReader
             return null;
         }
 
-        if (entry.Service is not { Length: > 0 } service)
+        if (entry.Service?.Trim() is not { Length: > 0 } service)
         {
             fields.Refuse("mirror", entry.Service ?? "", "names no service");
             return null;

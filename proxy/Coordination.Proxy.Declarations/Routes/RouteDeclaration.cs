@@ -23,7 +23,7 @@ internal sealed record RouteDeclaration
     public required string Service { get; init; }
 
     /// <summary>Gets the registry of the declaring service; empty for the first registry and for the document.</summary>
-    public string Registry { get; init; } = RegistryNames.First;
+    public string Registry { get; init; } = string.Empty;
 
     /// <summary>
     /// Gets a value that indicates whether <see cref="Path"/> is the name of the declaring service. Such a route takes precedence over

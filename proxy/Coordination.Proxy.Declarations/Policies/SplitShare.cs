@@ -6,6 +6,6 @@ namespace Coordination.Proxy;
 /// <param name="Weight">The relative share.</param>
 internal sealed record SplitShare(string? Version, string? Tag, int Weight)
 {
-    public bool Takes(DestinationTraits traits) =>
-        (Version is null || traits.Version == Version) && (Tag is null || traits.Tags.Contains(Tag, StringComparer.Ordinal));
+    public bool Takes(string? version, IReadOnlyList<string> tags) =>
+        (Version is null || version == Version) && (Tag is null || tags.Contains(Tag, StringComparer.Ordinal));
 }

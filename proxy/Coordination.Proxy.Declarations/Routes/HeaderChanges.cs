@@ -1,6 +1,3 @@
-using Yarp.ReverseProxy.Configuration;
-using Yarp.ReverseProxy.Transforms;
-
 namespace Coordination.Proxy;
 
 /// <summary>Validated changes to headers: removed, then set, then appended. Immutable.</summary>
@@ -57,24 +54,4 @@ internal sealed record HeaderChanges(
     public static HeaderChanges Of(HeaderEntry? entry) => entry is null
         ? Nothing
         : new HeaderChanges(entry.Set ?? None, entry.Append ?? None, entry.Remove ?? []);
-
-    public RouteConfig OnRequestsOf(RouteConfig route)
-    {
-        route = Remove.Aggregate(route, (changed, name) => changed.WithTransformRequestHeaderRemove(name));
-        route = Set.Aggregate(route, (changed, header) => changed.WithTransformRequestHeader(header.Key, header.Value, append: false));
-        return Append.Aggregate(route, (changed, header) => changed.WithTransformRequestHeader(header.Key, header.Value, append: true));
-    }
-
-    /// <summary>Applies to error responses as well.</summary>
-    public RouteConfig OnResponsesOf(RouteConfig route)
-    {
-        route = Remove.Aggregate(
-            route, (changed, name) => changed.WithTransformResponseHeaderRemove(name, ResponseCondition.Always));
-        route = Set.Aggregate(
-            route,
-            (changed, header) => changed.WithTransformResponseHeader(header.Key, header.Value, append: false, ResponseCondition.Always));
-        return Append.Aggregate(
-            route,
-            (changed, header) => changed.WithTransformResponseHeader(header.Key, header.Value, append: true, ResponseCondition.Always));
-    }
 }

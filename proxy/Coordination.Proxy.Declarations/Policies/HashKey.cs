@@ -31,13 +31,4 @@ internal readonly record struct HashKey(HashSource Source, string Name)
         ["cookie", var name] when DeclarationCheck.IsToken(name) => new HashKey(HashSource.Cookie, name),
         _ => null,
     };
-
-    /// <summary>Returns the key of a request; null if it has none.</summary>
-    public string? Of(HttpContext context) => Source switch
-    {
-        HashSource.Header => context.Request.Headers[Name] is { Count: > 0 } values ? values.ToString() : null,
-        HashSource.Cookie => context.Request.Cookies[Name],
-        HashSource.Path => context.Request.Path.Value,
-        _ => ClientAddress.Find(context)?.ToString(),
-    };
 }

@@ -8,7 +8,7 @@ internal static class HostNames
     private const string Wildcard = "*.";
 
     /// <summary>The beginning of an international label in ASCII (RFC 5890, section 2.3.2.1).</summary>
-    private const string AsciiPrefix = "xn--";
+    public const string AsciiPrefix = "xn--";
 
     private static readonly IdnMapping Mapping = new();
 
@@ -48,24 +48,6 @@ internal static class HostNames
     /// <summary>Returns an international name in ASCII, as certificates have it.</summary>
     /// <exception cref="ArgumentException">It is no host name.</exception>
     public static string ToAscii(string name) => name.All(char.IsAscii) ? name : Mapping.GetAscii(name);
-
-    /// <summary>Returns whether the host of a request can be read.</summary>
-    public static bool IsReadable(HttpRequest request)
-    {
-        if (!request.Headers.Host.ToString().Contains(AsciiPrefix, StringComparison.Ordinal))
-        {
-            return true;
-        }
-
-        try
-        {
-            return request.Host.HasValue;
-        }
-        catch (ArgumentException)
-        {
-            return false;
-        }
-    }
 
     private static string ToUnicode(string name) =>
         name.Contains(AsciiPrefix, StringComparison.Ordinal) ? Mapping.GetUnicode(name) : name;

@@ -17,6 +17,8 @@ internal sealed record ProxyDocument(
     IReadOnlyList<RouteDeclaration> Routes,
     IReadOnlyList<Refusal> Refusals)
 {
+    public const string NameDefault = "proxy";
+
     public static ProxyDocument Empty { get; } = new(
         0, ImmutableDictionary.Create<string, ServicePolicy>(StringComparer.OrdinalIgnoreCase), [], []);
 
@@ -95,7 +97,7 @@ internal sealed record ProxyDocument(
                 var entry = member.Value.ValueKind == JsonValueKind.Null
                     ? new ServiceEntry()
                     : Reader.Read<ServiceEntry>(document, member.Value);
-                services[member.Name] = PolicyReader.Read(entry, member.Name, source, refusals);
+                services[member.Name.Trim()] = PolicyReader.Read(entry, member.Name, source, refusals);
             }
             catch (JsonException unreadable)
             {
@@ -115,9 +117,14 @@ internal sealed record ProxyDocument(
             try
             {
                 var entry = Reader.Read<RouteEntry>(document, member);
+                entry = entry with { Name = entry.Name?.Trim(), Service = entry.Service?.Trim() };
                 if (entry is not { Name.Length: > 0, Service.Length: > 0 })
                 {
                     refusals.Add(new Refusal(subject, source, "it has no name or no service."));
+                }
+                else if (entry.Service.Contains('/', StringComparison.Ordinal))
+                {
+                    refusals.Add(new Refusal($"route {entry.Name}", source, $"'{entry.Service}' is not a service: names have no slash."));
                 }
                 else if (!names.Add(entry.Name))
                 {

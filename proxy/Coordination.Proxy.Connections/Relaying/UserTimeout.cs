@@ -1,0 +1,66 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// Makes Linux close a connection whose data are not acknowledged in time (<c>TCP_USER_TIMEOUT</c>). Linux also counts the time in which
+/// the receiver's window is full. That only shows a slow application, so the limit is off while the machine answers the window probes.
+/// </summary>
+[SupportedOSPlatform("linux")]
+internal static class UserTimeout
+{
+    private const int TcpLevel = 6;
+    private const int TcpInfo = 11;
+    private const int TcpUserTimeout = 18;
+    private const int ChecksPerLimit = 4;
+
+    // Positions in struct tcp_info.
+    private const int UnansweredProbes = 3;
+    private const int UnacknowledgedPackets = 24;
+    private const int UnsentBytes = 144;
+    private const int InfoSize = UnsentBytes + sizeof(int);
+
+    private static readonly TimeSpan IntervalMin = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Sets the limit, and follows the connection until it is closed.</summary>
+    public static void Start(Socket socket, TimeSpan limit)
+    {
+        Set(socket, limit);
+
+        // The connection outlives the request that opens it.
+        using var flow = ExecutionContext.SuppressFlow();
+        _ = FollowAsync(socket, limit);
+    }
+
+    private static async Task FollowAsync(Socket socket, TimeSpan limit)
+    {
+        using var timer = new PeriodicTimer(IntervalMin + (limit / ChecksPerLimit));
+        try
+        {
+            for (var isOff = false; await timer.WaitForNextTickAsync();)
+            {
+                if (WaitsForLiveReceiver(socket) != isOff)
+                {
+                    isOff = !isOff;
+                    Set(socket, isOff ? TimeSpan.Zero : limit);
+                }
+            }
+        }
+        catch (Exception closed) when (closed is ObjectDisposedException or SocketException)
+        {
+            // The connection has ended.
+        }
+    }
+
+    private static bool WaitsForLiveReceiver(Socket socket)
+    {
+        Span<byte> info = stackalloc byte[InfoSize];
+        return socket.GetRawSocketOption(TcpLevel, TcpInfo, info) == InfoSize && MemoryMarshal.Read<int>(info[UnsentBytes..]) > 0
+            && MemoryMarshal.Read<int>(info[UnacknowledgedPackets..]) == 0 && info[UnansweredProbes] == 0;
+    }
+
+    private static void Set(Socket socket, TimeSpan limit) =>
+        socket.SetRawSocketOption(TcpLevel, TcpUserTimeout, BitConverter.GetBytes((int)limit.TotalMilliseconds));
+}

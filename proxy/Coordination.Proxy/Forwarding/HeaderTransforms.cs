@@ -1,0 +1,30 @@
+using Yarp.ReverseProxy.Configuration;
+using Yarp.ReverseProxy.Transforms;
+
+namespace Coordination.Proxy;
+
+/// <summary>Adds changes of headers to YARP's routes.</summary>
+internal static class HeaderTransforms
+{
+    public static RouteConfig OnRequestsOf(this HeaderChanges changes, RouteConfig route)
+    {
+        route = changes.Remove.Aggregate(route, (changed, name) => changed.WithTransformRequestHeaderRemove(name));
+        route = changes.Set.Aggregate(
+            route, (changed, header) => changed.WithTransformRequestHeader(header.Key, header.Value, append: false));
+        return changes.Append.Aggregate(
+            route, (changed, header) => changed.WithTransformRequestHeader(header.Key, header.Value, append: true));
+    }
+
+    /// <summary>Applies to error responses as well.</summary>
+    public static RouteConfig OnResponsesOf(this HeaderChanges changes, RouteConfig route)
+    {
+        route = changes.Remove.Aggregate(
+            route, (changed, name) => changed.WithTransformResponseHeaderRemove(name, ResponseCondition.Always));
+        route = changes.Set.Aggregate(
+            route,
+            (changed, header) => changed.WithTransformResponseHeader(header.Key, header.Value, append: false, ResponseCondition.Always));
+        return changes.Append.Aggregate(
+            route,
+            (changed, header) => changed.WithTransformResponseHeader(header.Key, header.Value, append: true, ResponseCondition.Always));
+    }
+}

@@ -1,0 +1,64 @@
+using System.Runtime.InteropServices;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// Stops the program on a signal. It first reports that it is not ready, and keeps its ports open until load balancers have noticed that.
+/// A second signal ends this delay. Any thread.
+/// </summary>
+internal sealed partial class ProxyLifetime(
+    ProxySettings settings, IHostApplicationLifetime application, TimeProvider time, ILogger<ProxyLifetime> logger)
+    : IHostLifetime, IDisposable
+{
+    /// <summary>Without a question for this long, no load balancer listens, and a delay would be useless.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(1);
+
+    private PosixSignalRegistration[] _signals = [];
+    private long _askedAt;
+    private int _stops;
+
+    /// <summary>Returns whether the program is stopping, for a load balancer.</summary>
+    public bool AskIsStopping()
+    {
+        Volatile.Write(ref _askedAt, time.GetTimestamp());
+        return Volatile.Read(ref _stops) > 0 || application.ApplicationStopping.IsCancellationRequested;
+    }
+
+    /// <inheritdoc/>
+    public Task WaitForStartAsync(CancellationToken cancellationToken)
+    {
+        PosixSignal[] signals = [PosixSignal.SIGTERM, PosixSignal.SIGINT, PosixSignal.SIGQUIT];
+        _signals = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, context =>
+        {
+            context.Cancel = true;
+            _ = StopLaterAsync();
+        }));
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public void Dispose() => Array.ForEach(_signals, static signal => signal.Dispose());
+
+    private async Task StopLaterAsync()
+    {
+        if (Interlocked.Increment(ref _stops) == 1 && settings.StopDelay > TimeSpan.Zero
+            && Volatile.Read(ref _askedAt) is > 0 and var asked && time.GetElapsedTime(asked) < SilenceMax)
+        {
+            Log.Stopping(logger, settings.StopDelay.TotalSeconds);
+            await Task.Delay(settings.StopDelay, time);
+        }
+
+        application.StopApplication();
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(
+            EventId = 7049, Level = LogLevel.Information,
+            Message = "stopping; /readyz says so now, and the ports close in {Seconds} s (--stop-delay)")]
+        public static partial void Stopping(ILogger logger, double seconds);
+    }
+}
