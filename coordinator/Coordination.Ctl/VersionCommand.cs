@@ -1,4 +1,3 @@
-using System.Reflection;
 using Coordination.Ctl.CommandLine;
 
 namespace Coordination.Ctl;
@@ -10,8 +9,7 @@ internal static class VersionCommand
 
     private static Task<int> RunAsync(Invocation invocation)
     {
-        var version = typeof(VersionCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
-        Console.WriteLine($"coordctl version: {version.Split('+')[0]}\nAPI version: 3.4");
+        Console.WriteLine($"coordctl version: {ProductVersion.Release}\nAPI version: 3.4");
         return Task.FromResult(ExitCode.Success);
     }
 }

@@ -122,7 +122,8 @@ public sealed class SnapshotFile : IDisposable
         if (!hasDigest)
         {
             throw new InvalidDataException(
-                "it has no digest, so it may be incomplete; a database that was copied from a data directory needs --skip-hash-check");
+                "it has no digest, so it may be incomplete; a database that was copied from a data directory needs "
+                    + "'coordctl snapshot restore --skip-hash-check'");
         }
 
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

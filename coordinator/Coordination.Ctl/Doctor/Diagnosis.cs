@@ -21,7 +21,8 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
         ],
         [
             .. MemberChecks.Run(cluster), .. SpaceChecks.Run(cluster), .. ClockChecks.Run(cluster), .. SecurityChecks.Run(cluster),
-            .. SpeedChecks.Run(cluster), .. BackupChecks.Run(cluster), .. cluster.Proxies.SelectMany(ProxyChecks.Run),
+            .. SpeedChecks.Run(cluster), .. BackupChecks.Run(cluster), .. RegistryChecks.Run(cluster),
+            .. cluster.Proxies.SelectMany(ProxyChecks.Run),
         ]);
 
     public Reply ToReply() => new(Write)

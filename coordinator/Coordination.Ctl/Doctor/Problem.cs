@@ -42,4 +42,5 @@ internal enum Problem
     ForceNewClusterIsSet,
     RevisionsCanRepeat,
     NoBackup,
+    ChecksAreInDoubt,
 }

@@ -41,8 +41,15 @@ internal static class MigrateCommand
     private static async Task<int> RunAsync(Invocation invocation)
     {
         using var source = Connect(invocation.Parsed);
+        if (await FindRevisionAsync(source, null) is null)
+        {
+            throw new CommandException(
+                ExitCode.BadConnection,
+                $"The old cluster does not respond at {invocation.Parsed.Text("from")}. Check --from, --from-cacert and --from-cert.");
+        }
+
         var target = invocation.Connection;
-        if (await FindRevisionAsync(target) is not { } revision)
+        if (await FindRevisionAsync(target, FirstAnswerMax) is not { } revision)
         {
             await CopyAsync(invocation.Parsed, source);
             revision = await WaitForStartAsync(invocation.Parsed, target);
@@ -99,7 +106,7 @@ internal static class MigrateCommand
         using var limit = new CancellationTokenSource(StartMax);
         while (!limit.IsCancellationRequested)
         {
-            if (await FindRevisionAsync(target) is { } revision)
+            if (await FindRevisionAsync(target, FirstAnswerMax) is { } revision)
             {
                 Console.WriteLine($"The new cluster runs, at revision {revision}.");
                 return revision;
@@ -110,13 +117,13 @@ internal static class MigrateCommand
             ExitCode.BadConnection, $"No server has started at {parsed.Text("endpoints")}. Start this command again.");
     }
 
-    /// <summary>Returns the revision of the new cluster; null if it does not respond.</summary>
-    private static async Task<long?> FindRevisionAsync(Connection target)
+    /// <summary>Returns the revision of a cluster; null if it does not respond.</summary>
+    private static async Task<long?> FindRevisionAsync(Connection cluster, TimeSpan? timeout)
     {
         try
         {
             var request = new Protocol.Etcd.RangeRequest { Key = Keys.KeyArguments.Zero, CountOnly = true };
-            return (await target.CallAsync((server, call) => server.KeyValues.RangeAsync(request, call), FirstAnswerMax)).Header.Revision;
+            return (await cluster.CallAsync((server, call) => server.KeyValues.RangeAsync(request, call), timeout)).Header.Revision;
         }
         catch (RpcException error) when (error.StatusCode is StatusCode.DeadlineExceeded or StatusCode.Unavailable)
         {

@@ -1,6 +1,10 @@
+using System.Text;
+using System.Text.Json;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
 using Coordination.Protocol.V1;
+using Coordination.Proxy;
+using Coordination.Recipes;
 using Google.Protobuf;
 using Documents = Coordination.Protocol.V1.Configuration.ConfigurationClient;
 
@@ -20,6 +24,8 @@ internal static class ConfigCommand
         [
             Flag.Switch("history", "show the versions of the document"),
             Flag.Text("publish", "a file with the new version; - for the standard input"),
+            Flag.Switch("check-proxy", "with --publish: check routes and settings of the proxy; true for the document 'proxy'"),
+            Flag.Switch("force", "with --publish: publish a document that the proxy rejects"),
             Flag.Number("rollback", "the number of an earlier version that shall be in force again"),
         ],
     };
@@ -29,13 +35,20 @@ internal static class ConfigCommand
         var parsed = invocation.Parsed;
         if (parsed.Count == 0)
         {
-            return await ListAsync(invocation);
+            return parsed.Text("publish").Length > 0 || parsed.Number("rollback") > 0
+                ? throw CommandException.BadArguments("The name of the document is missing: coordctl config DOCUMENT ...")
+                : await ListAsync(invocation);
         }
 
         var name = parsed[0];
         if (parsed.Text("publish") is { Length: > 0 } file)
         {
             var content = Read(file);
+            if ((name == ProxyDocument.NameDefault || parsed.Is("check-proxy")) && !parsed.Is("force"))
+            {
+                CheckForProxy(content);
+            }
+
             var response = await invocation.Connection.CallAsync((server, call) =>
                 new Documents(server.Calls).PutDocumentAsync(
                     new PutDocumentRequest { Name = name, Body = content }, call));
@@ -115,6 +128,27 @@ internal static class ConfigCommand
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw CommandException.BadArguments($"{file} cannot be read: {failure.Message}");
+        }
+    }
+
+    private static void CheckForProxy(ByteString content)
+    {
+        string[] errors;
+        try
+        {
+            var document = new StoredDocument(0, Encoding.UTF8.GetString(DocumentText.Decode(content.Memory).Span));
+            errors = [.. ProxyDocument.Read(document).Refusals.Select(static refusal => $"{refusal.Subject}: {refusal.Reason}")];
+        }
+        catch (JsonException unreadable)
+        {
+            errors = [$"the whole document: {unreadable.Message}"];
+        }
+
+        if (errors.Length > 0)
+        {
+            throw new CommandException(
+                ExitCode.Error,
+                $"Nothing was published, because the proxy would reject\n  {string.Join("\n  ", errors)}\nCorrect that, or give --force.");
         }
     }
 

@@ -48,6 +48,10 @@ internal static class MembersCommand
         {
             var status = await connection.CallAsync(
                 server, static (calls, call) => calls.Maintenance.StatusAsync(new StatusRequest(), call));
+
+            // The status has the version of etcd, for its clients.
+            var (metrics, _) = await ServerMetrics.ReadAsync(server.Calls.Address, connection);
+            status.Version = metrics?["coordination_version"].FirstOrDefault()?["version"] ?? status.Version;
             return (server.Name, status, "");
         }
         catch (RpcException error)

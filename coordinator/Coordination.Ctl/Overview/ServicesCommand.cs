@@ -17,6 +17,7 @@ internal static class ServicesCommand
         Flags =
         [
             Flag.Text("drain", "the ID of an instance that shall get no new work"),
+            Flag.Text("undrain", "the ID of a draining instance that shall get work again"),
             Flag.Text("register", "the ID of an instance to register; it stays until it is deregistered"),
             Flag.Text("address", "with --register: host and port, such as 10.0.0.7:5432"),
             Flag.Text("check", "with --register: the health check that members run, such as tcp, http:/health or grpc"),
@@ -30,13 +31,21 @@ internal static class ServicesCommand
         var parsed = invocation.Parsed;
         if (parsed.Count == 0)
         {
-            return await ListAsync(invocation);
+            return Command.Flags.FirstOrDefault(flag => parsed.Text(flag.Name).Length > 0) is { } given
+                ? throw CommandException.BadArguments($"--{given.Name} needs the name of a service: coordctl services SERVICE ...")
+                : await ListAsync(invocation);
         }
 
         if (parsed.Text("drain") is { Length: > 0 } id)
         {
             await invocation.Connection.CallAsync((server, call) => new Services.ServicesClient(server.Calls).DrainAsync(
                 new DrainRequest { Name = parsed[0], Id = id }, call));
+        }
+
+        if (parsed.Text("undrain") is { Length: > 0 } resumed)
+        {
+            await invocation.Connection.CallAsync((server, call) => new Services.ServicesClient(server.Calls).UpdateInstanceAsync(
+                new UpdateInstanceRequest { Name = parsed[0], Id = resumed, Draining = false }, call));
         }
 
         if (parsed.Text("register") is { Length: > 0 } added)
@@ -112,11 +121,13 @@ internal static class ServicesCommand
     private static async Task<int> ListAsync(Invocation invocation)
     {
         var response = await invocation.Connection.CallAsync(
-            static (server, call) => new Services.ServicesClient(server.Calls).ListNamesAsync(new ListNamesRequest(), call));
-        var listing = new Listing("service", "instances");
+            static (server, call) => new Services.ServicesClient(server.Calls).ListNamesAsync(new() { Health = true }, call));
+        var listing = new Listing("service", "instances", "healthy");
         foreach (var service in response.Services)
         {
-            listing.Add(service.Name, service.Instances);
+            var healthy = service.Instances - service.Unhealthy;
+            var color = healthy == 0 ? CellColor.Red : service.Unhealthy > 0 ? CellColor.Yellow : CellColor.Green;
+            listing.Add(service.Name, service.Instances, new Cell(healthy, color));
         }
 
         invocation.Output.Write(listing.ToReply("No service is registered."));

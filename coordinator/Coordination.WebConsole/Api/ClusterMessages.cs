@@ -29,6 +29,9 @@ internal sealed class StatusResponse
 /// <summary>The response of <c>/metrics/history</c>.</summary>
 internal sealed class NodeFigures
 {
+    /// <summary>Gets or sets the release of the coordinator; null for etcd and for earlier releases.</summary>
+    public string? Version { get; set; }
+
     public double? Keys { get; set; }
 
     public double? Watches { get; set; }

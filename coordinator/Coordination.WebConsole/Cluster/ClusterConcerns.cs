@@ -10,7 +10,7 @@ internal static class ClusterConcerns
     public static IReadOnlyList<Concern> Of(ClusterState state, DateTimeOffset now) =>
     [
         .. OfMembers(state).Concat(OfStore(state)).Concat(OfServices(state)).Concat(OfProxies(state)).Concat(OfQueues(state))
-            .Concat(OfCertificates(state, now)).OrderBy(static concern => concern.Kind != "bad"),
+            .Concat(OfChecks(state)).Concat(OfCertificates(state, now)).OrderBy(static concern => concern.Kind != "bad"),
         .. state.Missing.Count == 0 ? [] : new[]
         {
             new Concern("warning", $"Not checked, because the server did not return them: {string.Join(", ", state.Missing.Order())}."),
@@ -54,6 +54,11 @@ internal static class ClusterConcerns
         state.Unavailable.Where(static service => service.Unhealthy == service.Instances).Select(static service => new Concern(
             "bad", $"Service {service.Name}: 0 of {service.Instances} accept work.", Concern.PageOf(service.Name))),
         "services without an instance that accepts work", "services");
+
+    private static IEnumerable<Concern> OfChecks(ClusterState state) => state.Doubting.Select(member => new Concern(
+        "bad",
+        $"Most instances do not reply to the health checks of {state.NameOf(member)}. It suspects its network, so they still get requests.",
+        "services"));
 
     private static IEnumerable<Concern> OfQueues(ClusterState state) => Concern.Limit(
         state.Queues.Where(static queue => queue.Dead > 0).OrderByDescending(static queue => queue.Dead).Select(static queue => new Concern(

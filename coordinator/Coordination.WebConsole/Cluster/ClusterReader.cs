@@ -1,6 +1,10 @@
+using System.Globalization;
+using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using Coordination.WebConsole.Api;
+using Coordination.WebConsole.Keys;
 using Coordination.WebConsole.Proxies;
+using Coordination.WebConsole.Sessions;
 
 namespace Coordination.WebConsole.Cluster;
 
@@ -8,8 +12,10 @@ namespace Coordination.WebConsole.Cluster;
 /// Reads the state of the cluster with small responses. Only the node's own figures are required, so that the first page also works
 /// without a majority.
 /// </summary>
-internal sealed class ClusterReader(HttpApi http, EtcdApi etcd, ProxyApi proxies)
+internal sealed class ClusterReader(HttpApi http, EtcdApi etcd, ProxyApi proxies, Session session)
 {
+    private const int MembersMax = 100;
+
     private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(4);
 
     public NodeLoad Load { get; } = new(http);
@@ -52,9 +58,22 @@ internal sealed class ClusterReader(HttpApi http, EtcdApi etcd, ProxyApi proxies
                 Load.HasHistory ? "partitions?limit=1" : "partitions", ApiJson.Default.PartitionList, limit)),
             AddAsync("services", async limit => state.Unavailable = (await GetAsync(
                 Load.HasHistory ? "services?unavailable=true" : "services?health=true", ApiJson.Default.ServiceList, limit)).Services),
+            AddAsync("health checks", async limit => state.Doubting = await FindDoubtingAsync(limit)),
             AddAsync("queues", async limit => state.Queues = (await GetAsync(
                 Load.HasHistory ? "queues?dead=true&limit=1000" : "queues", ApiJson.Default.QueueList, limit)).Queues),
             AddAsync("proxies", async limit => state.Proxies = await proxies.GetSummariesAsync(limit)));
+    }
+
+    private async Task<ulong[]> FindDoubtingAsync(CancellationToken cancellationToken)
+    {
+        var range = KeyRange.Prefix($"{CheckReports.Group}/");
+        return !session.CanRead(range) ? [] :
+        [
+            .. from report in (await etcd.RangeAsync(range, MembersMax, cancellationToken: cancellationToken)).Kvs
+               where Encoding.UTF8.GetString(report.Value).Split('\n').Contains(CheckReports.Doubt)
+               let name = report.Key.AsMemory(CheckReports.Group.Length + 1)
+               select ulong.TryParse(name.Span, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id) ? id : 0,
+        ];
     }
 
     private Task<T> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>

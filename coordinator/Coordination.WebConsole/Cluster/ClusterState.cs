@@ -20,6 +20,9 @@ internal sealed class ClusterState
     /// <summary>Gets or sets the services of which no instance accepts work.</summary>
     public ServiceName[] Unavailable { get; set; } = [];
 
+    /// <summary>Gets or sets the members that suspect their own network, because most instances do not reply.</summary>
+    public ulong[] Doubting { get; set; } = [];
+
     /// <summary>Gets or sets the queues with dead letters.</summary>
     public QueueCount[] Queues { get; set; } = [];
 

@@ -91,6 +91,11 @@ public sealed partial class DiagnosisTests
     }
 
     [Fact]
+    public void A_member_that_doubts_its_health_checks_is_reported() => Assert.Equal(
+        [Problem.ChecksAreInDoubt],
+        ProblemsOf(Member(1, "coordination_checks_in_doubt 1"), Member(2, "coordination_checks_in_doubt 0"), Member(3, "")));
+
+    [Fact]
     public void A_cluster_without_any_backup_is_reported_unless_it_is_new()
     {
         const string Old = "process_start_time_seconds 800000";

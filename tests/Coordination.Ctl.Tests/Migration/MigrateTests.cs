@@ -7,6 +7,16 @@ public sealed class MigrateTests
     private static readonly TimeSpan MigrationMax = TimeSpan.FromMinutes(2);
 
     [Fact]
+    public async Task An_old_cluster_that_does_not_respond_is_reported_with_its_flag()
+    {
+        var nobody = $"http://127.0.0.1:{LoopbackPorts.Find().Client}";
+
+        var run = await CtlProgram.Try(CtlProgram.Path, nobody, ["migrate", $"--from={nobody}", "--data-dir=unused"]);
+
+        Assert.Contains("Check --from", run.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Etcd_moves_with_its_revisions_and_later_changes()
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);

@@ -1,4 +1,5 @@
 using Coordination.Client;
+using Coordination.Programs;
 using Coordination.Recipes;
 
 namespace Coordination.Ctl.Tests.Overview;
@@ -99,7 +100,11 @@ public sealed class OverviewTests(SharedServer server) : IClassFixture<SharedSer
         await new DistributedQueue(client.Root, "queues/mail").EnqueueAsync(
             "to: ada", cancellationToken: TestContext.Current.CancellationToken);
 
-        Assert.Equal("orders\t1\n", await CtlProgram.Run(Endpoint, "services"));
+        await CtlProgram.Run(Endpoint, "services", "orders", "--drain=a");
+        Assert.Equal("orders\t1\t0\n", await CtlProgram.Run(Endpoint, "services"));
+        await CtlProgram.Run(Endpoint, "services", "orders", "--undrain=a");
+        Assert.Equal("orders\t1\t1\n", await CtlProgram.Run(Endpoint, "services"));
+        Assert.Equal(ProductVersion.Release, (await CtlProgram.Run(Endpoint, "members")).Split('\t')[3]);
         Assert.StartsWith("a\t10.0.0.7:8080\tpassing\t", await CtlProgram.Run(Endpoint, "services", "orders"), StringComparison.Ordinal);
         Assert.Equal("web\t1\t1\t-\n", await CtlProgram.Run(Endpoint, "config"));
         Assert.Equal("one", await CtlProgram.Run(Endpoint, "config", "web"));
