@@ -1,4 +1,5 @@
 using System.Net.Http;
+using System.Runtime;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.ServiceDiscovery;
@@ -22,6 +23,9 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
     private readonly Lock _lock = new();
     private readonly Dictionary<string, FollowedService> _services = new(StringComparer.Ordinal);
 
+    /// <summary>Gets the function that returns how long the process has compiled code.</summary>
+    public Func<TimeSpan> GetCompilationTime { get; init; } = static () => JitInfo.GetCompilationTime();
+
     private string Description => $"The registry '{prefix}' at {string.Join(", ", client.Endpoints)}";
 
     /// <summary>Returns the service, and begins to follow it if necessary. The caller must close it.</summary>
@@ -31,7 +35,7 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
         {
             if (!_services.TryGetValue(name, out var service))
             {
-                service = new FollowedService(client.Root, prefix, name, logger, time);
+                service = new FollowedService(client.Root, prefix, name, logger, time, GetCompilationTime);
                 _services.Add(name, service);
             }
 

@@ -1,4 +1,3 @@
-using System.Runtime;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.ServiceDiscovery;
@@ -27,7 +26,8 @@ internal sealed class FollowedService : IDisposable
     private readonly TimeProvider _time;
     private readonly Func<CancellationToken, Task<string?>> _findSpelling;
     private readonly long _began;
-    private readonly TimeSpan _compiledBefore = JitInfo.GetCompilationTime();
+    private readonly Func<TimeSpan> _getCompilationTime;
+    private readonly TimeSpan _compiledBefore;
 
     /// <summary>The instances that accepted no connection.</summary>
     private readonly HashSet<ServiceInstance> _failed = [];
@@ -37,8 +37,10 @@ internal sealed class FollowedService : IDisposable
     private volatile CancellationTokenSource? _following;
     private volatile ServiceState _state = ServiceState.Of(instances: null);
 
-    public FollowedService(CoordinationNamespace store, string prefix, string name, ILogger logger, TimeProvider time)
+    public FollowedService(
+        CoordinationNamespace store, string prefix, string name, ILogger logger, TimeProvider time, Func<TimeSpan> getCompilationTime)
     {
+        (_getCompilationTime, _compiledBefore) = (getCompilationTime, getCompilationTime());
         _copy = new RegistryCopy(string.Empty, prefix, RegistryCopy.KeepDefault, time, logger);
         _time = time;
         Name = _spelling = name;
@@ -58,7 +60,7 @@ internal sealed class FollowedService : IDisposable
     /// leaves. That says nothing about the registry, and does not count.
     /// </summary>
     public TimeSpan Silence =>
-        _time.GetElapsedTime(_began) - new TimeSpan(Math.Min((JitInfo.GetCompilationTime() - _compiledBefore).Ticks, CompilationMax.Ticks));
+        _time.GetElapsedTime(_began) - new TimeSpan(Math.Min((_getCompilationTime() - _compiledBefore).Ticks, CompilationMax.Ticks));
 
     public ServiceState State => _state;
 
