@@ -26,6 +26,15 @@ public sealed partial class TutorialTests : IDisposable
         }
         """;
 
+    /// <summary>The end of the script: new processes continue with the data of the stopped ones.</summary>
+    private const string Restart = """
+        wait $server || true
+        coordinator >> coordinator.log 2>&1 &
+        Tickets --Instance:Id=c --urls=http://127.0.0.1:5003 > c.log &
+        expect 'coordctl get tickets/manager --print-value-only' c
+        expect 'curl -sf -X POST http://127.0.0.1:5003/sell' 'Ticket 21 from c'
+        """;
+
     private static readonly string[] CompiledSamples =
         ["examples/Tickets/Program.cs", "tests/Coordination.Proxy.Tests/Documentation/DocumentationTests.cs"];
 
@@ -40,12 +49,12 @@ public sealed partial class TutorialTests : IDisposable
         UseProgram("coordinator", "COORDINATOR_EXECUTABLE");
         UseProgram("coordctl", "COORDCTL_EXECUTABLE");
         UseProgram("coordination-proxy", "PROXY_EXECUTABLE");
-        var script = string.Join('\n', [Preparation, .. Block().Matches(RepositoryFile.Read(Tutorial)).SelectMany(ToCommands)]);
+        var script = string.Join('\n', [Preparation, .. Block().Matches(RepositoryFile.Read(Tutorial)).SelectMany(ToCommands), Restart]);
 
         // In its own network, the script can use the ports of the page.
         var run = await ProgramRun.Expect(
             "unshare", ["--map-root-user", "--net", "bash", "-c", script, "tutorial", _folder.FullName],
-            TimeSpan.FromMinutes(4), cancelled, RepositoryFile.Find("."));
+            TimeSpan.FromMinutes(6), cancelled, RepositoryFile.Find("."));
 
         var lines = run.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(
