@@ -37,11 +37,11 @@ public sealed class OverviewTests(ConsoleServer server)
         await page.WaitUntilAsync("/\\d/.test(document.querySelector('.graph .number').innerText)");
 
         await ConsoleServer.ChangeAsync(first.ClientUrl, "/v3/kv/deleterange", new { key = "services-proxies-summary/0"u8.ToArray() });
-        var alarm = new { action = "ACTIVATE", alarm = "NOSPACE", memberID = $"{first.MemberId}" };
-        await ConsoleServer.ChangeAsync(first.ClientUrl, "/v3/maintenance/alarm", alarm);
         await PutAsync($"services-checks/{second.MemberId:x}", "db/a\ndoubt");
         await page.WaitForTextAsync("[data-concern=bad]", "Most instances do not reply to the health checks of ben");
         await page.WaitForTextAsync("body", typeof(CoordinatorNode).Assembly.GetName().Version!.ToString(3));
+        var alarm = new { action = "ACTIVATE", alarm = "NOSPACE", memberID = $"{first.MemberId}" };
+        await ConsoleServer.ChangeAsync(first.ClientUrl, "/v3/maintenance/alarm", alarm);
         await third.DisposeAsync();
         await page.WaitForTextAsync("[data-concern=bad]", "2 of 3 members reachable: cy is not reachable for ");
         await page.WaitForTextAsync("[data-concern=bad]", "The store of ada is full");
