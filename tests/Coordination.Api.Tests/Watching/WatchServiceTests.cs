@@ -222,10 +222,10 @@ public sealed class WatchServiceTests
 
         var answer = NextAsync(call);
 
-        // Writing may or may not notice that the server has had enough.
-        await Record.ExceptionAsync(() => call.RequestStream.WriteAsync(
+        // The write may never end, because the server stops reading.
+        _ = Record.ExceptionAsync(() => call.RequestStream.WriteAsync(
             new WatchRequest { CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFrom(new byte[5 << 20]) } },
-            TestContext.Current.CancellationToken));
+            TestContext.Current.CancellationToken)).AsTask();
 
         var refusal = await Assert.ThrowsAsync<RpcException>(() => answer);
         Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
