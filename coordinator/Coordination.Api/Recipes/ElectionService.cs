@@ -107,7 +107,8 @@ internal sealed class ElectionService(CoordinationClient client, LocalPartition 
     private Proto.Elections.LeaderResponse ToResponse(KeyValue leader, long revision) =>
         new() { Header = partition.Header(revision), Kv = ToMessage(leader) };
 
-    private Election ElectionOf(ByteString name) => new(client.Root, RecipeCall.CheckName(name.Memory));
+    private Election ElectionOf(ByteString name) =>
+        new(client.Root, RecipeCall.CheckName(name.Memory), new ElectionOptions { CountsAllKeys = true });
 
     private (Election Election, Leader Leader) Find(Proto.Elections.LeaderKey? leader) => leader is null
         ? throw EtcdErrors.Refuse(EtcdErrors.LeaderNotProvided)

@@ -14,7 +14,7 @@ internal sealed class LockService(CoordinationClient client, LocalPartition part
     /// <summary>Waits until the lock is the lease's. A wait that is given up leaves the line.</summary>
     public Task<LockResponse> LockAsync(LockRequest request, CancellationToken cancellationToken)
     {
-        var mutex = new DistributedMutex(client.Root, RecipeCall.CheckName(request.Name.Memory));
+        var mutex = new DistributedMutex(client.Root, RecipeCall.CheckName(request.Name.Memory), new LockOptions { CountsAllKeys = true });
         return RecipeCall.RunAsync(
             async () =>
             {

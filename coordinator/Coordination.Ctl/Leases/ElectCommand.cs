@@ -9,7 +9,7 @@ namespace Coordination.Ctl.Leases;
 /// <summary>The command <c>elect</c>: leads until it is stopped, or shows the leaders.</summary>
 internal static class ElectCommand
 {
-    private static readonly ElectionOptions Options = new() { TimeToLive = TimeSpan.FromSeconds(60) };
+    private static readonly ElectionOptions Options = new() { TimeToLive = TimeSpan.FromSeconds(60), CountsAllKeys = true };
 
     public static readonly Command Command = new("elect", "Observes and participates in leader election", RunAsync)
     {

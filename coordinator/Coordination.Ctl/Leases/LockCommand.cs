@@ -24,7 +24,7 @@ internal static class LockCommand
         }
 
         using var signals = new ProcessSignals();
-        var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(Math.Max(1, parsed.Number("ttl"))) };
+        var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(Math.Max(1, parsed.Number("ttl"))), CountsAllKeys = true };
         try
         {
             await using var handle = await new DistributedMutex(invocation.Client.Root, parsed[0], options)

@@ -18,6 +18,7 @@ public sealed class Election
     private readonly CoordinationNamespace _store;
     private readonly Key _prefix;
     private readonly LeaseLock _lock;
+    private readonly bool _countsAllKeys;
 
     /// <summary>Initializes an election. Sends no request.</summary>
     /// <param name="store">The namespace of the keys.</param>
@@ -32,10 +33,11 @@ public sealed class Election
         Name = name;
         _prefix = RecipeName.Prefix(name);
         TimeToLive = options.TimeToLive;
+        _countsAllKeys = options.CountsAllKeys;
         _lock = new LeaseLock(
             store,
             _prefix,
-            new WaiterQueue(store, KeyRange.Prefix(_prefix)),
+            new WaiterQueue(store, KeyRange.Prefix(_prefix)) { CountsAllKeys = _countsAllKeys },
             new LockOptions { TimeToLive = options.TimeToLive }.Check(),
             holders: name.Append($"{Waiter.Holders}/"));
     }
@@ -197,7 +199,7 @@ public sealed class Election
         }
     }
 
-    private bool IsCandidate(KeyValue key) => WaiterKeys.IsWaiter(_prefix, key);
+    private bool IsCandidate(KeyValue key) => _countsAllKeys || WaiterKeys.IsWaiter(_prefix, key);
 
     private static OwnedKey KeyOf(Leader leader) => new(leader.Candidate, leader.Epoch.Value);
 }

@@ -12,4 +12,7 @@ public sealed record ElectionOptions
     /// </summary>
     /// <value>The default is 15 seconds.</value>
     public TimeSpan TimeToLive { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>Gets a value that indicates whether each key below the name is a candidate, as for etcd's services and tools.</summary>
+    internal bool CountsAllKeys { get; init; }
 }

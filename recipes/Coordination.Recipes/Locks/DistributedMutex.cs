@@ -31,7 +31,7 @@ public sealed class DistributedMutex
         _lock = new LeaseLock(
             store,
             prefix,
-            new WaiterQueue(store, KeyRange.Prefix(prefix), delayMarker: delayMarker),
+            new WaiterQueue(store, KeyRange.Prefix(prefix), delayMarker: delayMarker) { CountsAllKeys = options.CountsAllKeys },
             options,
             new LockDelay(store, delayMarker, options.LockDelay));
     }

@@ -27,6 +27,9 @@ public sealed record LockOptions
     /// <value>The default is <see cref="TimeProvider.System"/>.</value>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
+    /// <summary>Gets a value that indicates whether each key below the name is a waiter, as for etcd's services and tools.</summary>
+    internal bool CountsAllKeys { get; init; }
+
     internal LockOptions Check()
     {
         Durations.ThrowIfNoTimeToLive(TimeToLive, nameof(TimeToLive));

@@ -14,6 +14,9 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
 {
     private static readonly ReadOptions WithoutValues = new() { KeysOnly = true };
 
+    /// <inheritdoc cref="LockOptions.CountsAllKeys"/>
+    public bool CountsAllKeys { get; init; }
+
     /// <summary>
     /// Adds a waiter to the end of the queue. If its key already exists, nothing is written and the waiter keeps its position. Idempotent.
     /// </summary>
@@ -160,7 +163,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         }
     }
 
-    private bool IsWaiter(KeyValue key) => WaiterKeys.IsWaiter(ahead.Start, key);
+    private bool IsWaiter(KeyValue key) => CountsAllKeys || WaiterKeys.IsWaiter(ahead.Start, key);
 
     /// <summary>Returns the delay marker. It is the third result, after the waiter's own key and the keys ahead.</summary>
     private KeyValue? FindDelayMarker(TransactionResult answer) =>
