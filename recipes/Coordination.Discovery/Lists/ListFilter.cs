@@ -81,7 +81,9 @@ internal sealed record ListFilter
         List<ListedInstance> selected = [];
         foreach (var instances in services)
         {
-            var matching = instances.Values.Where(Matches).Select(ListedInstance.Of).ToList();
+            // Prometheus would try to scrape the nodes of Consul's API.
+            var matching = instances.Values.Where(instance => Matches(instance) && (!Services.IsEmpty || ConsulNode.Find(instance) is null))
+                .Select(ListedInstance.Of).ToList();
             selected.AddRange(includesAll ? matching : FindUsable(matching));
         }
 
