@@ -10,7 +10,7 @@ public sealed class SecuredServerTests : IAsyncLifetime
     private readonly TestCertificateAuthority _authority = new();
     private readonly ServerCluster _server;
 
-    /// <summary>The examples sign in at the same time, which takes long on a busy machine with the default cost.</summary>
+    /// <summary>Signing in takes long on a busy machine with the default cost.</summary>
     public SecuredServerTests() => _server = new ServerCluster(
         ServerCommand.Coordinator with { Runner = ["env", "ETCD_BCRYPT_COST=4"] }, size: 1, _authority);
 
@@ -38,8 +38,12 @@ public sealed class SecuredServerTests : IAsyncLifetime
     {
         var url = _server.Urls[0].Replace("://", "://alice:secret@", StringComparison.Ordinal);
 
-        var runs = await Task.WhenAll(
-            Examples.Select(name => ExampleProgram.RunWith($"SSL_CERT_FILE={_authority.CertificateFile}", name, url)));
+        // Five cold processes at once can miss the time limit of their first request on a busy machine.
+        List<ProgramRun> runs = [];
+        foreach (var name in Examples)
+        {
+            runs.Add(await ExampleProgram.RunWith($"SSL_CERT_FILE={_authority.CertificateFile}", name, url));
+        }
 
         Assert.All(runs, static run => Assert.Equal((0, ""), (run.ExitCode, run.Errors)));
         Assert.EndsWith("caller: orders-1 was removed", runs[0].Output.TrimEnd(), StringComparison.Ordinal);
