@@ -313,7 +313,7 @@ internal static class ReferenceTable
                 "Coordination.ServiceDiscovery", "Coordination.Client", "Coordination.Client.Hosting", "Coordination.Recipes",
                 "Coordination.Server", "Coordination.Testing", "Coordination.Processes", "Coordination.AspNetCore",
             ],
-            ["xunit.v3", "Microsoft.AspNetCore.SignalR."]),
+            ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Microsoft.AspNetCore.SignalR."]),
 
         // Installs the packages outside of the repository. It references their projects so that they are built first.
         ["Coordination.Packages.Tests"] = new(
