@@ -27,7 +27,7 @@ public sealed class DistributedMutex
         options = (options ?? LockOptions.Default).Check();
         _time = options.TimeProvider;
         var prefix = RecipeName.Prefix(name);
-        var delayMarker = name.Append(".delay");
+        var delayMarker = name.Append(WaiterKeys.DelaySuffix);
         _lock = new LeaseLock(
             store,
             prefix,

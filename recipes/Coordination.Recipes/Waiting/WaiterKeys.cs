@@ -1,24 +1,20 @@
-using System.Buffers;
-
 namespace Coordination.Recipes;
 
-/// <summary>
-/// Tells the waiters of a lock or election from other keys below its name: those of locks with longer names, and the data of its holder.
-/// </summary>
+/// <summary>Separates the waiters of a lock or election from other keys below its name, such as nested locks and holder data.</summary>
 internal static class WaiterKeys
 {
-    /// <summary>Some of etcd's clients name their key after a time or a UUID, or write the lease in decimal digits.</summary>
-    private const int OtherIdLengthMin = 12;
+    /// <summary>The suffix of a lock's delay marker.</summary>
+    public const string DelaySuffix = ".delay";
 
-    private static readonly SearchValues<byte> IdCharacters = SearchValues.Create("0123456789abcdefABCDEF-"u8);
-
-    /// <summary>Returns whether a key has a lease, and is <c>ID</c>, <c>read/ID</c> or <c>write/ID</c> after the prefix.</summary>
+    /// <summary>
+    /// Returns whether a key has a lease, and is <c>ID</c>, <c>read/ID</c> or <c>write/ID</c> after the prefix. Any id counts, because
+    /// etcd's clients choose their own.
+    /// </summary>
     public static bool IsWaiter(Key prefix, KeyValue key)
     {
         var name = key.Key.Bytes.Span[prefix.Bytes.Length..];
         var id = name.StartsWith("read/"u8) || name.StartsWith("write/"u8) ? name[(name.IndexOf((byte)'/') + 1)..] : name;
-        return key.Lease != LeaseId.None && !id.ContainsAnyExcept(IdCharacters)
-            && (id.Length >= OtherIdLengthMin || id.SequenceEqual(new Key(key.Lease.ToString()).Bytes.Span));
+        return key.Lease != LeaseId.None && !id.Contains((byte)'/') && !id.EndsWith(new Key(DelaySuffix).Bytes.Span);
     }
 
     /// <summary>Reads all waiters in their order. It reads the values, because etcd 3.7 returns no leases without them.</summary>

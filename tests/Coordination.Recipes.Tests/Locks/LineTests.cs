@@ -17,7 +17,7 @@ public sealed class LineTests(SharedServers servers)
         {
             await first.PutAsync("orders/3/state", "running", Cancelled);
             await first.PutAsync("orders/3/123456789012", "an item", Cancelled);
-            await client.KeyValues.PutAsync("orders/3/1", "", new PutOptions { Lease = session.Id }, Cancelled);
+            await client.KeyValues.PutAsync("orders/3/items/1", "", new PutOptions { Lease = session.Id }, Cancelled);
         }
 
         await using var payment = await new DistributedMutex(client.Root, "orders/3/payment").AcquireAsync(Cancelled);
@@ -41,6 +41,16 @@ public sealed class LineTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    public async Task A_client_that_chooses_its_own_key_excludes_the_recipe(ServerKind kind)
+    {
+        await using var client = servers.Connect(kind);
+        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(60), Cancelled);
+        await client.KeyValues.PutAsync("report/worker-1", "", new PutOptions { Lease = session.Id }, Cancelled);
+
+        Assert.Null(await new DistributedMutex(client.Root, "report").TryAcquireAsync(cancellationToken: Cancelled));
+    }
+
+    [Theory, EveryServer]
     public async Task The_leader_of_an_election_with_a_longer_name_is_another_one(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -61,7 +71,7 @@ public sealed class LineTests(SharedServers servers)
     [InlineData("lock/2a", true)]
     [InlineData("lock/write/1767225600000000000", true)]
     [InlineData("lock/0f6c1b1e-52a8-5d6e-9a43-7c1f0f3f9b11", true)]
-    [InlineData("lock/2b", false)]
+    [InlineData("lock/worker-1", true)]
     [InlineData("lock/7.delay", false)]
     [InlineData("lock/other/694d8a2f1c3b7e05", false)]
     public void The_keys_of_other_clients_are_waiters(string name, bool isWaiter) =>
