@@ -5,6 +5,6 @@ internal static class CheckReports
 {
     public const string Group = "services-checks";
 
-    /// <summary>The further line of a member to which most instances do not reply, so that it suspects its own network.</summary>
+    /// <summary>An extra line in a report. The member adds it while most instances time out, because its own network may be down.</summary>
     public const string Doubt = "doubt";
 }

@@ -35,7 +35,7 @@ internal sealed class PrometheusExporter : IDisposable
         _listener.Start();
     }
 
-    /// <summary>Lets series end with what their label names, such as a service. Each export checks that.</summary>
+    /// <summary>Removes, at each export, the series whose label names an object that no longer exists, such as a service.</summary>
     public void KeepOnly(string label, Func<string, bool> exists) => _names[label] = exists;
 
     /// <summary>Returns all current values.</summary>

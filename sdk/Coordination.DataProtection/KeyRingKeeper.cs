@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Coordination.DataProtection;
 
 /// <summary>
-/// Writes the key ring again after the store has lost it. Otherwise the next instance that starts would create a new ring, and could not
-/// read the cookies of the running ones. Keys that somebody deletes stay deleted.
+/// Restores the key ring after the store has lost its data. Otherwise a new instance would create another ring, and could not read existing
+/// cookies. Keys that were deleted on purpose are not restored.
 /// </summary>
 internal sealed partial class KeyRingKeeper(CoordinationNamespace store, string prefix, ILogger<KeyRingKeeper> logger) : BackgroundService
 {
@@ -20,7 +20,7 @@ internal sealed partial class KeyRingKeeper(CoordinationNamespace store, string 
 
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
-        // A store without its data can also refuse the user for a while, which ends the feed.
+        // An empty store can reject the user for a while, which ends the watch.
         var isFirst = true;
         await foreach (var change in PrefixFeed.FollowAsync(store, prefix, cancellationToken).ConfigureAwait(false))
         {

@@ -17,7 +17,7 @@ internal sealed class FollowedService : IDisposable
     private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DomainSearchInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>The longest time that is excused because the process was compiling.</summary>
+    /// <summary>The maximum JIT time that is subtracted from the wait.</summary>
     private static readonly TimeSpan CompilationMax = TimeSpan.FromSeconds(15);
 
     private readonly Lock _lock = new();
@@ -56,8 +56,8 @@ internal sealed class FollowedService : IDisposable
     public bool IsDomain => Name.Contains('.', StringComparison.Ordinal);
 
     /// <summary>
-    /// Gets the time since the instances were requested. A cold process on a busy machine compiles for seconds before its first request
-    /// leaves. That says nothing about the registry, and does not count.
+    /// Gets the time since the instances were requested, minus the JIT time. A cold process on a busy machine can compile for seconds
+    /// before it sends its first request.
     /// </summary>
     public TimeSpan Silence =>
         _time.GetElapsedTime(_began) - new TimeSpan(Math.Min((_getCompilationTime() - _compiledBefore).Ticks, CompilationMax.Ticks));
@@ -101,7 +101,7 @@ internal sealed class FollowedService : IDisposable
         }
     }
 
-    /// <summary>The watch does not see a service that registers later with other upper and lower case letters.</summary>
+    /// <summary>Polls for a service whose name differs only in case. The watch cannot detect such a registration.</summary>
     private async Task SearchAsync()
     {
         while (true)

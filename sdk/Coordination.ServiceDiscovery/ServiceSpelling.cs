@@ -1,6 +1,6 @@
 namespace Coordination.ServiceDiscovery;
 
-/// <summary>Finds the registered name of a service. Hosts in URLs ignore the case of letters, and .NET converts them to lower.</summary>
+/// <summary>Finds a service by a case-insensitive name. .NET converts the host of a URL to lower case.</summary>
 internal static class ServiceSpelling
 {
     /// <summary>The search reads the names that begin with this many letters of the wanted one, in any case.</summary>
@@ -8,7 +8,7 @@ internal static class ServiceSpelling
 
     private static readonly RangeOptions FirstKey = new() { Limit = 1, Read = new ReadOptions { KeysOnly = true } };
 
-    /// <summary>Returns the name as its instances have it; null if there is none, or if the store does not tell.</summary>
+    /// <summary>Returns the registered name; null if there is none, or if the read fails.</summary>
     public static async Task<string?> FindAsync(
         CoordinationNamespace store, string prefix, string name, CancellationToken cancellationToken)
     {
@@ -26,12 +26,12 @@ internal static class ServiceSpelling
         }
         catch (CoordinationException)
         {
-            // The store is away, or the user may read only some services.
+            // The store is unavailable, or the user may read only some services.
             return null;
         }
     }
 
-    /// <summary>Reads one key of each service whose name has a beginning, and returns the last name that matches.</summary>
+    /// <summary>Reads one key of each service below a prefix, and returns the last matching name.</summary>
     private static async Task<string?> FindAsync(
         CoordinationNamespace store, string prefix, string start, string name, CancellationToken cancellationToken)
     {

@@ -51,7 +51,7 @@ internal sealed class CallPlayer(IReadOnlyList<Agent> agents, bool verifies)
                 case [var method, var path, .. var body]:
                     (call, member) = (line, line.StartsWith('+') ? member : (member + 1) % agents.Count);
 
-                    // Another server need not change its index at the same calls.
+                    // Limit the wait, because Consul may not change its index after the same calls.
                     var sentPath = verifies ? path : path.Replace("index=", "wait=3s&index=", StringComparison.Ordinal);
                     answer = await (agents[member] with { Header = sent }).SendAsync(method, sentPath, body.FirstOrDefault(""));
                     played.Add((written.TrimStart('+'), answer));

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Coordination.Programs;
 
-/// <summary>Sends one query to a DNS server, and returns its response. Each query has a socket of its own, with a random port.</summary>
+/// <summary>Sends one query to a DNS server, and returns the response. Each query uses a new socket with a random port.</summary>
 internal static class DnsExchange
 {
     /// <summary>Ignores packets with another id.</summary>
@@ -23,7 +23,7 @@ internal static class DnsExchange
         }
     }
 
-    /// <summary>By TCP, each message follows its length.</summary>
+    /// <summary>Over TCP, each message has a two-byte length prefix.</summary>
     public static async Task<byte[]> ByTcpAsync(IPEndPoint server, byte[] query, CancellationToken cancellationToken)
     {
         using var tcp = new TcpClient(server.AddressFamily);

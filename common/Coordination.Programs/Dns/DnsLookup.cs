@@ -65,7 +65,7 @@ internal sealed class DnsLookup(DnsConfiguration configuration)
         return failed;
     }
 
-    /// <summary>Asks by UDP, and again by TCP if the response is too long for a datagram.</summary>
+    /// <summary>Sends the query over UDP, and retries over TCP if the response is truncated.</summary>
     private static async Task<DnsResponse> AskAsync(IPEndPoint server, byte[] query, DnsQueryType type, CancellationToken cancellationToken)
     {
         var response = DnsMessage.Read(await DnsExchange.ByUdpAsync(server, query, cancellationToken), type);

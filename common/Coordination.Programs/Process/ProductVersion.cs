@@ -9,6 +9,6 @@ internal static class ProductVersion
     public static string Full { get; } =
         typeof(ProductVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "unknown";
 
-    /// <summary>Gets the release alone.</summary>
+    /// <summary>Gets the release without the commit.</summary>
     public static string Release => Full.Split('+')[0];
 }

@@ -9,8 +9,8 @@ using Grpc.Core;
 namespace Coordination.Api.Etcd;
 
 /// <summary>
-/// etcd's call <c>RangeStream</c>: a range in messages of a moderate size, which all show the revision of the first one. As in a single
-/// response, each partition has its own revision. Thread-safe.
+/// Implements etcd's <c>RangeStream</c>, which returns a range in several messages. All keys of a partition are read at the same revision.
+/// Thread-safe.
 /// </summary>
 internal sealed class RangeStreamService(KeyValueService keys, PartitionMaps maps)
 {
@@ -36,7 +36,7 @@ internal sealed class RangeStreamService(KeyValueService keys, PartitionMaps map
                     part.Revision = part.Revision > 0 ? part.Revision : page.Header.Revision;
                 }
 
-                // The last keys travel with the header.
+                // The last page is held back, and sent with the header.
                 if (end.Kvs.Count > 0 && page.Kvs.Count > 0)
                 {
                     var chunk = new RangeStreamResponse { RangeResponse = new RangeResponse { Kvs = { end.Kvs } } };
@@ -60,7 +60,7 @@ internal sealed class RangeStreamService(KeyValueService keys, PartitionMaps map
         await responses.WriteAsync(new RangeStreamResponse { RangeResponse = end }, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Refuses what etcd refuses, with its words.</summary>
+    /// <summary>Rejects the options that etcd rejects, with the same messages.</summary>
     private static void Check(RangeRequest request)
     {
         if (request is not ({ SortOrder: RangeRequest.Types.SortOrder.None or RangeRequest.Types.SortOrder.Ascend }
@@ -75,7 +75,9 @@ internal sealed class RangeStreamService(KeyValueService keys, PartitionMaps map
         }
     }
 
-    /// <summary>Returns a request for each partition. The router refuses a revision for several, and an invalid range.</summary>
+    /// <summary>
+    /// Returns one request for each partition. A request with a revision or an empty key stays whole, so that the router validates it.
+    /// </summary>
     private RangeRequest[] Divide(RangeRequest request) =>
         request is { Revision: <= 0, Key.IsEmpty: false }
         && maps.Current.Split(KeyRange.FromRequest(request.Key.Span, request.RangeEnd.Span)) is { Count: > 1 } slices

@@ -25,7 +25,7 @@ internal sealed class LocalClients(LocalMethods methods, WatchService watches, L
             return known;
         }
 
-        // Sites that create a user for each job would otherwise keep a client for each.
+        // Drop the clients of deleted users. Some sites create a user for each job.
         foreach (var deleted in _clients.Keys.Where(name => access.Rules.FindUser(name) is null))
         {
             _clients.TryRemove(deleted, out _);

@@ -1,6 +1,6 @@
 namespace Coordination.Ctl.Doctor;
 
-/// <summary>Finds members whose health checks take no instance out.</summary>
+/// <summary>Finds members that ignore failed health checks because they suspect their own network.</summary>
 internal static class RegistryChecks
 {
     public static IEnumerable<Finding> Run(Examination cluster) =>

@@ -49,7 +49,7 @@ internal static class MembersCommand
             var status = await connection.CallAsync(
                 server, static (calls, call) => calls.Maintenance.StatusAsync(new StatusRequest(), call));
 
-            // The status has the version of etcd, for its clients.
+            // The status reports an etcd version for compatibility. The product's version is in the metrics.
             var (metrics, _) = await ServerMetrics.ReadAsync(server.Calls.Address, connection);
             status.Version = metrics?["coordination_version"].FirstOrDefault()?["version"] ?? status.Version;
             return (server.Name, status, "");

@@ -5,8 +5,8 @@ using System.Runtime.Versioning;
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Makes Linux close a connection whose data are not acknowledged in time (<c>TCP_USER_TIMEOUT</c>). Linux also counts the time in which
-/// the receiver's window is full. That only shows a slow application, so the limit is off while the machine answers the window probes.
+/// Manages <c>TCP_USER_TIMEOUT</c>, which closes a connection if sent data is not acknowledged in time. The timeout also fires when a slow
+/// application leaves its receive window full. It is therefore disabled while the receiver answers window probes.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal static class UserTimeout

@@ -56,7 +56,7 @@ internal sealed class ProxySettings
     /// </summary>
     public double? TraceShare { get; set; }
 
-    /// <summary>Gets or sets how long the ports stay open after <c>/readyz</c> has begun to report the stop.</summary>
+    /// <summary>Gets or sets how long the ports stay open after <c>/readyz</c> starts to return 503.</summary>
     public TimeSpan StopDelay { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Gets or sets how long pending requests may take to finish when the process stops.</summary>

@@ -8,7 +8,8 @@ namespace Coordination.Proxy;
 internal static class OtherUpgrades
 {
     /// <summary>
-    /// YARP forwards the first two itself. After the others, a client could send requests to the instance that no route allows.
+    /// Protocols that this class skips. YARP already forwards WebSocket and SPDY. An upgrade to HTTP or TLS would let the client send
+    /// requests that bypass the routes.
     /// </summary>
     private static readonly string[] LeftOut = ["websocket", "SPDY/", "h2", "h3", "HTTP", "TLS"];
 

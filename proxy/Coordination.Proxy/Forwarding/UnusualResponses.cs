@@ -6,7 +6,7 @@ namespace Coordination.Proxy;
 /// <summary>Adapts responses that nginx and HAProxy forward, and that Kestrel would refuse or YARP would shorten.</summary>
 internal static class UnusualResponses
 {
-    /// <summary>Keeps one of several equal lengths (RFC 9110, section 8.6). Different ones stay an error.</summary>
+    /// <summary>Merges duplicate <c>Content-Length</c> headers (RFC 9110, section 8.6). Different values remain an error.</summary>
     public static void Repair(HttpResponseMessage response)
     {
         var headers = response.Content.Headers;
@@ -21,7 +21,7 @@ internal static class UnusualResponses
     /// <summary>Completes the headers for the client. Returns false if the status allows no content.</summary>
     public static bool Complete(HttpResponseMessage? received, HttpResponse response)
     {
-        // This status is useless without the protocol that it asks for. HTTP/2 forbids the header.
+        // A 426 response must name the required protocol. HTTP/2 forbids the header.
         if (received?.StatusCode == HttpStatusCode.UpgradeRequired && HttpProtocol.IsHttp11(response.HttpContext.Request.Protocol)
             && received.Headers.NonValidated.TryGetValues(HeaderNames.Upgrade, out var protocols))
         {

@@ -3,21 +3,21 @@ using System.Runtime.InteropServices;
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Stops the program on a signal. It first reports that it is not ready, and keeps its ports open until load balancers have noticed that.
-/// A second signal ends this delay. Any thread.
+/// Stops the program on a signal. It first reports that it is not ready, and keeps its ports open so that load balancers can notice. A
+/// second signal ends the delay. Thread-safe.
 /// </summary>
 internal sealed partial class ProxyLifetime(
     ProxySettings settings, IHostApplicationLifetime application, TimeProvider time, ILogger<ProxyLifetime> logger)
     : IHostLifetime, IDisposable
 {
-    /// <summary>Without a question for this long, no load balancer listens, and a delay would be useless.</summary>
+    /// <summary>The delay is skipped if <c>/readyz</c> has had no request for this long.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(1);
 
     private PosixSignalRegistration[] _signals = [];
     private long _askedAt;
     private int _stops;
 
-    /// <summary>Returns whether the program is stopping, for a load balancer.</summary>
+    /// <summary>Records a readiness request, and returns whether the program is stopping.</summary>
     public bool AskIsStopping()
     {
         Volatile.Write(ref _askedAt, time.GetTimestamp());

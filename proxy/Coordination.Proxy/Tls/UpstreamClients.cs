@@ -59,7 +59,7 @@ internal sealed class UpstreamClients(
         ConfigureHandler(context, handler);
         handler.MaxConnectionsPerServer = 1;
 
-        // Another connection would need another sign-in.
+        // The sign-in belongs to this connection, so the connection must not expire.
         handler.PooledConnectionLifetime = Timeout.InfiniteTimeSpan;
         return handler;
     }

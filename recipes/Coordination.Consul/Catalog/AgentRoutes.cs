@@ -1,8 +1,8 @@
 namespace Coordination.Consul;
 
 /// <summary>
-/// The routes that read the services of an agent: all but those of other machines, of catalog/register and of the import. Programs such as
-/// Nomad deregister what they find here and do not know, and register only what is missing.
+/// The routes that list the services of an agent. They exclude imported services, external ones, and those of other machines, because Nomad
+/// deregisters unknown services that it finds in this list.
 /// </summary>
 internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json, AgentNode agent)
 {

@@ -62,11 +62,11 @@ internal sealed class CatalogContent
         from one in service
         select unit == one.WeightUnit ? one : one with { WeightUnit = unit };
 
-    /// <summary>Returns the instances whose ids count for a machine.</summary>
+    /// <summary>Returns the instances that were registered with the agent of a machine.</summary>
     public IEnumerable<Registration> GetOnMachine(string machine) =>
         _machines.GetValueOrDefault(machine, []).Select(key => _instances[key]);
 
-    /// <summary>Returns the name of a service as it is registered, which can differ in upper and lower case.</summary>
+    /// <summary>Returns the registered name of a service. The lookup ignores case.</summary>
     public string GetSpelling(string service)
     {
         var names = _names.GetValueOrDefault(service, []).Select(key => _instances[key].Instance.Service);

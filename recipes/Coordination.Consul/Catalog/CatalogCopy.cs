@@ -45,7 +45,7 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
     public Task<Reply> QueryNodesAsync(ConsulRequest request, Func<IEnumerable<Registration>, Reply> create) =>
         Copy.QueryAsync(request, Copy.Range, content => create(content.GetRange(Copy.Range)));
 
-    /// <summary>Runs a blocking query for the instances of a service. Its name can have other upper and lower case letters.</summary>
+    /// <summary>Runs a blocking query for the instances of a service. The name is case-insensitive.</summary>
     public Task<Reply> QueryServiceAsync(ConsulRequest request, string service, Func<IEnumerable<Registration>, Reply> create)
     {
         var prefix = registry.Prefix.Append($"{service}/");

@@ -117,7 +117,10 @@ internal sealed class CatalogJson(string datacenter)
         return map;
     }
 
-    /// <summary>Traefik identifies an instance by the ids of node and service. Only an agent keeps the ids of services apart.</summary>
+    /// <summary>
+    /// Returns the node of an instance. Traefik needs a unique pair of node id and service id, so an instance without an agent gets a
+    /// unique node id.
+    /// </summary>
     private JsonObject InstanceNode(Registration registration, string metaField)
     {
         var name = (registration.OwnNode ?? registration.Section?.Agent)?.Name ?? registration.Stored.Key.ToString();

@@ -50,7 +50,7 @@ internal sealed class CatalogRoutes(CatalogCopy catalog, CatalogJson json, Agent
         });
     }
 
-    /// <summary>A running agent describes its node best. It has a lease.</summary>
+    /// <summary>Sorts the entries of running agents first, because they have the current node data.</summary>
     private static IEnumerable<Registration> NodesFirst(IEnumerable<Registration> all) =>
         all.OrderBy(static one => one.OwnNode is null ? 2 : one.Instance.Lease == LeaseId.None ? 1 : 0);
 

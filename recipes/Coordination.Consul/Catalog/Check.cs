@@ -10,7 +10,7 @@ namespace Coordination.Consul;
 /// <param name="DeregisterSeconds">The critical time after which the instance is deregistered; 0 for never.</param>
 /// <param name="Probe">The metadata with which the members check the instance; see docs/health-checks.md.</param>
 /// <param name="LocalProbe">
-/// The same for a check that the agent of the machine runs. It reports the results as heartbeats, so the check fails if the machine does.
+/// The definition of a check that the local agent runs. The agent reports results as heartbeats, so the check expires if the machine fails.
 /// </param>
 internal sealed record Check(
     string Id, string Name, InstanceHealth Status = InstanceHealth.Passing, string? Output = null, string? Notes = null,

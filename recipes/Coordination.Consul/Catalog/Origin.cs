@@ -22,7 +22,7 @@ internal readonly record struct Origin(string? Machine, string? Address, string?
         return new Origin(isLocal ? agent.Machine : null, isLoopback ? null : address.ToString(), isLocal ? agent.NodeName : null);
     }
 
-    /// <summary>Returns whether the caller reaches an instance by its id.</summary>
+    /// <summary>Returns whether the caller can address an instance by its id.</summary>
     public bool CanSee(Registration registration) => registration.Section?.ImportedFrom is not null
         ? IsOnNodeOf(registration) || (Machine is null && WasUnique(registration))
         : Machine is null || registration.Machine is null || registration.Machine == Machine;
@@ -51,6 +51,6 @@ internal readonly record struct Origin(string? Machine, string? Address, string?
             ?? (visible is [var only] ? only : null);
     }
 
-    /// <summary>Returns whether no other node of Consul had the id of an imported instance.</summary>
+    /// <summary>Returns whether the id of an imported instance was unique in Consul.</summary>
     private static bool WasUnique(Registration imported) => imported.Instance.Id == RegistrationReader.Escape(imported.Id);
 }

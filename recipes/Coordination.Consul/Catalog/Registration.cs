@@ -39,13 +39,15 @@ internal sealed record Registration
     /// <summary>Gets a value that indicates whether a check has expired, and the value of the instance does not say so yet.</summary>
     public bool HasExpiredCheck { get; }
 
-    /// <summary>Gets the node that this instance stands for; null for an instance of an application.</summary>
+    /// <summary>Gets the node that this registry entry represents; null for an ordinary instance.</summary>
     public ConsulNode? OwnNode { get; }
 
     /// <summary>Gets a value that indicates whether this is a node without a service.</summary>
     public bool IsOnlyNode => OwnNode is not null && Instance.Service == ConsulNode.Others;
 
-    /// <summary>Gets the weight that clients see as 1. It is smaller if the ratios within the service need that.</summary>
+    /// <summary>
+    /// Gets the registry weight that Consul's clients see as 1: the greatest common divisor of 100 and the service's weights.
+    /// </summary>
     public int WeightUnit { get; init; } = WeightFactor;
 
     public string Id => OwnNode is not null ? Instance.Service : Section?.Id ?? Instance.Id;
@@ -53,7 +55,7 @@ internal sealed record Registration
     /// <summary>Gets the machine that the id counts for; null for the whole cluster.</summary>
     public string? Machine => Section?.Machine;
 
-    /// <summary>Gets the node. Without a known one, its name is the address, because some clients connect to the name.</summary>
+    /// <summary>Gets the node. The default node is named after the address, because some clients connect to the node name.</summary>
     public ConsulNode Node => OwnNode ?? Section?.Node ?? Section?.Agent ?? new ConsulNode(Instance.Address, Instance.Address);
 
     /// <summary>Gets a value that indicates whether a program has registered this instance with an agent or with the cluster.</summary>

@@ -104,7 +104,7 @@ internal sealed class ServiceImport(ConsulSource source, CoordinationClient clie
         report($"Nodes: {copied} imported.");
     }
 
-    /// <summary>Writes an instance, unless one that has registered here has its key.</summary>
+    /// <summary>Writes an imported instance. Returns false if a directly registered instance already has the key.</summary>
     private async Task<bool> TryWriteAsync(RegistrationDraft draft, CancellationToken cancellationToken)
     {
         var (key, isFree) = (_registrar.KeyOf(draft.Instance), false);

@@ -41,7 +41,7 @@ internal sealed class KvPlan
     /// <summary>Gets the operations that have failed. After a failure, nothing may be written.</summary>
     public List<(int Operation, string Text)> Errors { get; } = [];
 
-    /// <summary>Gets the entries that were written with what they have already. As in Consul, they keep their index.</summary>
+    /// <summary>Gets the entries whose writes changed nothing. As in Consul, they keep their index.</summary>
     public IReadOnlyDictionary<string, KvEntry> Unchanged => _unchanged;
 
     public IEnumerable<Operation> GetWrites()

@@ -50,15 +50,15 @@ internal static class KvTransaction
     }
 
     /// <summary>
-    /// Returns the key that must not change. Each write of an entry changes its value's key. A plain write depends only on the attributes,
-    /// so simultaneous plain writes need no repetition, unless it is left out because of the value.
+    /// Returns the key that must not change before the commit. A plain write guards only the attributes, so concurrent plain writes need no
+    /// retry. All other operations, and skipped writes, guard the value.
     /// </summary>
     private static Key GuardOf(IGrouping<string, KvOperation> operations, KvPlan plan) =>
         operations.All(static operation => operation.Verb is KvVerb.Set or KvVerb.Delete) && !plan.Unchanged.ContainsKey(operations.Key)
             ? KvLayout.AttributesOf(operations.Key)
             : KvLayout.ValueOf(operations.Key);
 
-    /// <summary>Returns a write that never happens, because the key exists. The store checks the permission for it all the same.</summary>
+    /// <summary>Returns a put whose condition is always false. It makes the store check the write permission for a skipped write.</summary>
     private static Operation Permission(CoordinationClient client, KvEntry entry) => Operation.Transaction(
         client.KeyValues.When(Condition.Missing(KvLayout.ValueOf(entry.Key))).Then(Operation.Put(KvLayout.ValueOf(entry.Key), default)));
 

@@ -1,17 +1,17 @@
 namespace Coordination.Consul;
 
 /// <summary>
-/// The node of this agent. The agent registers it while it runs, and keeps its description and its maintenance in the registrations of its
-/// machine: those decide alone what DNS and proxies do. Thread-safe.
+/// Registers the node of this agent while the agent runs. It also copies the node data and the maintenance state into the machine's
+/// instances, because DNS and proxies read only instances. Thread-safe.
 /// </summary>
 internal sealed class AgentNode(CatalogCopy catalog, ConsulOptions options)
 {
     private const string ReasonDefault = "Maintenance mode is enabled for this node, but no reason was provided.";
 
-    /// <summary>After this time, a stopping agent leaves its node to the lease.</summary>
+    /// <summary>The time limit for deregistering the node at shutdown. If that fails, the lease expires later.</summary>
     private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>It has no lease, so that the maintenance lasts through a restart of the machine.</summary>
+    /// <summary>The maintenance key. It has no lease, so that it survives a reboot.</summary>
     private readonly Key _maintenance =
         options.Registry.Prefix.Append($"{ConsulNode.Others}/{RegistrationReader.Escape(options.Machine)}/maintenance");
 
@@ -49,7 +49,7 @@ internal sealed class AgentNode(CatalogCopy catalog, ConsulOptions options)
         }
     }
 
-    /// <summary>Writes the node and its maintenance into the registrations of this machine that have something else.</summary>
+    /// <summary>Updates the node data and the maintenance state in this machine's instances.</summary>
     public async Task UpdateServicesAsync(CoordinationClient client, CancellationToken cancellationToken)
     {
         var node = await GetAsync(cancellationToken);

@@ -50,7 +50,7 @@ internal sealed class ExternalRoutes(CatalogCopy catalog)
             : catalog.Registrar.ChangeAsync(request.Client, catalog.Registrar.KeyOf(draft.Instance), _ => draft, request.Aborted);
     }
 
-    /// <summary>Returns the revision of a change of a node; 0 for a user who may change only the service.</summary>
+    /// <summary>Awaits a node update, and returns its revision; 0 if the user may only change services.</summary>
     private static async Task<long> IfAllowedAsync(Task<long> change)
     {
         try

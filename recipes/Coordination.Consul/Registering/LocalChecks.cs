@@ -3,8 +3,7 @@ using System.Net;
 namespace Coordination.Consul;
 
 /// <summary>
-/// Runs the checks of loopback addresses for the services of this machine, which the members cannot reach. Each result is a heartbeat.
-/// One loop follows the registry, and each check has its own.
+/// Runs the loopback checks of this machine's services, which the members cannot reach. Each result is sent as a heartbeat.
 /// </summary>
 internal sealed class LocalChecks(CatalogCopy catalog, ConsulOptions options)
 {
@@ -13,7 +12,7 @@ internal sealed class LocalChecks(CatalogCopy catalog, ConsulOptions options)
 
     private readonly NetworkProbe _probe = new(new CheckNetworks([IPNetwork.Parse("127.0.0.0/8"), IPNetwork.Parse("::1/128")]));
 
-    /// <summary>Turns a check of the members into one of the agent.</summary>
+    /// <summary>Converts a check so that the local agent runs it instead of the members.</summary>
     public static Check Take(Check check, string host)
     {
         var probe = new Dictionary<string, string>(check.Probe!) { [CheckDefinition.AddressKey] = host };
@@ -79,13 +78,13 @@ internal sealed class LocalChecks(CatalogCopy catalog, ConsulOptions options)
             }
             catch (Exception failure) when (failure is CoordinationException or ConsulException)
             {
-                // The store is away, or the check was removed. If the next results fail too, the timer makes the check critical.
+                // The store is unavailable, or the check was removed. If reports keep failing, the check expires.
             }
         }
         while (await timer.WaitForNextTickAsync(cancellationToken));
     }
 
-    /// <summary>Reports a status, or the registered one if the result does not count yet.</summary>
+    /// <summary>Reports a status. Null repeats the current status, for a result that has not reached its threshold.</summary>
     private async Task ReportAsync(LocalCheck check, InstanceHealth? health, string output, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

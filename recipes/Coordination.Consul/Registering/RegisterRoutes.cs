@@ -60,7 +60,7 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, AgentNode agent, Consu
         var reply = await catalog.ConfirmAsync(request, revision);
         if (node is not null && agent.Maintenance != maintenance)
         {
-            // The maintenance has begun or ended meanwhile, and can have missed this service.
+            // The maintenance state changed during this registration. Apply the new state to the service.
             await agent.UpdateServicesAsync(options.Client, request.Aborted);
         }
 

@@ -3,7 +3,7 @@ namespace Coordination.Consul;
 /// <summary>Writes the status of checks that have a timer.</summary>
 internal static class TimedChecks
 {
-    /// <summary>Renews the timer of a check that has a status already. Returns false if the status must be written instead.</summary>
+    /// <summary>Renews the timer of a check whose status is unchanged. Returns false if the caller must write the status.</summary>
     public static async Task<bool> TryRenewAsync(Registration known, string id, InstanceHealth status, Func<Check, LeaseId, Task> renew)
     {
         if (known.Checks.FirstOrDefault(check => check.Id == id && check.Status == status) is not { } same

@@ -50,7 +50,9 @@ internal sealed partial class CheckMembers(CoordinationClient client, string mem
         }
     }
 
-    /// <summary>Reports the instances that this member finds failing, and its doubt. Writes only changes, one at a time.</summary>
+    /// <summary>
+    /// Publishes the failing instances, and whether this member suspects its network. Writes only changes, one at a time.
+    /// </summary>
     public void Report(IEnumerable<(string Service, string Id)> suspects, bool isDoubtful)
     {
         if (!_reporting.IsCompleted || Volatile.Read(ref _registration) is not { } registration)

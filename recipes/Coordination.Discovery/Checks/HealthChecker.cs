@@ -37,7 +37,7 @@ internal sealed partial class HealthChecker(
     private volatile bool _isDoubtful;
     private string? _logged;
 
-    /// <summary>Gets a value that indicates whether this member suspects its own network, and takes no silent instance out.</summary>
+    /// <summary>Gets a value that indicates whether this member ignores timeouts because it suspects its own network.</summary>
     public bool IsDoubtful => _isDoubtful;
 
     /// <summary>Runs checks until it is cancelled.</summary>

@@ -1,8 +1,8 @@
 namespace Coordination.Discovery;
 
 /// <summary>
-/// A machine in Consul's API and in DNS. Nodes are instances in the registry, so that each reader of the registry knows them: members
-/// those of the service <c>consul</c>, and all others those of <c>consul-nodes</c>.
+/// A machine in Consul's API and in DNS. Nodes are stored as instances: members in the service <c>consul</c>, and other nodes in
+/// <c>consul-nodes</c>.
 /// </summary>
 internal sealed record ConsulNode(string Name, string Address, Dictionary<string, string>? Meta = null)
 {
@@ -12,14 +12,14 @@ internal sealed record ConsulNode(string Name, string Address, Dictionary<string
     private const string NameKey = "node.name";
     private const string MetaPrefix = "node.meta.";
 
-    /// <summary>Returns the node that an instance stands for; null for all other instances.</summary>
+    /// <summary>Returns the node that an instance represents; null for an ordinary instance.</summary>
     public static ConsulNode? Find(ServiceInstance instance) =>
         instance.Service is Servers or Others && instance.Metadata.TryGetValue(NameKey, out var name)
             ? new(name, instance.Address, instance.Metadata.Where(static pair => pair.Key.StartsWith(MetaPrefix, StringComparison.Ordinal))
                 .ToDictionary(static pair => pair.Key[MetaPrefix.Length..], static pair => pair.Value))
             : null;
 
-    /// <summary>Returns the instance of this node. Proxies give it no route, which would offer Consul's API to their clients.</summary>
+    /// <summary>Returns the registry entry of this node. It disables the proxy route, which would expose Consul's API.</summary>
     public ServiceInstance ToInstance(string service, string id) => new()
     {
         Service = service,

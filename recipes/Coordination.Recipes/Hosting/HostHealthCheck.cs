@@ -11,10 +11,10 @@ internal sealed class HostHealthCheck(HealthCheckService checks, Func<HealthChec
     /// <summary>The default name of the check of the store.</summary>
     private const string Store = "coordination";
 
-    /// <summary>The note has only the names of the checks. Their descriptions can reveal secrets, and each new one is a write.</summary>
+    /// <summary>Runs the checks. The note lists only their names, because descriptions can contain secrets and change often.</summary>
     public override async Task<HealthReport> CheckAsync(CancellationToken cancellationToken)
     {
-        // A check that ignores the token must not keep the last result in force.
+        // Enforce the timeout even if a check ignores the token.
         var report = await checks.CheckHealthAsync(predicate ?? (static check => check.Name != Store), cancellationToken)
             .WaitAsync(cancellationToken).ConfigureAwait(false);
         var names = string.Join(", ", report.Entries.Where(entry => entry.Value.Status == report.Status).Select(static entry => entry.Key));

@@ -120,7 +120,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
             return near;
         }
 
-        // Waiters ahead can only leave. So it is enough that the own key and the marker are read after them.
+        // No waiter can join ahead of this one, so its key and the marker can be read at a later revision.
         var (all, revision) = await Retry.SendAsync(
             retriesOutages, token => WaiterKeys.ReadAsync(store, ahead.Start, token), cancellationToken).ConfigureAwait(false);
         var (_, _, marker) = await ReadKeysAsync(waiter, limit: 1, retriesOutages, cancellationToken).ConfigureAwait(false);

@@ -4,5 +4,5 @@ namespace Coordination.Recipes;
 /// <param name="IsAtHead">Whether the waiter can proceed, because fewer waiters than permits are ahead of it.</param>
 /// <param name="DelayMarker">The lock's delay marker, if the queue has one and it exists.</param>
 /// <param name="Revision">The revision.</param>
-/// <param name="IsUnknown">Whether other keys hide the position. Then the waiter is not at the head until its status is read.</param>
+/// <param name="IsUnknown">Whether unrelated keys filled the response. The caller must then read the status again.</param>
 internal readonly record struct WaiterStatus(bool IsAtHead, KeyValue? DelayMarker, long Revision, bool IsUnknown = false);

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.RateLimiting;
 namespace Coordination.AspNetCore;
 
 /// <summary>
-/// Lets the application's global limiter count a request once. ASP.NET Core first tries it and the endpoint's limiter without waiting, and
-/// then asks both again. A shared limit always needs the second round, so the first one is skipped for endpoints that have a policy.
+/// Prevents the global limiter from counting a request twice. ASP.NET Core tries both limiters synchronously, and then both again
+/// asynchronously. A shared limiter always needs the second attempt, so this class skips the first one for endpoints with a policy.
 /// </summary>
 internal sealed class GlobalLimiterGuard(PartitionedRateLimiter<HttpContext> global) : PartitionedRateLimiter<HttpContext>
 {

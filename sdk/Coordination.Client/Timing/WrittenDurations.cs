@@ -3,7 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Coordination.Client;
 
-/// <summary>Reads durations as people mean them. <see cref="TimeSpan"/> reads <c>24:00:00</c> as 24 days, and <c>60</c> as 60.</summary>
+/// <summary>
+/// Parses durations in settings. <see cref="TimeSpan"/> would parse <c>24:00:00</c> as 24 days, and <c>60</c> as 60 days.
+/// </summary>
 internal static partial class WrittenDurations
 {
     /// <summary>Reads a duration with colons, which can have more than 23 hours; null for any other text.</summary>

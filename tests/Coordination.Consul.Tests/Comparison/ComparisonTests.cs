@@ -16,7 +16,7 @@ public sealed partial class ComparisonTests(ITestOutputHelper output)
         List<string[]> compared = [];
         foreach (var file in CallPlayer.Files.Append(Path.Combine(Folder, "node.txt")))
         {
-            // What only one side has accepted would otherwise show in all later files.
+            // Use new servers for each file, so that a difference does not affect later files.
             await using var cluster = await ConsulCluster.StartAsync(size: 1, "--consul-node=m1", "--consul-node-meta=rack:r1");
             using var program = new ResolverProgram();
             var consul = await StartConsulAsync(program);

@@ -2,7 +2,7 @@ using Coordination.Proxy.Tests.Forwarding;
 
 namespace Coordination.Proxy.Tests.EndToEnd;
 
-/// <summary>What the proxy keeps for a name does not last for ever.</summary>
+/// <summary>The proxy drops metrics of removed services, and connections to old addresses.</summary>
 public sealed class EndedNameTests(TestStore store) : IClassFixture<TestStore>
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -103,7 +103,7 @@ internal sealed class DnsReply(Memory<byte> buffer)
         _counts[(int)DnsSection.Answer] = _aliases;
     }
 
-    /// <summary>Answers with the encoded name that has the records.</summary>
+    /// <summary>Adds a CNAME record with an encoded target name.</summary>
     public void AddAlias(uint timeToLive, byte[] target) =>
         Alias = TryAdd(DnsSection.Answer, Name, DnsRecordType.Alias, timeToLive, target) ? target : null;
 
@@ -115,7 +115,7 @@ internal sealed class DnsReply(Memory<byte> buffer)
         _aliases++;
     }
 
-    /// <summary>Returns a pending reply with a buffer of its own, so that this one can be used for the next query.</summary>
+    /// <summary>Copies a pending reply to a new buffer, so that the caller can reuse this instance.</summary>
     public DnsReply Detach()
     {
         IsPending = false;

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Coordination.Discovery;
 
 /// <summary>
-/// Turns a client's message into the reply. A reply that needs another server is returned empty and marked as pending; the caller then
-/// continues with <see cref="CompleteAsync"/>. Thread-safe, as long as each reply has one caller.
+/// Builds the reply to a DNS query. If that needs another server, the reply is marked as pending, and the caller must call
+/// <see cref="CompleteAsync"/>. Thread-safe, but callers must not share a reply.
 /// </summary>
 internal sealed partial class DnsResponder(
     DnsZone zone, ReplyLimiter limiter, DnsMetrics? metrics, int udpReplyBytes, ILogger logger, OutsideNames? outside = null)
@@ -55,7 +55,7 @@ internal sealed partial class DnsResponder(
         return Answer(query, reply, server);
     }
 
-    /// <summary>Returns the reply that was pending. The caller can use the message and the reply again immediately.</summary>
+    /// <summary>Completes a pending reply. It copies its arguments, so the caller can reuse them immediately.</summary>
     public async Task<ReadOnlyMemory<byte>> CompleteAsync(ReadOnlyMemory<byte> message, DnsReply pending, IPAddress client, bool isTcp)
     {
         var reply = pending.Detach();

@@ -4,15 +4,12 @@ using System.Security.Cryptography;
 
 namespace Coordination.Discovery;
 
-/// <summary>
-/// Completes the replies that need another server: it adds the addresses of an instance's host name, and forwards questions for other
-/// domains. Nothing is cached. Thread-safe.
-/// </summary>
+/// <summary>Resolves the host names of instances, and forwards queries for other domains. It has no cache. Thread-safe.</summary>
 /// <param name="options">The settings.</param>
 /// <param name="resolve">The blocking lookup of a host name; null for the system's.</param>
 internal sealed class OutsideNames(DnsOptions options, Func<string, IPAddress[]>? resolve = null)
 {
-    /// <summary>Each forwarded question has a socket. Further ones fail.</summary>
+    /// <summary>The limit of pending queries, which each hold a socket. Queries above it get SERVFAIL.</summary>
     public const int PendingMax = 256;
 
     private const int FlagsOffset = 2;
@@ -82,14 +79,14 @@ internal sealed class OutsideNames(DnsOptions options, Func<string, IPAddress[]>
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException or ArgumentException)
         {
-            // The reply keeps the alias. A resolver that asks may know the name.
+            // Return the CNAME without addresses. The client's resolver may still resolve it.
         }
     }
 
-    /// <summary>Returns the first response that is no failure of its resolver; null if there is none.</summary>
+    /// <summary>Tries the resolvers in order, and returns the first NOERROR or NXDOMAIN response; null if all fail.</summary>
     private async Task<byte[]?> ForwardAsync(byte[] message, byte[] question, bool isTcp)
     {
-        // The client's id may be easy to guess.
+        // Use a random id, because a predictable one allows spoofed responses.
         byte[] query = [.. RandomNumberGenerator.GetBytes(sizeof(ushort)), .. message.AsSpan(sizeof(ushort))];
         foreach (var resolver in options.Forward)
         {
@@ -107,7 +104,7 @@ internal sealed class OutsideNames(DnsOptions options, Func<string, IPAddress[]>
             }
             catch (Exception failure) when (failure is SocketException or IOException or OperationCanceledException)
             {
-                // Ask the next one.
+                // Try the next resolver.
             }
         }
 

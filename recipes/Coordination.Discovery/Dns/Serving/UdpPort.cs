@@ -154,7 +154,7 @@ internal sealed class UdpPort : IDisposable
         var reply = await _responder.CompleteAsync(query, _reply, client.Address, isTcp: false).ConfigureAwait(false);
         try
         {
-            // This is a thread of the pool, which must not wait.
+            // Do not block this thread pool thread.
             if (socket.Poll(0, SelectMode.SelectWrite))
             {
                 Send(socket, reply.Span, client.Serialize());

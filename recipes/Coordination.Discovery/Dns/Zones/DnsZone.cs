@@ -67,7 +67,7 @@ internal sealed class DnsZone
         }
     }
 
-    /// <summary>Adds the addresses of aliases in the own domain, because resolvers of programs do not ask for them.</summary>
+    /// <summary>Follows CNAMEs within this server's domain, because stub resolvers do not follow them.</summary>
     private bool? FollowAliases(DnsRecordType type, DnsReply reply, IPAddress server, bool? exists)
     {
         Span<byte> starts = stackalloc byte[DnsLabels.CountMax];
@@ -152,7 +152,7 @@ internal sealed class DnsZone
             return FindInZone(type, reply, labels);
         }
 
-        // As in Consul, _orders._tcp can do without "service".
+        // As in Consul, the label "service" is optional after _orders._tcp.
         return labels.IsProtocol(labels.Count - 1) ? FindService(type, reply, labels, zone: default)
             : DnsName.AreSame(last, "node"u8) ? FindNode(type, reply, labels.Slice(0, labels.Count - 1))
             : MissingIn(_tables.Current);

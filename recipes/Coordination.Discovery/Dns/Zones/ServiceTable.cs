@@ -36,7 +36,7 @@ internal sealed class ServiceTable
     /// <summary>Returns a node as a service with one instance; null if it does not exist.</summary>
     public ServiceRecords? FindNode(string name) => _nodes.Value.GetValueOrDefault(name);
 
-    /// <summary>Returns whether a name is the end of a node's name. Some resolvers ask for it first.</summary>
+    /// <summary>Returns whether a name is a suffix of a node name. Resolvers with QNAME minimisation query suffixes first.</summary>
     public bool EndsNode(string name) => _nodes.Value.Keys.Any(node => node.EndsWith($".{name}", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Returns whether a zone has instances.</summary>
