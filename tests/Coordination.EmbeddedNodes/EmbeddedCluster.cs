@@ -90,6 +90,16 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>Starts three members that run silos, as the server program does.</summary>
+    public static async Task<EmbeddedCluster> StartWithSilosAsync()
+    {
+        var cluster = new EmbeddedCluster(members: 3, replaceReplicasAfter: null) { Configure = WithSilo };
+        await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
+        return cluster;
+
+        static NodeOptions WithSilo(NodeOptions options) => options with { RunsSilo = true };
+    }
+
     /// <summary>Starts three members whose time the test can hurry. It follows real time too, so they connect and stop.</summary>
     public static async Task<EmbeddedCluster> StartAsync(NodeClock clock)
     {
@@ -182,12 +192,11 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Creates a partition with replicas on all members, for which each of them starts its silo. Waits for the silos.</summary>
+    /// <summary>Creates a partition with replicas on all members, and waits until they answer.</summary>
     public async Task<Partition> CreatePartitionAsync()
     {
         var first = _nodes.Keys.First();
         var partition = await new PartitionClient(Channel(first)).CreateAsync("app/");
-        await Eventually.Holds(() => _nodes.Values.All(static node => node.Foundation.Silo.Host?.Address is not null));
         return await UntilAllAnswerAsync(first, partition.Id);
     }
 

@@ -18,16 +18,21 @@ public static class CoordinatorExecutable
             return File.Exists(named) ? named : throw new FileNotFoundException("COORDINATOR_EXECUTABLE names no file.", named);
         }
 
-        // The newest build is the one to test.
-        return Candidates().Where(File.Exists).MaxBy(File.GetLastWriteTimeUtc)
-            ?? throw new FileNotFoundException(
-                "The coordinator is not built: run `dotnet build coordinator/Coordination.Server`, or set COORDINATOR_EXECUTABLE.");
+        return FindNewest(Builds);
     }
 
-    private static IEnumerable<string> Candidates()
+    /// <summary>Returns the path of the program as <c>dotnet build</c> makes it. Natively compiled ones have no silo.</summary>
+    /// <exception cref="FileNotFoundException">The program was not built.</exception>
+    public static string FindOrdinary() => FindNewest(Builds.Where(static build => build.Kind == "bin"));
+
+    private static string FindNewest(IEnumerable<(string Kind, string Configuration)> builds) =>
+        Candidates(builds).Where(File.Exists).MaxBy(File.GetLastWriteTimeUtc) ?? throw new FileNotFoundException(
+            "The coordinator is not built: run `dotnet build coordinator/Coordination.Server`, or set COORDINATOR_EXECUTABLE.");
+
+    private static IEnumerable<string> Candidates(IEnumerable<(string Kind, string Configuration)> builds)
     {
         var artifacts = typeof(CoordinatorExecutable).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
             .Single(metadata => metadata.Key == "ArtifactsPath").Value!;
-        return Builds.Select(build => Path.Combine(artifacts, build.Kind, "Coordination.Server", build.Configuration, "coordinator"));
+        return builds.Select(build => Path.Combine(artifacts, build.Kind, "Coordination.Server", build.Configuration, "coordinator"));
     }
 }

@@ -5,12 +5,18 @@ using Xunit.v3;
 
 namespace Coordination.Processes;
 
-/// <summary>Runs a theory with each <see cref="ServerKind"/>.</summary>
+/// <summary>Runs a theory with etcd and with the product.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class EveryServerAttribute : DataAttribute
 {
-    public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker) =>
-        new([.. Enum.GetValues<ServerKind>().Select(kind => new TheoryDataRow<ServerKind>(kind))]);
+    /// <summary>Gets or sets a value that indicates whether the theory also runs with a client whose calls are calls of grains.</summary>
+    public bool AndGrains { get; set; }
+
+    public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker) => new(
+    [
+        .. Enum.GetValues<ServerKind>().Where(kind => AndGrains || kind != ServerKind.Grains)
+            .Select(static kind => new TheoryDataRow<ServerKind>(kind)),
+    ]);
 
     public override bool SupportsDiscoveryEnumeration() => true;
 }

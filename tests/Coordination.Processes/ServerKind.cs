@@ -8,4 +8,7 @@ public enum ServerKind
 
     /// <summary>This project's server; see <see cref="CoordinatorExecutable"/>.</summary>
     Coordinator,
+
+    /// <summary>The ordinary build of this project's server, which has a silo, for clients that call its grains.</summary>
+    Grains,
 }

@@ -12,10 +12,13 @@ public abstract class ServersOfEachKind : IAsyncLifetime
 
     public ServerCluster this[ServerKind kind] => _servers[kind];
 
-    public async ValueTask InitializeAsync()
+    /// <summary>Gets the kinds of servers to start.</summary>
+    protected virtual IEnumerable<ServerKind> Kinds => [ServerKind.Etcd, ServerKind.Coordinator];
+
+    public virtual async ValueTask InitializeAsync()
     {
         var cancelled = TestContext.Current.CancellationToken;
-        foreach (var kind in Enum.GetValues<ServerKind>())
+        foreach (var kind in Kinds)
         {
             _servers.Add(kind, new ServerCluster(await ServerCommand.Find(kind, cancelled), SizeOf(kind)));
         }
@@ -24,7 +27,7 @@ public abstract class ServersOfEachKind : IAsyncLifetime
             _servers.Values.Select(server => server.Size > 1 ? server.StartAllSteady(cancelled) : server.StartAll(cancelled)));
     }
 
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
         foreach (var server in _servers.Values)

@@ -1,3 +1,4 @@
+using Coordination.Api.Grains;
 using Coordination.Api.Json;
 using Coordination.Api.Local;
 using Coordination.Api.Unary;
@@ -7,4 +8,5 @@ namespace Coordination.Api.Calls;
 
 /// <summary>What binding a method takes.</summary>
 internal sealed record CallSetup(
-    CallBoundary Boundary, CallMetrics Metrics, UnaryCatalog Catalog, LocalMethods Local, HttpRoutes Routes, EtcdServiceOptions Options);
+    CallBoundary Boundary, CallMetrics Metrics, UnaryCatalog Catalog, LocalMethods Local, GrainMethods Grains, HttpRoutes Routes,
+    EtcdServiceOptions Options);

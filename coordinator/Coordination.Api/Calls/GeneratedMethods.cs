@@ -1,3 +1,5 @@
+using Coordination.Api.Gateway;
+using Coordination.Api.Grains;
 using Coordination.Api.Watching;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
@@ -12,13 +14,18 @@ namespace Coordination.Api.Calls;
 /// The methods of the services that are derived from generated classes. They are added one by one, because ASP.NET's search for them takes
 /// several per cent of a start.
 /// </summary>
-internal sealed class GeneratedMethods(WatchService watches, HealthService health, ReflectionService reflection) : IServiceMethods
+internal sealed class GeneratedMethods(WatchService watches, HealthService health, ReflectionService reflection, GrainMethods grains)
+    : IServiceMethods
 {
     public void Bind(ServiceMethodProviderContext<ApiService> context)
     {
         context.AddDuplexStreamingMethod(
             Define(MethodType.DuplexStreaming, ServiceNames.Watches, nameof(watches.Watch), WatchRequest.Parser, WatchResponse.Parser), [],
             (_, requests, responses, call) => watches.Watch(requests, responses, call));
+        grains.AddStream<WatchRequest, WatchResponse>(
+            GatewayWatch.Method, counters: null, WatchRequest.Parser,
+            (requests, responses, features, left) =>
+                GatewayWatch.ServeAsync(watches, requests, responses, new DefaultHttpContext(features), left));
         context.AddUnaryMethod(
             Define(MethodType.Unary, ServiceNames.Health, nameof(health.Check), HealthCheckRequest.Parser, HealthCheckResponse.Parser), [],
             (_, request, call) => health.Check(request, call));

@@ -9,7 +9,7 @@ using Grpc.Core;
 namespace Coordination.Api.Calls;
 
 /// <summary>
-/// Binds methods of plain classes to the protocol's names for them, and to routes of plain HTTP, each behind the
+/// Binds methods of plain classes to the protocol's names for them, to routes of plain HTTP and to grains, each behind the
 /// <see cref="CallBoundary"/>.
 /// </summary>
 internal sealed class MethodBinder(string service, ServiceMethodProviderContext<ApiService> context, CallSetup calls)
@@ -126,6 +126,9 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
             return method(reader, writer, caller, ended);
         };
         calls.Local.AddStream(definition.FullName, checkedMethod);
+        calls.Grains.AddStream<TRequest, TResponse>(
+            definition.FullName, binding.Counters, request,
+            (reader, writer, features, left) => _boundary.StreamAsync(binding, Serve(reader, writer), features, left));
         context.AddDuplexStreamingMethod(
             definition, [], (_, reader, writer, call) => _boundary.StreamAsync(binding, Serve(reader, writer), call));
         calls.Routes.Add(definition.FullName, null, (http, _) => JsonCall.StreamAsync<TRequest, TResponse>(
@@ -155,6 +158,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         var (definition, binding) = Define(MethodType.Unary, name, request, response, signsIn);
         calls.Catalog.Add(new MessageMethod<TRequest, TResponse>(binding, request, method, _boundary, calls.Options.MessageBytesMax));
         calls.Local.Add(definition.FullName, method);
+        calls.Grains.Add(binding, request, (message, features) => _boundary.UnaryAsync(binding, method, message, features));
         context.AddUnaryMethod(definition, [], (_, message, call) => _boundary.UnaryAsync(binding, method, message, call));
         calls.Routes.Add(definition.FullName, route, (http, dialect) => JsonCall.AnswerAsync(
             http, dialect, request, message => _boundary.UnaryAsync(binding, method, message, http.Features).AsTask()));

@@ -17,25 +17,30 @@ internal static class GatewayWatch
 
     /// <summary>Serves one call.</summary>
     public static Task ServeAsync(WatchService service, HttpContext http) => JsonCall.StreamAsync<WatchRequest, WatchResponse>(
-        http, WatchRequest.Parser, async (requests, responses) =>
-        {
-            using var ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
-            var client = await service.IdentifyAsync(http).ConfigureAwait(false);
-            using var watch = new LocalWatch(service, client, ended.Token);
-            var asking = AskAsync(requests, watch, ended.Token);
-            var telling = TellAsync(watch, responses, ended.Token);
-            if (await Task.WhenAny(asking, telling).ConfigureAwait(false) == asking && asking.IsCompletedSuccessfully)
-            {
-                await telling.ConfigureAwait(false);
-                return;
-            }
+        http, WatchRequest.Parser, (requests, responses) => ServeAsync(service, requests, responses, http, http.RequestAborted));
 
-            // The first to fail says why; the other ends by that.
-            var first = asking.IsCompleted ? asking : telling;
-            await ended.CancelAsync().ConfigureAwait(false);
-            await Task.WhenAll(asking, telling).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await first.ConfigureAwait(false);
-        });
+    /// <summary>Serves one call whose responses are written one by one, as JSON or for a grain.</summary>
+    public static async Task ServeAsync(
+        WatchService service, IAsyncStreamReader<WatchRequest> requests, IServerStreamWriter<WatchResponse> responses, HttpContext http,
+        CancellationToken left)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(left);
+        var client = await service.IdentifyAsync(http).ConfigureAwait(false);
+        using var watch = new LocalWatch(service, client, ended.Token);
+        var asking = AskAsync(requests, watch, ended.Token);
+        var telling = TellAsync(watch, responses, ended.Token);
+        if (await Task.WhenAny(asking, telling).ConfigureAwait(false) == asking && asking.IsCompletedSuccessfully)
+        {
+            await telling.ConfigureAwait(false);
+            return;
+        }
+
+        // The first to fail says why; the other ends by that.
+        var first = asking.IsCompleted ? asking : telling;
+        await ended.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(asking, telling).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first.ConfigureAwait(false);
+    }
 
     private static async Task AskAsync(IAsyncStreamReader<WatchRequest> requests, LocalWatch watch, CancellationToken ended)
     {

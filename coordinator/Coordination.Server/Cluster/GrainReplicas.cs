@@ -2,6 +2,7 @@ using Coordination.Partitioning.Changes;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
 using Coordination.Silo.Partitions;
+using Coordination.Silo.Serving;
 
 namespace Coordination.Server.Cluster;
 
@@ -19,7 +20,13 @@ internal sealed class GrainReplicas(PartitionHost store, ReplicaLifecycle replic
     public ulong MemberId => store.MemberId;
 
     /// <inheritdoc/>
+    public IStoreService? Service { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <inheritdoc/>
     public string GetSiloName(ulong member) => findSiloName?.Invoke(member) ?? ReplicaAddress.NameOf(member);
+
+    /// <inheritdoc/>
+    public bool HasReplica(uint partition) => store.Find(partition) is not null;
 
     /// <inheritdoc/>
     public Task FollowMapAsync(uint partition, CancellationToken cancellationToken) =>

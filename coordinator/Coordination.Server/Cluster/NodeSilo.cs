@@ -2,15 +2,16 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Coordination.Partitioning.Changes;
-using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
 using Coordination.Server.Hosting;
 using Coordination.Server.Tls;
 using Coordination.Silo;
+using Coordination.Silo.Gateway;
 using Coordination.Silo.Hosting;
 using Coordination.Silo.Partitions;
+using Coordination.Silo.Serving;
 using Coordination.Transport;
 using Coordination.Transport.Links;
 using Orleans;
@@ -19,13 +20,12 @@ using SiloUnavailableException = Coordination.Silo.Hosting.SiloUnavailableExcept
 namespace Coordination.Server.Cluster;
 
 /// <summary>
-/// The silo of this node. It starts when the cluster has partitions other than 0 and the node serves clients, and stops before the store. A
-/// node without other members, or without a peer port, has no silo. An application that has a silo attaches it instead, since a process
-/// must not have two. A natively compiled program has none, because Orleans generates code at run time. The node starts and stops its own
-/// silo; any thread can make calls.
+/// The silo of this node. It starts when the node serves clients, and stops before the store. An application that has a silo attaches it
+/// instead, since a process must not have two. A natively compiled program has none, because Orleans generates code at run time. The node
+/// starts and stops its own silo; any thread can make calls.
 /// </summary>
 internal sealed partial class NodeSilo(
-    ClusterMembers members, PartitionMaps maps, NodePorts ports, OutgoingTls? tls, PartitionHost store, ReplicaLifecycle replicas,
+    ClusterMembers members, NodePorts ports, OutgoingTls? tls, PartitionHost store, ReplicaLifecycle replicas,
     NodeOptions options, ILoggerFactory loggers) : IAsyncDisposable
 {
     /// <summary>A graceful stop needs a quorum, which is missing when all members stop together.</summary>
@@ -38,48 +38,30 @@ internal sealed partial class NodeSilo(
     private readonly CancellationTokenSource _stopping = new();
     private readonly ILogger _logger = loggers.CreateLogger<NodeSilo>();
     private Task _starting = Task.CompletedTask;
-    private int _starts;
     private SiloHost? _host;
     private IGrainFactory? _attached;
     private bool _isDisposed;
 
     /// <summary>Gets the replicas of this member.</summary>
-    public IPartitionHosting Hosting { get; } = new GrainReplicas(
-        store, replicas, options.RunsSilo ? null : member => members.Find(member)?.Name);
+    public GrainReplicas Hosting { get; } = new(store, replicas, options.RunsSilo ? null : member => members.Find(member)?.Name);
 
     /// <summary>Gets the host of the silo; null before the start and for a node without a silo.</summary>
     public SiloHost? Host => Volatile.Read(ref _host);
 
     /// <summary>Gets a value that indicates whether other members can be asked about all their replicas.</summary>
-    public bool CanCallMembers => Volatile.Read(ref _attached) is not null
-        || (Host is { } host ? host.Address is not null : HasPeers && !(IsUsed && IsNeeded));
-
-    /// <summary>Gets a value that indicates whether other members are called through a silo, of this node or of the application.</summary>
-    public bool IsUsed => Volatile.Read(ref _attached) is not null || (IsSupported && options.RunsSilo);
+    public bool CanCallMembers => IsActive
+        || (members.All.Count > 1 && !members.All.Any(member => member.HasStarted && members.NeedsSilo(member.Id)));
 
     /// <summary>Gets a value that indicates whether grains can be called now.</summary>
     public bool IsActive => Volatile.Read(ref _attached) is not null || Host?.Address is not null;
 
     private static bool IsSupported => RuntimeFeature.IsDynamicCodeSupported;
 
-    private bool HasPeers => ports.Peer.Count > 0 && members.All.Count > 1;
-
-    private bool IsNeeded => maps.Current.WasEverSplit
-        || members.All.Any(member => member.Id != members.SelfId && member.HasStarted && members.NeedsSilo(member.Id));
-
-    /// <summary>
-    /// Starts the silo, unless it runs or this node needs none. The store must answer reads. Called again when the cluster gets another
-    /// member or partition.
-    /// </summary>
-    public void Start()
+    /// <summary>Lets grains serve the store, and starts the silo unless this node has none. The node must serve clients.</summary>
+    public void Start(IStoreService service)
     {
-        if (!IsSupported)
-        {
-            return;
-        }
-
-        var canStart = options.RunsSilo && HasPeers && IsNeeded && !_stopping.IsCancellationRequested;
-        if (canStart && Interlocked.Exchange(ref _starts, 1) == 0)
+        Hosting.Service = service;
+        if (IsSupported && options.RunsSilo)
         {
             _starting = Task.Run(StartAsync);
         }
@@ -87,7 +69,14 @@ internal sealed partial class NodeSilo(
 
     /// <summary>Uses the silo of the application that hosts this node.</summary>
     /// <param name="grains">The grains of the application's cluster; null when its silo stops.</param>
-    public void Attach(IGrainFactory? grains) => Volatile.Write(ref _attached, grains);
+    public void Attach(IGrainFactory? grains)
+    {
+        Volatile.Write(ref _attached, grains);
+        if (grains is not null)
+        {
+            _ = ActivateGrainsAsync(grains, gateway: null);
+        }
+    }
 
     /// <summary>Waits until replicas of other members can be called. Completes immediately if the node has no silo.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled, or the node stops.</exception>
@@ -115,6 +104,8 @@ internal sealed partial class NodeSilo(
         {
             await host.StopAsync();
         }
+
+        Hosting.Service = null;
     }
 
     /// <inheritdoc/>
@@ -176,22 +167,64 @@ internal sealed partial class NodeSilo(
         return null;
     }
 
+    /// <summary>A larger request closes its connection. Up to this size, the caller gets the same refusal as over gRPC.</summary>
+    private static int GetMessageBytesMax(int requestBytesMax) => (int)Math.Min(int.MaxValue / 2, (4L * requestBytesMax) + (4 << 20));
+
+    /// <summary>Activates the grains of the replicas that run. Later replicas are created by their grains.</summary>
+    private async Task ActivateGrainsAsync(IGrainFactory grains, SiloGatewayOptions? gateway)
+    {
+        try
+        {
+            var hosted = store.Partitions.Select(replica => new ReplicaAddress(replica.Partition, store.MemberId).ToString()).ToList();
+            await Task.WhenAll(hosted.Select(key => grains.GetGrain<IPartitionReplicaGrain>(key).GetReportAsync(CancellationToken.None)));
+            LogHosting(hosted.Count);
+        }
+        catch (Exception failure)
+        {
+            // The silo stops, or a replica was deleted. The next call of a grain activates it.
+            LogNotActivated(failure.Message);
+        }
+
+        if (gateway is not null)
+        {
+            var clusterId = ReplicaAddress.NameOf(members.ClusterId);
+            LogGateway(options.OrleansGateway == OrleansGateway.All ? "all addresses" : "loopback addresses", gateway.Port, clusterId);
+        }
+    }
+
     private SiloHostOptions OptionsOf(IPEndPoint endPoint)
     {
         // A transfer of leadership can take two election timeouts, and the caller needs its result.
         var move = (2 * options.ElectionTimeout) + TimeSpan.FromSeconds(2);
+        var port = ports.Client.Select(static client => client.Bound).OfType<IPEndPoint>().FirstOrDefault()?.Port;
+        var gateway = port is null || options.OrleansGateway == OrleansGateway.Off
+            ? null
+            : new SiloGatewayOptions(ports.OrleansClients.Connections, port.Value, GetMessageBytesMax(options.MaxRequestBytes));
         return new SiloHostOptions
         {
             ClusterId = members.ClusterId,
             MemberId = members.SelfId,
             AdvertisedEndPoint = endPoint,
             Connections = ports.SiloConnections,
+            Gateway = gateway,
+            Activated = grains => _ = ActivateGrainsAsync(grains, gateway),
             CallTimeout = move > CallTimeoutMin ? move : CallTimeoutMin,
             StopTimeout = StopTimeout,
             KillTimeout = KillTimeout,
             Extend = silo => SiloDialer.AddTo(silo, members, tls),
         };
     }
+
+    [LoggerMessage(EventId = 6041, Level = LogLevel.Information, Message = "Orleans grains host the replicas of this member: {Count}")]
+    private partial void LogHosting(int count);
+
+    [LoggerMessage(EventId = 6042, Level = LogLevel.Debug, Message = "could not activate the grains of all replicas ({Reason})")]
+    private partial void LogNotActivated(string reason);
+
+    [LoggerMessage(
+        EventId = 6043, Level = LogLevel.Information,
+        Message = "Orleans clients can connect from {Clients} to port {Port}, with the ClusterId {ClusterId}")]
+    private partial void LogGateway(string clients, int port, string clusterId);
 
     [LoggerMessage(
         EventId = 5012, Level = LogLevel.Warning,

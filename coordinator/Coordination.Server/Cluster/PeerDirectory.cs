@@ -49,9 +49,6 @@ internal sealed class PeerDirectory : IAsyncDisposable
     /// <summary>Gets a task that completes when this member was removed from the cluster.</summary>
     public Task<Exception> Removed => _removed.Task;
 
-    /// <summary>Gets or sets the action after each change of the members.</summary>
-    public Action? Changed { get; set; }
-
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _task.DisposeAsync();
 
@@ -69,7 +66,6 @@ internal sealed class PeerDirectory : IAsyncDisposable
             await _network.SetAsync(new MemberId(member.Id), [.. member.PeerUrls.Select(static url => new Uri(url))]);
         }
 
-        Changed?.Invoke();
         ulong[] left =
         [
             .. _network.GetStatus().Select(static peer => peer.Peer.Value).Where(peer => members.All(member => member.Id != peer)),

@@ -11,27 +11,24 @@ using SiloUnavailableException = Coordination.Silo.Hosting.SiloUnavailableExcept
 namespace Coordination.Server.Cluster;
 
 /// <summary>
-/// Calls replicas on any member. What changes a replica of a partition other than 0 goes to its grain: the transfer of leadership, and its
-/// creation and deletion. Members without an active silo are called directly, because no replica depends on a silo: this member by a
-/// method, others on their peer port. Reports are always asked for directly, except from members of earlier releases. Thread-safe.
+/// Calls replicas on any member. An order travels over the peer port, which every member has, to that member's <see cref="OwnReplicas"/>.
+/// Only members of the first releases are called through their silos. Thread-safe.
 /// </summary>
 internal sealed class ReplicaRequests(
-    NodeSilo silo, ReplicaNetwork peers, ClusterMembers members, TimeSpan electionTimeout, TimeProvider time) : IReplicaRequests
+    NodeSilo silo, IPartitionHosting own, ReplicaNetwork peers, ClusterMembers members, TimeSpan electionTimeout, TimeProvider time)
+    : IReplicaRequests
 {
     /// <summary>The timeout for a report of another member.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
-
-    /// <summary>The time for silos to start, which they do after the cluster's first partition was created.</summary>
-    private static readonly TimeSpan SiloStartTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly byte[] ReportRequest = [(byte)PartitionCallKind.ReplicaReport];
 
     /// <inheritdoc/>
     public async Task<ReplicaReport> GetReportAsync(ReplicaAddress address)
     {
-        if (address.Member == silo.Hosting.MemberId)
+        if (address.Member == own.MemberId)
         {
-            return await AskAsync(address, _ => Task.FromResult(silo.Hosting.GetReport(address.Partition)), AnswerTimeout);
+            return await AskAsync(address, _ => Task.FromResult(own.GetReport(address.Partition)), AnswerTimeout);
         }
 
         return members.NeedsSilo(address.Member)
@@ -45,54 +42,14 @@ internal sealed class ReplicaRequests(
         // A transfer has a long timeout. The report finds out first, and sooner, whether the member answers at all.
         await GetReportAsync(leader);
         var timeout = (2 * electionTimeout) + AnswerTimeout;
-        var isLocal = leader.Member == silo.Hosting.MemberId;
-        var canGoDirectly = isLocal || !members.NeedsSilo(leader.Member);
-        if (canGoDirectly && (leader.Partition == 0 || !(isLocal ? silo.IsActive : silo.IsUsed)))
+        if (leader.Member == own.MemberId)
         {
-            return await TransferDirectlyAsync(leader, target, timeout);
+            return await AskAsync(leader, stop => own.TransferLeadershipAsync(leader.Partition, target, stop), timeout);
         }
 
-        await AskAsync(leader, AwaitSiloAsync, SiloStartTimeout);
-        try
+        if (members.NeedsSilo(leader.Member))
         {
             return await AskAsync(leader, _ => silo.GetReplica(leader).TransferLeadershipAsync(target, CancellationToken.None), timeout);
-        }
-        catch (MemberUnreachableException exception)
-            when (canGoDirectly && exception.InnerException is MemberAbsentException or SiloUnavailableException)
-        {
-            // The member has no silo, because it is compiled natively, or because its silo is being replaced.
-            return await TransferDirectlyAsync(leader, target, timeout);
-        }
-    }
-
-    /// <inheritdoc/>
-    [SuppressMessage(
-        "Design", "CA1031:Do not catch general exception types",
-        Justification = "Whatever fails in the silo, the replica must not wait for it. A failure of the work itself comes again.")]
-    public async Task FollowMapAsync(uint partition)
-    {
-        if (silo.IsActive)
-        {
-            try
-            {
-                var replica = silo.GetReplica(new ReplicaAddress(partition, silo.Hosting.MemberId));
-                await replica.FollowMapAsync(CancellationToken.None).WaitAsync(AnswerTimeout, time);
-                return;
-            }
-            catch (Exception)
-            {
-                // The silo has stopped, or is busy. The work can be done twice.
-            }
-        }
-
-        await silo.Hosting.FollowMapAsync(partition, CancellationToken.None);
-    }
-
-    private async Task<LeadershipMove> TransferDirectlyAsync(ReplicaAddress leader, ulong target, TimeSpan timeout)
-    {
-        if (leader.Member == silo.Hosting.MemberId)
-        {
-            return await AskAsync(leader, stop => silo.Hosting.TransferLeadershipAsync(leader.Partition, target, stop), timeout);
         }
 
         var request = new byte[1 + sizeof(ulong)];
@@ -101,11 +58,8 @@ internal sealed class ReplicaRequests(
         return PartitionCallCodec.DecodeMove(await CallAsync(leader, request, timeout));
     }
 
-    private async Task<bool> AwaitSiloAsync(CancellationToken stop)
-    {
-        await silo.WaitUntilActiveAsync(stop);
-        return true;
-    }
+    /// <inheritdoc/>
+    public Task FollowMapAsync(uint partition) => own.FollowMapAsync(partition, CancellationToken.None);
 
     private async Task<ReadOnlyMemory<byte>> CallAsync(ReplicaAddress address, byte[] request, TimeSpan timeout)
     {

@@ -57,5 +57,13 @@ internal static class ClusteringSettings
             "replace-members-after", SettingForms.DurationOrNever, static node => node.ReplaceMembersAfter,
             static (node, value) => node with { ReplaceMembersAfter = value },
             "Time after which an unreachable member is removed, and a learner gets its vote; 0s for never."),
+        Section.Option(
+            "orleans-silo", SettingForms.Boolean, static node => node.RunsSilo, static (node, value) => node with { RunsSilo = value },
+            "Whether this member runs an Orleans silo, whose grains host its replicas. Native programs and witnesses have none."),
+        Section.Option(
+            "orleans-gateway",
+            SettingForms.Choice(("loopback", OrleansGateway.Loopback), ("all", OrleansGateway.All), ("off", OrleansGateway.Off)),
+            static node => node.OrleansGateway, static (node, value) => node with { OrleansGateway = value },
+            "Orleans clients that can connect to the client URLs: those from a loopback address (loopback), all, or none (off)."),
     ];
 }

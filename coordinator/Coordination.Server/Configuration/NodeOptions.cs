@@ -174,10 +174,13 @@ public sealed record NodeOptions
     public bool RaiseRevisions { get; init; }
 
     /// <summary>
-    /// Gets a value that indicates whether a node with other members runs an Orleans silo. The default is true. An application that has a
-    /// silo sets it to false, because a process must not have two.
+    /// Gets a value that indicates whether the node runs an Orleans silo. The default is true, and false for
+    /// <see cref="CoordinatorNode.StartEmbeddedAsync"/>. An application that has a silo must not run a second one.
     /// </summary>
     public bool RunsSilo { get; init; } = true;
+
+    /// <summary>Gets the Orleans clients that can connect to the silo. The default is <see cref="OrleansGateway.Loopback"/>.</summary>
+    public OrleansGateway OrleansGateway { get; init; }
 
     /// <summary>Gets the maximum number of learners in the cluster. The default is 1.</summary>
     public int LearnersMax { get => Api.LearnersMax; init => Api = Api with { LearnersMax = value }; }

@@ -1,5 +1,6 @@
 using System.Net;
 using Coordination.Api;
+using Coordination.Api.Grains;
 using Coordination.Discovery;
 using Coordination.Partitioning.Corruption;
 using Coordination.Partitioning.Members;
@@ -159,8 +160,11 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
             await ClosingSteps.RunAsync(
                 () => handsOver ? new(_foundation.Store.HandOverLeadershipAsync()) : ValueTask.CompletedTask,
 
+                // The connections of Orleans clients belong to the client ports, so the silo stops first.
+                () => new(_foundation.Silo.StopAsync()),
+
                 // Stops accepting connections, ends the streams, and waits for pending calls up to a timeout.
-                () => new(Task.WhenAll(_application.StopAsync(), _foundation.Silo.StopAsync())),
+                () => new(_application.StopAsync()),
                 () => _compaction?.DisposeAsync() ?? ValueTask.CompletedTask, () => _space?.DisposeAsync() ?? ValueTask.CompletedTask,
                 _application.DisposeAsync, _foundation.DisposeAsync);
         }
@@ -200,7 +204,11 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
                 cancellationToken);
             var node = new CoordinatorNode(options, foundation, application, folder, logger);
             node.LogReady();
-            foundation.StartSilo();
+            if (!foundation.Store.IsWitness)
+            {
+                foundation.Silo.Start(application.Services.GetRequiredService<GrainApi>());
+            }
+
             return node;
         }
         catch

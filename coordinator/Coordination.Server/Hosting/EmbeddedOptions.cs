@@ -11,6 +11,7 @@ internal static class EmbeddedOptions
         ListenClientUrls = [FreePort],
         AdvertiseClientUrls = [FreePort],
         ListenPeerUrls = [],
+        RunsSilo = false,
         LogLevel = LogLevel.Warning,
     };
 

@@ -32,7 +32,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
         Partitions = new PartitionMaps(store.Default.Metadata, FindHosts, FindWitness);
         MapEditor = new PartitionMapEditor(store.Default.Metadata, Partitions);
         ReplicaLifecycle = new ReplicaLifecycle(store, MapEditor, member.Time, Loggers.CreateLogger<ReplicaLifecycle>());
-        Silo = new NodeSilo(Members, Partitions, Ports, member.Tls.Outgoing, store, ReplicaLifecycle, member.Options, Loggers);
+        Silo = new NodeSilo(Members, Ports, member.Tls.Outgoing, store, ReplicaLifecycle, member.Options, Loggers);
     }
 
     public ILoggerFactory Loggers => _member.Loggers;
@@ -123,20 +123,6 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             await CloseAsync(member, network, store, peers);
             throw;
         }
-    }
-
-    /// <summary>
-    /// Starts the silo when the cluster needs it, now or later. The node must serve clients. A witness has no replica for others to call.
-    /// </summary>
-    public void StartSilo()
-    {
-        if (Store.IsWitness)
-        {
-            return;
-        }
-
-        _peers.Changed = Silo.Start;
-        Silo.Start();
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Coordination.Server.Listening;
 using Coordination.Server.Listening.Ports;
 using Coordination.Server.Tls;
 using Coordination.Silo.Connections;
@@ -11,7 +12,8 @@ internal sealed class NodePorts
 {
     public NodePorts(NodeOptions options, NodeTls tls)
     {
-        ClientAddresses = PortAddress.Of(options.ListenClientUrls, tls.Client);
+        OrleansClients = new OrleansClients(options.OrleansGateway);
+        ClientAddresses = PortAddress.Of(options.ListenClientUrls, tls.Client, tryServeOrleans: OrleansClients.TryServe);
         MetricsAddresses = PortAddress.Of(options.ListenMetricsUrls, tls.Client, servesHttp2: false);
         Peer = PortsOf(PortAddress.Of(options.ListenPeerUrls, tls.Peer, tryHandOver: TryHandOver));
     }
@@ -36,6 +38,9 @@ internal sealed class NodePorts
 
     /// <summary>Gets the connections of other silos, which arrive on the peer ports.</summary>
     public SiloConnections SiloConnections { get; } = new();
+
+    /// <summary>Gets the Orleans clients, which arrive on the client ports.</summary>
+    public OrleansClients OrleansClients { get; }
 
     /// <summary>Gets or sets the network of this member, which takes the members' direct connections on the peer ports.</summary>
     public PeerNetwork? Network { get; set; }

@@ -5,6 +5,7 @@ using Coordination.Api.Administration;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
 using Coordination.Api.Etcd;
+using Coordination.Api.Grains;
 using Coordination.Api.Json;
 using Coordination.Api.Local;
 using Coordination.Api.Recipes;
@@ -31,6 +32,7 @@ using Coordination.Server.Configuration;
 using Coordination.Server.Discovery;
 using Coordination.Server.Http;
 using Coordination.Server.Metrics;
+using Coordination.Silo.Partitions;
 using Grpc.AspNetCore.Server;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Reflection;
@@ -109,11 +111,11 @@ internal static class NodeServices
         services.AddSingleton(foundation.MapEditor);
         services.AddSingleton(foundation.ReplicaLifecycle);
         services.AddSingleton(foundation.Members);
-        services.AddSingleton(foundation.Silo.Hosting);
+        services.AddSingleton<IPartitionHosting>(new OwnReplicas(foundation.Silo, options.TimeProvider));
         services.AddSingleton(new NodeIdentity(foundation.Store.ClusterId, foundation.Store.MemberId));
         services.AddSingleton<IReplicaRequests>(provider => new ReplicaRequests(
-            foundation.Silo, foundation.Replicas, foundation.Members, options.ElectionTimeout,
-            provider.GetRequiredService<TimeProvider>()));
+            foundation.Silo, provider.GetRequiredService<IPartitionHosting>(), foundation.Replicas, foundation.Members,
+            options.ElectionTimeout, provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton<PeerMetrics>();
         services.AddSingleton(provider => new SpaceMetrics(
             foundation.Meters, foundation.Store, foundation.Directory.Path, options, provider.GetRequiredService<TimeProvider>()));
@@ -179,6 +181,8 @@ internal static class NodeServices
         services.AddSingleton<CallBoundary>();
         services.AddSingleton<UnaryCatalog>();
         services.AddSingleton<LocalMethods>();
+        services.AddSingleton<GrainMethods>();
+        services.AddSingleton<GrainApi>();
         services.AddSingleton<HttpRoutes>();
         services.AddSingleton<LocalClients>();
         services.AddSingleton(static provider => provider.GetRequiredService<LocalClients>().Anonymous);

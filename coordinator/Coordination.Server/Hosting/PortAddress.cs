@@ -36,8 +36,10 @@ internal sealed record PortAddress(Uri Requested, SharedPort Port)
     /// <param name="tls">The TLS of the ports; null if no URL needs it.</param>
     /// <param name="servesHttp2">Whether the ports serve HTTP/2.</param>
     /// <param name="tryHandOver">Receives connections that are not HTTP; null for none.</param>
+    /// <param name="tryServeOrleans">Receives the connections of Orleans clients; null for none.</param>
     public static IReadOnlyList<PortAddress> Of(
-        IReadOnlyList<Uri> urls, PortTls? tls, bool servesHttp2 = true, Func<ConnectionContext, bool>? tryHandOver = null)
+        IReadOnlyList<Uri> urls, PortTls? tls, bool servesHttp2 = true, Func<ConnectionContext, bool>? tryHandOver = null,
+        Func<ConnectionContext, bool>? tryServeOrleans = null)
     {
         var ports = new Dictionary<string, SharedPort>();
         List<PortAddress> addresses = [];
@@ -57,6 +59,7 @@ internal sealed record PortAddress(Uri Requested, SharedPort Port)
                     Tls = sharing.Any(UrlScheme.IsSecured) ? tls : null,
                     ServesPlain = !sharing.All(UrlScheme.IsSecured),
                     ServesHttp2 = servesHttp2,
+                    TryServeOrleans = tryServeOrleans,
                 };
             }
 

@@ -15,7 +15,8 @@ namespace Coordination.Server.Tls;
 internal sealed class PortTls(TlsOptions options, PortCertificates certificates, TlsRejections rejections, bool isForMembers)
 {
     private static readonly List<SslApplicationProtocol> Http1 = [SslApplicationProtocol.Http11];
-    private static readonly List<SslApplicationProtocol> Http1And2 = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
+    private static readonly List<SslApplicationProtocol> AllProtocols =
+        [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11, new SslApplicationProtocol("Orleans1")];
 
     private readonly RemoteCertificateCheck _check = new(options, certificates);
     private readonly CipherSuitesPolicy? _ciphers = CipherSuiteNames.PolicyOf(options.CipherSuites);
@@ -74,7 +75,7 @@ internal sealed class PortTls(TlsOptions options, PortCertificates certificates,
     private SslServerAuthenticationOptions OptionsFor(OwnCertificate own, bool servesHttp2) => new()
     {
         ServerCertificateContext = own.Context,
-        ApplicationProtocols = servesHttp2 ? Http1And2 : Http1,
+        ApplicationProtocols = servesHttp2 ? AllProtocols : Http1,
         EnabledSslProtocols = options.Versions,
         CipherSuitesPolicy = _ciphers,
         AllowRenegotiation = false,

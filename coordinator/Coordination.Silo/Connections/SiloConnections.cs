@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Connections;
 namespace Coordination.Silo.Connections;
 
 /// <summary>
-/// Passes connections from other silos to the current silo of the node. The node's port accepts them, because it stays open when a silo is
-/// replaced. Thread-safe; the port calls <see cref="TryHandOver"/>, and silos bind.
+/// Passes connections from other silos, or from clients, to the current silo of the node. The node's port accepts them, because it stays
+/// open when a silo is replaced. Thread-safe; the port calls <see cref="TryHandOver"/>, and silos bind.
 /// </summary>
 public sealed class SiloConnections : IConnectionListenerFactory
 {

@@ -23,8 +23,9 @@ internal sealed class SiloDetails(SiloHostOptions options, int generation) : ILo
     public SiloAddress SiloAddress { get; } = SiloAddress.New(options.AdvertisedEndPoint, generation);
 
     /// <inheritdoc/>
-    /// <remarks>Null, because nodes accept no Orleans clients. Orleans' own implementation also returns null in this case.</remarks>
-    public SiloAddress GatewayAddress => null!;
+    /// <remarks>Null without a gateway, as in Orleans' own implementation.</remarks>
+    public SiloAddress GatewayAddress { get; } =
+        options.Gateway is { } gateway ? SiloAddress.New(options.AdvertisedEndPoint.Address, gateway.Port, 0) : null!;
 
     public static string ClusterIdOf(SiloHostOptions options) => options.ClusterId.ToString("x16", CultureInfo.InvariantCulture);
 }

@@ -163,6 +163,7 @@ public sealed class SiloHost : IAsyncDisposable
         Interlocked.Increment(ref _started);
         Volatile.Write(ref _instance, instance);
         _isActive.SetResult();
+        _node.Options.Activated?.Invoke(instance.Grains);
     }
 
     private void Retract()

@@ -1,5 +1,7 @@
 using System.Net;
 using Coordination.Silo.Connections;
+using Coordination.Silo.Gateway;
+using Orleans;
 using Orleans.Hosting;
 
 namespace Coordination.Silo.Hosting;
@@ -20,6 +22,9 @@ public sealed record SiloHostOptions
     /// Gets the source of connections from other silos. If null, the silo itself listens on <see cref="AdvertisedEndPoint"/>.
     /// </summary>
     public SiloConnections? Connections { get; init; }
+
+    /// <summary>Gets the gateway for Orleans clients, which needs <see cref="Connections"/>; null for none.</summary>
+    public SiloGatewayOptions? Gateway { get; init; }
 
     /// <summary>Gets the timeout of a grain call. After it, the outcome of the call is unknown.</summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(5);
@@ -63,6 +68,9 @@ public sealed record SiloHostOptions
 
     /// <summary>Gets the number of grain addresses that a silo caches. An evicted address is found again by the grain's key.</summary>
     public int CachedAddressesMax { get; init; } = 8192;
+
+    /// <summary>Gets the action for each silo that has become active. It must not block.</summary>
+    public Action<IGrainFactory>? Activated { get; init; }
 
     /// <summary>Gets the callback that configures each new silo further, for example with TLS.</summary>
     public Action<ISiloBuilder>? Extend { get; init; }

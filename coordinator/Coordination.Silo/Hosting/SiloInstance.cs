@@ -1,5 +1,7 @@
+using System.Net;
 using Coordination.Silo.Clustering;
 using Coordination.Silo.Connections;
+using Coordination.Silo.Gateway;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -67,10 +69,18 @@ internal sealed class SiloInstance : IAsyncDisposable
             silo.Services.AddSingleton<SiloLifecycleSubject, SiloLifecycle>();
             silo.Services.AddSingleton<IFatalErrorHandler>(fatal);
             silo.Services.AddSingleton<IMembershipTable>(new MembershipTable(table, details.ClusterId));
-            ReplicaGrains.AddTo(silo, _ => node.Hosting);
+            ReplicaGrains.AddTo(silo, _ => node.Hosting, node.Time);
             if (node.Options.Connections is { } connections)
             {
-                ListenThrough(silo.Services, connections);
+                ListenThrough(silo.Services, new Listeners(connections, node.Options.Gateway?.Connections));
+            }
+
+            if (node.Options.Gateway is { } gateway)
+            {
+                var guard = new GatewayGuard(new ClientMessages(details.GatewayAddress, gateway.MessageBytesMax), node.Logger);
+                silo.Services.AddSingleton<IIncomingGrainCallFilter>(guard);
+                silo.Configure<SiloConnectionOptions>(all => all.ConfigureGatewayInboundConnection(
+                    inbound => inbound.Use(next => connection => guard.ServeAsync(connection, next))));
             }
 
             node.Options.Extend?.Invoke(silo);
@@ -154,13 +164,17 @@ internal sealed class SiloInstance : IAsyncDisposable
         {
             endpoint.AdvertisedIPAddress = options.AdvertisedEndPoint.Address;
             endpoint.SiloPort = options.AdvertisedEndPoint.Port;
-            endpoint.GatewayPort = 0;
+            endpoint.GatewayPort = options.Gateway?.Port ?? 0;
+            endpoint.GatewayListeningEndpoint = options.Gateway is null ? null : Listeners.GatewayEndPoint;
             endpoint.SiloListeningEndpoint = options.AdvertisedEndPoint;
         });
         silo.Configure<SiloMessagingOptions>(messaging =>
         {
             messaging.ResponseTimeout = options.CallTimeout;
             messaging.SystemResponseTimeout = options.CallTimeout;
+
+            // The time for clients to choose another gateway. The default of 5 seconds would delay each stop.
+            messaging.ClientGatewayShutdownNotificationTimeout = TimeSpan.FromMilliseconds(200);
         });
         silo.Configure<ConnectionOptions>(connection => connection.OpenConnectionTimeout = options.ConnectTimeout);
         silo.Configure<ClusterMembershipOptions>(membership =>
@@ -179,10 +193,10 @@ internal sealed class SiloInstance : IAsyncDisposable
     }
 
     /// <summary>
-    /// Replaces Orleans' listener by the node's connections. Orleans registers it under an internal key, so all keyed listeners are
-    /// replaced. With the gateway off, only one exists.
+    /// Replaces Orleans' listeners by the node's connections. Orleans registers them under internal keys, so all keyed listeners are
+    /// replaced.
     /// </summary>
-    private static void ListenThrough(IServiceCollection services, SiloConnections connections)
+    private static void ListenThrough(IServiceCollection services, Listeners connections)
     {
         for (var i = 0; i < services.Count; i++)
         {
@@ -191,5 +205,15 @@ internal sealed class SiloInstance : IAsyncDisposable
                 services[i] = ServiceDescriptor.KeyedSingleton<IConnectionListenerFactory>(service.ServiceKey, connections);
             }
         }
+    }
+
+    /// <summary>Binds the silo and its gateway, which Orleans tells apart only by their end points.</summary>
+    private sealed class Listeners(SiloConnections silos, SiloConnections? clients) : IConnectionListenerFactory
+    {
+        /// <summary>Gets a placeholder, since the node has bound the ports.</summary>
+        public static IPEndPoint GatewayEndPoint { get; } = new(IPAddress.None, 1);
+
+        public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
+            (clients is not null && GatewayEndPoint.Equals(endpoint) ? clients : silos).BindAsync(endpoint, cancellationToken);
     }
 }

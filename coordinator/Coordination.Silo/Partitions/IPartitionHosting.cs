@@ -1,3 +1,5 @@
+using Coordination.Silo.Serving;
+
 namespace Coordination.Silo.Partitions;
 
 /// <summary>
@@ -9,8 +11,14 @@ public interface IPartitionHosting
     /// <summary>Gets the id of this node's member.</summary>
     ulong MemberId { get; }
 
+    /// <summary>Gets the API of the node; null while it serves no clients.</summary>
+    IStoreService? Service => null;
+
     /// <summary>Returns the name of a member's silo, by which other silos find it. The default is the member's id.</summary>
     string GetSiloName(ulong member) => ReplicaAddress.NameOf(member);
+
+    /// <summary>Returns whether a replica of a partition runs here.</summary>
+    bool HasReplica(uint partition);
 
     /// <summary>
     /// Creates or deletes the replica of a partition, if the partition map says so. It reads the map itself, so no caller can delete a

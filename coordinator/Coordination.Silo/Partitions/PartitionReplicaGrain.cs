@@ -1,4 +1,7 @@
+using Coordination.Silo.Contracts;
+using Coordination.Silo.Hosting;
 using Coordination.Silo.Placement;
+using Coordination.Silo.Serving;
 using Orleans;
 using Orleans.Concurrency;
 using Orleans.GrainDirectory;
@@ -8,39 +11,98 @@ using Orleans.Runtime;
 namespace Coordination.Silo.Partitions;
 
 /// <summary>
-/// Owns the life of a replica of this member: creates and deletes it, transfers its leadership, and forwards calls to it. What the replica
-/// should be is in the partition map, and the replica itself belongs to the node. The grain has no state, so a duplicate activation, which
-/// Orleans allows for short times, is harmless.
+/// Hosts a replica of this member: creates and deletes it, transfers its leadership, and serves the store at it. What the replica should
+/// be is in the partition map, and its log and data belong to the node. The grain has no state, so a duplicate activation, which Orleans
+/// allows for short times, is harmless. It stays active for as long as its replica exists.
 /// </summary>
 [Reentrant]
 [KeepAlive]
 [Immovable]
 [PinnedPlacement]
 [GrainDirectory(GrainDirectoryName = MemberGrainDirectory.Name)]
-[GrainType("replica")]
-internal sealed class PartitionReplicaGrain : Grain, IPartitionReplicaGrain
+[GrainType(StoreGrains.ReplicaType)]
+internal sealed class PartitionReplicaGrain : Grain, IPartitionReplicaGrain, IStoreGrain
 {
-    private readonly IPartitionHosting _hosting;
+    private readonly LocalNode _node;
+    private readonly StoreServer _server;
     private readonly ReplicaAddress _address;
 
-    public PartitionReplicaGrain(IPartitionHosting hosting, IGrainContext context)
+    public PartitionReplicaGrain(LocalNode node, StoreServer server, IGrainContext context)
     {
-        _hosting = hosting;
+        _node = node;
+        _server = server;
         var key = context.GrainId.Key.ToString();
-        if (!ReplicaAddress.TryParse(key, out _address) || _address.Member != hosting.MemberId)
+        if (!ReplicaAddress.TryParse(key, out _address))
         {
-            throw new InvalidOperationException($"{key} is not a replica of member {ReplicaAddress.NameOf(hosting.MemberId)}.");
+            throw new InvalidOperationException($"{key} is not the key of a replica.");
+        }
+    }
+
+    private IPartitionHosting? OwnNode => _node.Find() is { } hosting && hosting.MemberId == _address.Member ? hosting : null;
+
+    /// <inheritdoc/>
+    public async Task FollowMapAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (OwnNode ?? throw new PartitionNotHostedException(_address)).FollowMapAsync(_address.Partition, cancellationToken);
+        }
+        finally
+        {
+            EndWithoutReplica();
         }
     }
 
     /// <inheritdoc/>
-    public Task FollowMapAsync(CancellationToken cancellationToken) => _hosting.FollowMapAsync(_address.Partition, cancellationToken);
-
-    /// <inheritdoc/>
     public Task<LeadershipMove> TransferLeadershipAsync(ulong member, CancellationToken cancellationToken) =>
-        _hosting.TransferLeadershipAsync(_address.Partition, member, cancellationToken);
+        GetNode().TransferLeadershipAsync(_address.Partition, member, cancellationToken);
 
     /// <inheritdoc/>
     public Task<ReplicaReport> GetReportAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(_hosting.GetReport(_address.Partition));
+        Task.FromResult(GetNode().GetReport(_address.Partition));
+
+    /// <inheritdoc/>
+    public Task<Guid> PingAsync(Guid session) => Task.FromResult(GetServer().Ping(_address.Member, session));
+
+    /// <inheritdoc/>
+    public Task<StoreReply> ReadAsync(StoreCall call) => GetServer().CallAsync(_address, call);
+
+    /// <inheritdoc/>
+    public Task<StoreReply> WriteAsync(StoreCall call, Guid session, long number) =>
+        GetServer().WriteAsync(_address, call, session, number);
+
+    /// <inheritdoc/>
+    public Task<StoreReply> SendAsync(Guid stream, long sent, StoreCall call) =>
+        GetServer().SendAsync(_address.Member, stream, sent, call);
+
+    /// <inheritdoc/>
+    public Task<StoreReply> ReceiveAsync(Guid stream, long round) => GetServer().ReceiveAsync(stream, round);
+
+    /// <inheritdoc/>
+    public Task CloseAsync(Guid stream)
+    {
+        GetServer().Close(stream);
+        return Task.CompletedTask;
+    }
+
+    private IPartitionHosting GetNode()
+    {
+        EndWithoutReplica();
+        return OwnNode ?? throw new PartitionNotHostedException(_address);
+    }
+
+    private StoreServer GetServer()
+    {
+        EndWithoutReplica();
+        return _server;
+    }
+
+    /// <summary>Deactivates the grain after the current call if it has no replica. Callers can name any partition.</summary>
+    private void EndWithoutReplica()
+    {
+        if (OwnNode?.HasReplica(_address.Partition) != true)
+        {
+            DeactivateOnIdle();
+        }
+    }
 }

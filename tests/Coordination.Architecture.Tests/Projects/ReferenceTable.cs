@@ -7,6 +7,7 @@ namespace Coordination.Architecture.Tests.Projects;
 internal static class ReferenceTable
 {
     private const string Fixtures = "Coordination.Fixtures";
+    private const string OrleansClients = "Coordination.OrleansClients";
 
     private static readonly string[] Grpc = ["Google.Protobuf", "Grpc."];
 
@@ -26,7 +27,7 @@ internal static class ReferenceTable
     private static readonly string[] TestLibraries =
     [
         "Coordination.Simulation", "Coordination.StateMachine.Model", "Coordination.Linearizability",
-        "Coordination.Processes", "Coordination.EmbeddedNodes", Fixtures,
+        "Coordination.Processes", "Coordination.EmbeddedNodes", OrleansClients, Fixtures,
     ];
 
     /// <summary>Parts of the server that are also tested through nodes, so their tests may reference what the server's tests may.</summary>
@@ -59,10 +60,10 @@ internal static class ReferenceTable
             [.. Grpc, .. Hosting]),
 
         // Accesses replicas only through the node that hosts them.
-        ["Coordination.Silo"] = new("coordinator", ["Coordination.Silo.Membership"], ["Microsoft.Orleans.", .. Hosting]),
+        ["Coordination.Silo"] = new("coordinator", ["Coordination.Silo.Contracts"], ["Microsoft.Orleans.", .. Hosting]),
 
-        // The stored form of a silo's membership entry, for the silos of the server and of applications.
-        ["Coordination.Silo.Membership"] = new("sdk", [], ["Microsoft.Orleans."]),
+        // The calls of the store's grains and the stored form of membership entries, for the server and for applications.
+        ["Coordination.Silo.Contracts"] = new("sdk", [], ["Microsoft.Orleans."]),
 
         // The next projects form the server. None of them may use the consensus core directly, only through Replication.
         // etcd's snapshot files, and members that are restored from them.
@@ -90,6 +91,7 @@ internal static class ReferenceTable
                 "Coordination.Partitioning", "Coordination.Storage", "Coordination.StateMachine", "Coordination.Transport",
                 "Coordination.Replication", "Coordination.Silo", "Coordination.Protocol", "Coordination.Client", "Coordination.Recipes",
                 "Coordination.Metrics", "Coordination.Primitives", "Coordination.Snapshots", "Coordination.Certificates",
+                "Coordination.Silo.Contracts",
             ],
             ["BCrypt.Net-Next", "Microsoft.IdentityModel.JsonWebTokens", .. Grpc]),
 
@@ -115,7 +117,7 @@ internal static class ReferenceTable
                 "Coordination.Transport", "Coordination.Replication", "Coordination.Silo", "Coordination.Protocol", "Coordination.Client",
                 "Coordination.Recipes", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Snapshots",
                 "Coordination.WebConsole.Hosting", "Coordination.Discovery", "Coordination.Programs", "Coordination.Consul",
-                "Coordination.Api.V2", "Coordination.Formats",
+                "Coordination.Api.V2", "Coordination.Formats", "Coordination.Silo.Contracts",
             ],
 
             // The project references Microsoft.CodeAnalysis only to exclude it from published output. Its package contains the projects
@@ -191,7 +193,7 @@ internal static class ReferenceTable
             "sdk", ["Coordination.Client", "Coordination.Recipes"], ["DistributedLock.Core", .. Hosted]),
         ["Coordination.ServiceDiscovery"] = new("sdk", ["Coordination.Client", "Coordination.Recipes"], Hosted),
         ["Coordination.Orleans"] = new(
-            "sdk", ["Coordination.Client", "Coordination.Silo.Membership", "Coordination.Protocol", "Coordination.Certificates"],
+            "sdk", ["Coordination.Client", "Coordination.Silo.Contracts", "Coordination.Protocol", "Coordination.Certificates"],
             ["Microsoft.Orleans.", "Microsoft.AspNetCore.Connections.Abstractions", .. Hosted]),
 
         // The only package that brings the server: it runs inside the application.
@@ -236,6 +238,11 @@ internal static class ReferenceTable
         // Starts real servers in separate processes, and works with any kind of server.
         ["Coordination.Processes"] = new("tests", [], ["xunit.v3.extensibility.core", .. Grpc]),
 
+        // Orleans clients of real servers.
+        [OrleansClients] = new(
+            "tests", ["Coordination.Client", "Coordination.Orleans", "Coordination.Protocol", "Coordination.Silo.Contracts"],
+            ["Microsoft.Orleans."]),
+
         // Nodes and clusters in the process of a test.
         ["Coordination.EmbeddedNodes"] = new(
             "tests", ["Coordination.Server", .. Product["Coordination.Server"].Projects, "Coordination.Processes"],
@@ -260,20 +267,21 @@ internal static class ReferenceTable
 
         // Black-box tests too: they break processes, disks and connections, and check the results that clients received.
         ["Coordination.Faults.Tests"] = new(
-            "tests", ["Coordination.Protocol", "Coordination.Linearizability", "Coordination.Processes"], ["xunit.v3", .. Grpc]),
+            "tests", ["Coordination.Protocol", "Coordination.Linearizability", "Coordination.Processes", OrleansClients],
+            ["xunit.v3", .. Grpc]),
 
         // A whole site. It starts the programs, and references them only so that they are built first.
         ["Coordination.Site.Tests"] = new(
             "tests",
             [
                 .. ForApplications, "Coordination.Protocol", "Coordination.Processes", "Coordination.Ctl", "Coordination.Proxy",
-                "Coordination.Server",
+                "Coordination.Server", OrleansClients,
             ],
             ["xunit.v3"]),
 
         // Tests the client, its hosting integration and its documentation, all with real servers.
         ["Coordination.Client.Tests"] = new(
-            "tests", [.. ForApplications, "Coordination.Protocol", "Coordination.Processes"],
+            "tests", [.. ForApplications, "Coordination.Protocol", "Coordination.Processes", OrleansClients],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc]),
 
         // Tests every recipe with real servers, and kills some of them.
@@ -281,7 +289,7 @@ internal static class ReferenceTable
             "tests",
             [
                 "Coordination.Client", "Coordination.Recipes", "Coordination.Protocol",
-                "Coordination.Processes",
+                "Coordination.Processes", OrleansClients,
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc]),
 
@@ -331,7 +339,8 @@ internal static class ReferenceTable
             "tests",
             [
                 "Coordination.Orleans", "Coordination.Orleans.Embedded", "Coordination.Orleans.SiloHost", "Coordination.Client",
-                "Coordination.Client.Hosting", "Coordination.Server", "Coordination.Processes",
+                "Coordination.Client.Hosting", "Coordination.Server", "Coordination.Processes", OrleansClients,
+                "Coordination.Silo", "Coordination.Silo.Contracts", "Coordination.Protocol",
             ],
             ["xunit.v3", "Microsoft.Orleans."]),
 

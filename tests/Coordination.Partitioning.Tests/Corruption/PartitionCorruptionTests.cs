@@ -32,7 +32,6 @@ public sealed class PartitionCorruptionTests
         {
             CorruptCheckInterval = Interval,
             CompactHashCheckInterval = Interval,
-            RunsSilo = false,
         };
         await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
         var client = new PartitionClient(cluster.Channel("n1"));
@@ -50,14 +49,14 @@ public sealed class PartitionCorruptionTests
             StoreDamage.ChangeLastValue(store);
         }
 
-        cluster.Configure = static options => options with { InitialCorruptCheck = true, RunsSilo = false };
+        cluster.Configure = static options => options with { InitialCorruptCheck = true };
         var refusal = await Assert.ThrowsAsync<NodeStartException>(() => cluster.StartAsync("n3"));
         Assert.StartsWith(
             "The data of this member differ from the data of other members: in partition 1 at revision ", refusal.Message,
             StringComparison.Ordinal);
 
         // With another URL, it could not publish it and so not start, because the alarm blocks this write.
-        cluster.Configure = options => options with { ListenClientUrls = [url], AdvertiseClientUrls = [url], RunsSilo = false };
+        cluster.Configure = options => options with { ListenClientUrls = [url], AdvertiseClientUrls = [url] };
         await cluster.StartAsync("n3");
         await Eventually.Holds(async () => (await ReadAlarmsAsync(cluster)).Count > 0);
         Assert.Equal([new AlarmMember { MemberID = damaged, Alarm = AlarmType.Corrupt }], await ReadAlarmsAsync(cluster));

@@ -21,7 +21,7 @@ public sealed class NodeSiloTests(SharedCluster shared)
     [Fact]
     public async Task A_silo_that_was_declared_dead_comes_back_and_its_node_serves_all_the_time()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
+        await using var cluster = await EmbeddedCluster.StartWithSilosAsync();
         string[] names = [.. cluster.Names];
         await cluster.CreatePartitionAsync();
         var victim = HostOf(cluster, names[2]);
@@ -45,7 +45,7 @@ public sealed class NodeSiloTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task A_cluster_with_one_partition_answers_about_its_replicas_without_silos()
+    public async Task A_cluster_without_silos_answers_about_its_replicas()
     {
         var cluster = await shared.StartedAsync();
         await cluster.UntilAllAnswerAsync(cluster.Names.First());
@@ -57,7 +57,7 @@ public sealed class NodeSiloTests(SharedCluster shared)
     [Fact]
     public async Task The_grain_of_a_replica_does_what_its_member_would()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
+        await using var cluster = await EmbeddedCluster.StartWithSilosAsync();
         string[] names = [.. cluster.Names];
         await cluster.CreatePartitionAsync();
         var other = cluster[names[1]].MemberId;

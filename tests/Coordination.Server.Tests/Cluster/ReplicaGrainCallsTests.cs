@@ -59,10 +59,11 @@ public sealed class ReplicaGrainCallsTests : IAsyncLifetime
         Node.Node.Foundation.Silo.Attach(Fake<IGrainFactory>((_, arguments) =>
         {
             var key = (string)arguments[0]!;
-            called.Enqueue(key);
-            return Fake<IPartitionReplicaGrain>((method, _) => method == nameof(IPartitionReplicaGrain.FollowMapAsync)
-                ? followMap(ReplicaAddress.TryParse(key, out var address) ? address.Partition : 0)
-                : throw new NotSupportedException(method));
+            return Fake<IPartitionReplicaGrain>((method, _) =>
+            {
+                called.Enqueue(method == nameof(IPartitionReplicaGrain.FollowMapAsync) ? key : throw new NotSupportedException(method));
+                return followMap(ReplicaAddress.TryParse(key, out var address) ? address.Partition : 0);
+            });
         }));
         return called;
     }

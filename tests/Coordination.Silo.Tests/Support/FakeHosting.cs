@@ -18,6 +18,8 @@ internal sealed class FakeHosting(ulong member) : IPartitionHosting
     /// <summary>Gets or sets the task that transfers of leadership wait for.</summary>
     public Task Gate { get; set; } = Task.CompletedTask;
 
+    public bool HasReplica(uint partition) => _replicas.ContainsKey(partition);
+
     public Task FollowMapAsync(uint partition, CancellationToken cancellationToken)
     {
         _ = Map.ContainsKey(partition) ? _replicas.TryAdd(partition, new Replica()) : _replicas.TryRemove(partition, out _);

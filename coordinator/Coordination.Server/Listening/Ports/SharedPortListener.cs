@@ -210,6 +210,11 @@ internal sealed partial class SharedPortListener : IAsyncDisposable
             return tryHandOver(connection) ? null : DropReason.Refused;
         }
 
+        if (spoken == PortProtocol.Other && _port.TryServeOrleans?.Invoke(connection) == true)
+        {
+            return null;
+        }
+
         // Kestrel's HTTP/1.1 rejects other protocols with 400.
         var served = spoken == PortProtocol.Http2 && _port.ServesHttp2 ? spoken : PortProtocol.Http1;
         await _handover[served].Writer.WriteAsync(connection, _stopping.Token);

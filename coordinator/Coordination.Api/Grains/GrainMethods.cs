@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
+using Coordination.Api.Calls;
+using Coordination.Partitioning.Requests;
+using Google.Protobuf;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Coordination.Api.Grains;
+
+/// <summary>
+/// The methods that grains serve, by their paths, with encoded messages. Filled when methods are bound, which is before anything is served.
+/// </summary>
+internal sealed class GrainMethods(EtcdServiceOptions options)
+{
+    private readonly ConcurrentDictionary<string, Func<byte[], IFeatureCollection, Task<byte[]>>> _unary = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, EncodedStream> _streams = new(StringComparer.Ordinal);
+
+    /// <summary>A method with streams of encoded messages in both directions.</summary>
+    public delegate Task EncodedStream(
+        ChannelReader<byte[]> requests, ChannelWriter<byte[]> responses, IFeatureCollection features, CancellationToken left);
+
+    /// <summary>Adds a method of one message in and one out.</summary>
+    public void Add<TRequest, TResponse>(
+        MethodBinding binding, MessageParser<TRequest> parser, Func<TRequest, IFeatureCollection, ValueTask<TResponse>> method)
+        where TRequest : class, IMessage<TRequest>
+        where TResponse : class, IMessage<TResponse> =>
+        _unary[binding.FullName] = async (request, features) =>
+            Encode(await method(Parse(parser, request, binding.Counters), features).ConfigureAwait(false), binding.Counters);
+
+    /// <summary>Adds a method with streams in both directions.</summary>
+    /// <param name="path">The path of the method.</param>
+    /// <param name="counters">Counts the bytes; null if the method counts them.</param>
+    /// <param name="parser">Parses the requests.</param>
+    /// <param name="method">Serves a call.</param>
+    public void AddStream<TRequest, TResponse>(
+        string path, MethodCounters? counters, MessageParser<TRequest> parser,
+        Func<IAsyncStreamReader<TRequest>, IServerStreamWriter<TResponse>, IFeatureCollection, CancellationToken, Task> method)
+        where TRequest : class, IMessage<TRequest>
+        where TResponse : class, IMessage<TResponse> =>
+        _streams[path] = (requests, responses, features, left) => method(
+            new Requests<TRequest>(requests, request => Parse(parser, request, counters)),
+            new Responses<TResponse>(responses, response => Encode(response, counters), left), features, left);
+
+    /// <exception cref="RpcException">The path is unknown.</exception>
+    public Func<byte[], IFeatureCollection, Task<byte[]>> GetUnary(string path) =>
+        _unary.GetValueOrDefault(path) ?? throw EtcdErrors.Refuse(UnknownCalls.Describe(path));
+
+    /// <exception cref="RpcException">The path is unknown.</exception>
+    public EncodedStream GetStream(string path) =>
+        _streams.GetValueOrDefault(path) ?? throw EtcdErrors.Refuse(UnknownCalls.Describe(path));
+
+    private static byte[] Encode(IMessage response, MethodCounters? counters)
+    {
+        var bytes = response.ToByteArray();
+        counters?.OnSentBytes(bytes.Length);
+        return bytes;
+    }
+
+    private T Parse<T>(MessageParser<T> parser, byte[] request, MethodCounters? counters)
+        where T : class, IMessage<T>
+    {
+        if (request.Length > options.MessageBytesMax)
+        {
+            throw new RpcException(new Status(
+                StatusCode.ResourceExhausted, $"grpc: received message larger than max ({request.Length} vs. {options.MessageBytesMax})"));
+        }
+
+        counters?.OnReceivedBytes(request.Length);
+        try
+        {
+            return parser.ParseFrom(request);
+        }
+        catch (InvalidProtocolBufferException damage)
+        {
+            throw new RpcException(new Status(StatusCode.Internal, $"grpc: error unmarshalling request: {damage.Message}"));
+        }
+    }
+
+    private sealed class Requests<T>(ChannelReader<byte[]> requests, Func<byte[], T> parse) : IAsyncStreamReader<T>
+    {
+        public T Current { get => field ?? throw new InvalidOperationException("Nothing was read."); private set; }
+
+        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            if (!await requests.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
+            {
+                return false;
+            }
+
+            Current = parse(await requests.ReadAsync(cancellationToken).ConfigureAwait(false));
+            return true;
+        }
+    }
+
+    private sealed class Responses<T>(ChannelWriter<byte[]> responses, Func<T, byte[]> encode, CancellationToken left)
+        : IServerStreamWriter<T>
+    {
+        public WriteOptions? WriteOptions { get; set; }
+
+        public Task WriteAsync(T message) => WriteAsync(message, left);
+
+        public Task WriteAsync(T message, CancellationToken cancellationToken) =>
+            responses.WriteAsync(encode(message), cancellationToken).AsTask();
+    }
+}
