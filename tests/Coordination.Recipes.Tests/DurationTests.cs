@@ -68,7 +68,7 @@ public sealed class DurationTests(SharedServers servers)
         }
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Locks_and_registrations_can_last_longer_than_a_timer_runs(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -92,7 +92,7 @@ public sealed class DurationTests(SharedServers servers)
         Assert.Single(await new ServiceRegistry(client.Root).GetInstancesAsync("orders", InstanceFilter.All, Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_leader_can_lead_longer_than_a_timer_runs(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

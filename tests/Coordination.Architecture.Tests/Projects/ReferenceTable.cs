@@ -267,7 +267,7 @@ internal static class ReferenceTable
 
         // Black-box tests too: they break processes, disks and connections, and check the results that clients received.
         ["Coordination.Faults.Tests"] = new(
-            "tests", ["Coordination.Protocol", "Coordination.Linearizability", "Coordination.Processes", OrleansClients],
+            "tests", ["Coordination.Protocol", "Coordination.Linearizability", "Coordination.Processes", "Coordination.Client", OrleansClients],
             ["xunit.v3", .. Grpc]),
 
         // A whole site. It starts the programs, and references them only so that they are built first.

@@ -4,7 +4,7 @@ namespace Coordination.Client.Tests.Connections;
 
 public sealed class MemberListTests(SharedServers servers)
 {
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_cluster_lists_its_members(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

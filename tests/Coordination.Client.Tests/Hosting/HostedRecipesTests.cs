@@ -13,7 +13,7 @@ public sealed class HostedRecipesTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestLimits.Token;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_host_runs_every_leader_service_and_registers_every_instance(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -53,7 +53,7 @@ public sealed class HostedRecipesTests(SharedServers servers)
         Assert.Empty(await registry.GetServicesAsync(Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Hosted_services_of_an_election_run_on_its_leader_only(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

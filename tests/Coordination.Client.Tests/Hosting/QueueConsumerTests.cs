@@ -14,7 +14,7 @@ public sealed partial class QueueConsumerTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestLimits.Token;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Typed_messages_are_processed_once_and_in_parallel(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -50,7 +50,7 @@ public sealed partial class QueueConsumerTests(SharedServers servers)
         Assert.Equal(["shop/orders/tail"], left.KeyValues.Select(key => key.Key.ToString()));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Failed_messages_become_dead_letters_with_the_reason(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -88,7 +88,7 @@ public sealed partial class QueueConsumerTests(SharedServers servers)
         Assert.Equal(["There are no negative orders."], reasons.KeyValues.Select(key => key.Value.ToString()));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Work_that_the_stop_of_the_host_cancels_returns_its_message_without_a_failure(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -121,7 +121,7 @@ public sealed partial class QueueConsumerTests(SharedServers servers)
         Assert.Equal(["queues/orders/tail"], left.KeyValues.Select(key => key.Key.ToString()));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Work_belongs_to_the_trace_that_enqueued_its_message(ServerKind kind)
     {
         using var listener = new ActivityListener

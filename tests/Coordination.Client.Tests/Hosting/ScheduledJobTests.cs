@@ -15,7 +15,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
 
     private static CancellationToken Cancelled => TestLimits.Token;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Each_run_starts_in_one_process_also_if_a_clock_is_wrong(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -40,7 +40,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
         Assert.Equal("succeeded", (await ReadRunsAsync(client))["2026-01-01T13:00:00Z"]);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Missed_runs_are_caught_up_once_or_skipped(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -126,7 +126,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
         Assert.StartsWith("Job 'report': Schedule is '0 25 * * *'; write a cron expression", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_host_that_begins_to_stop_leaves_the_next_run_to_another_one(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

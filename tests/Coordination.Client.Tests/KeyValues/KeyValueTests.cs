@@ -6,7 +6,7 @@ public sealed class KeyValueTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestLimits.Token;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_key_that_was_put_is_read_until_it_is_deleted(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -24,7 +24,7 @@ public sealed class KeyValueTests(SharedServers servers)
         Assert.Null((await client.KeyValues.GetAsync("k", cancellationToken: Cancelled)).KeyValue);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Binary_values_are_returned_unchanged(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -37,7 +37,7 @@ public sealed class KeyValueTests(SharedServers servers)
         Assert.Equal(value, found.Value.Bytes.ToArray());
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_range_is_counted_limited_and_sorted(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -59,7 +59,7 @@ public sealed class KeyValueTests(SharedServers servers)
         Assert.Equal((3, 0), (counted.Count, counted.KeyValues.Count));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Pages_show_one_revision_despite_concurrent_writes(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -80,7 +80,7 @@ public sealed class KeyValueTests(SharedServers servers)
         Assert.All(pages.SelectMany(page => page.KeyValues), pair => Assert.Equal("old", pair.Value));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_transaction_applies_one_of_its_branches(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -101,7 +101,7 @@ public sealed class KeyValueTests(SharedServers servers)
         Assert.True(second.Revision > first.Revision);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Every_kind_of_condition_is_evaluated_correctly(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -118,7 +118,7 @@ public sealed class KeyValueTests(SharedServers servers)
         Assert.False(none.Succeeded);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_namespace_shows_only_its_own_keys_without_the_prefix(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -153,7 +153,7 @@ public sealed class KeyValueTests(SharedServers servers)
         Assert.Equal(CoordinationError.FutureRevision, future.Error);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_write_can_keep_the_value_or_the_lease(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -176,7 +176,7 @@ public sealed class KeyValueTests(SharedServers servers)
         await client.Leases.RevokeAsync(lease, Cancelled);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Nested_transactions_are_evaluated_on_the_state_before_the_outer_one(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -208,7 +208,7 @@ public sealed class KeyValueTests(SharedServers servers)
             () => client.KeyValues.GetAsync("k", new ReadOptions { Revision = current - 1 }, Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_lease_that_does_not_exist_cannot_hold_a_key(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

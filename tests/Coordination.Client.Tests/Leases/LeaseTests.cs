@@ -8,7 +8,7 @@ public sealed class LeaseTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestLimits.Token;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_lease_is_granted_found_and_revoked_with_its_keys(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -31,7 +31,7 @@ public sealed class LeaseTests(SharedServers servers)
         await Assert.ThrowsAsync<LeaseNotFoundException>(() => client.Leases.RevokeAsync(lease.Id, Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_lease_can_be_granted_with_a_given_id_once(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -45,7 +45,7 @@ public sealed class LeaseTests(SharedServers servers)
         await client.Leases.RevokeAsync(id, Cancelled);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_lease_can_be_renewed_once_by_any_process(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -75,7 +75,7 @@ public sealed class LeaseTests(SharedServers servers)
         Assert.Equal(TimeSpan.FromSeconds(9), await renewing);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Disposing_a_session_deletes_its_keys(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -88,7 +88,7 @@ public sealed class LeaseTests(SharedServers servers)
         Assert.Null((await client.KeyValues.GetAsync("k", cancellationToken: Cancelled)).KeyValue);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_session_can_last_longer_than_a_timer_can_run(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

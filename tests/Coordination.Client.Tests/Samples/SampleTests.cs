@@ -9,7 +9,7 @@ namespace Coordination.Client.Tests.Samples;
 
 public sealed class SampleTests(SharedServers servers)
 {
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task The_samples_work(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

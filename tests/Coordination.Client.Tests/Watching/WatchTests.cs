@@ -6,7 +6,7 @@ public sealed class WatchTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestLimits.Token;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Changes_are_returned_in_order_and_grouped_by_revision(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -24,7 +24,7 @@ public sealed class WatchTests(SharedServers servers)
         Assert.Equal("2", Assert.Single(batches[2].Events).Previous!.Value);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_key_expires_with_its_lease_unless_a_session_renews_it(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -110,7 +110,7 @@ public sealed class WatchTests(SharedServers servers)
         Assert.Equal(current, error.CompactRevision);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_cancelled_watch_throws_a_cancellation(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

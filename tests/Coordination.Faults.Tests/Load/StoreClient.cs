@@ -20,12 +20,13 @@ public sealed class StoreClient(int number, StoreRecorder history, WriteProgress
     /// <summary>Sends a request to a member. Returns the response, or null if none arrived.</summary>
     public async Task<StoreAnswer?> Send(TestMember member, StoreRequest request)
     {
-        var session = member.Session;
+        // Any member can serve a call of a grain, so no two of them are known to be in one session.
+        var session = member.GrainCalls is null ? member.Session : $"grain.{Guid.NewGuid():N}";
         var pending = history.Begin(number, session, request);
         try
         {
-            var answer = await Ask(member.Calls, request);
-            if (request is StoreRequest.Read { IsSerializable: true } && member.Session != session)
+            var answer = await Ask(member.GrainCalls ?? member.Calls, request);
+            if (request is StoreRequest.Read { IsSerializable: true } && member.GrainCalls is null && member.Session != session)
             {
                 // The member restarted during the request. It is unknown which process responded, so the state that it had to include is
                 // unknown too.
@@ -37,7 +38,8 @@ public sealed class StoreClient(int number, StoreRecorder history, WriteProgress
             progress.Note(answer);
             return answer;
         }
-        catch (RpcException error) when (Refusals.Contains(error.Status.Detail))
+        catch (RpcException error)
+            when (Refusals.Contains(error.Status.Detail) || (member.GrainCalls is not null && IsNotSent(error)))
         {
             pending.Refused();
         }
@@ -48,6 +50,10 @@ public sealed class StoreClient(int number, StoreRecorder history, WriteProgress
 
         return null;
     }
+
+    /// <summary>The client repeats writes after this failure, so the judge checks that they have had no effect.</summary>
+    private static bool IsNotSent(RpcException error) =>
+        error.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
 
     private static async Task<StoreAnswer> Ask(MemberCalls calls, StoreRequest request)
     {

@@ -80,7 +80,7 @@ public sealed class WatchFollower(TestMember member, KeySpace space, long afterR
 
     private async Task Follow(long start, List<WatchResponse> responses, CancellationToken stop)
     {
-        using var stream = member.Calls.Watch(stop);
+        using var stream = (member.GrainCalls ?? member.Calls).Watch(stop);
         await MemberCalls.Write(
             stream.RequestStream,
             new Etcd.WatchRequest

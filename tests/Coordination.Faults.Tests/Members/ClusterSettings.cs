@@ -12,6 +12,9 @@ public sealed record ClusterSettings
     /// <summary>Gets a value that indicates whether the cluster has a witness in addition to <see cref="Members"/>.</summary>
     public bool HasWitness { get; init; }
 
+    /// <summary>Gets a value that indicates whether the members have silos, and the load and the watches call their grains.</summary>
+    public bool UsesGrains { get; init; }
+
     /// <summary>Gets the interval between the leader's heartbeats, which is a tenth of the election timeout.</summary>
     public TimeSpan HeartbeatInterval => ElectionTimeout / 10;
 

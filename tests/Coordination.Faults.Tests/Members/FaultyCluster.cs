@@ -1,5 +1,6 @@
 using Coordination.Faults.Tests.Load;
 using Coordination.Faults.Tests.Network;
+using Coordination.OrleansClients;
 using Google.Protobuf;
 
 namespace Coordination.Faults.Tests.Members;
@@ -20,13 +21,15 @@ public sealed class FaultyCluster : IAsyncDisposable
 
     private readonly PeerRelay[] _relays;
     private readonly TestMember[] _processes;
+    private OrleansClient? _orleans;
 
     private FaultyCluster(ClusterSettings settings, DirectoryInfo folder, IReadOnlyList<WallClock> clocks)
     {
         Settings = settings;
         Folder = folder;
         Links = new LinkTable(clocks.Count);
-        _processes = [.. clocks.Select((clock, number) => new TestMember(number, FolderOf(number), clock, FlagsOf))];
+        var command = settings.UsesGrains ? ServerCommand.WithSilo : ServerCommand.Coordinator;
+        _processes = [.. clocks.Select((clock, number) => new TestMember(number, FolderOf(number), clock, FlagsOf) { Command = command })];
         Members = _processes[..settings.Members];
         Partitions = new ClusterPartitions(Members);
         _relays = [.. _processes.Select(member => PeerRelay.Open(
@@ -78,6 +81,13 @@ public sealed class FaultyCluster : IAsyncDisposable
 
             cluster.Restore();
             await cluster.AwaitServing(cluster.CurrentMembers);
+            if (settings.UsesGrains)
+            {
+                cluster._orleans = await OrleansClient.Start([.. cluster.Members.Select(static member => member.ClientUrl)]);
+                var calls = new MemberCalls(cluster._orleans.CreateCalls(pingTimeout: TimeSpan.FromSeconds(2)));
+                Array.ForEach(cluster._processes, member => member.GrainCalls = calls);
+            }
+
             return cluster;
         }
         catch
@@ -194,6 +204,7 @@ public sealed class FaultyCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await (_orleans?.DisposeAsync() ?? ValueTask.CompletedTask);
         foreach (var relay in _relays)
         {
             await relay.DisposeAsync();

@@ -1,12 +1,11 @@
 using Coordination.Faults.Tests.Load;
 using Coordination.Linearizability.Store;
 using Coordination.Protocol.V1;
-using Grpc.Net.Client;
 
 namespace Coordination.Faults.Tests.Members;
 
 /// <summary>Calls one member with the client protocols. Each call has a deadline. Thread-safe.</summary>
-public sealed class MemberCalls(GrpcChannel channel)
+public sealed class MemberCalls(CallInvoker channel)
 {
     /// <summary>Longer than an election with the timeouts of these tests, and shorter than a fault.</summary>
     public static readonly TimeSpan CallMax = TimeSpan.FromMilliseconds(2500);

@@ -33,7 +33,7 @@ public sealed class TestMember : IAsyncDisposable
         _ports = LoopbackPorts.Find();
         AdvertisedPeerPort = ReservedPorts.Next();
         _channel = _ports.OpenChannel();
-        Calls = new MemberCalls(_channel);
+        Calls = new MemberCalls(_channel.CreateCallInvoker());
     }
 
     public int Number { get; }
@@ -46,6 +46,14 @@ public sealed class TestMember : IAsyncDisposable
     public DirectoryInfo Folder { get; }
 
     public MemberCalls Calls { get; }
+
+    /// <summary>Gets or sets the calls of the cluster's grains, which the load makes instead; null for none.</summary>
+    public MemberCalls? GrainCalls { get; set; }
+
+    /// <summary>Gets the server's program.</summary>
+    public ServerCommand Command { get; init; } = ServerCommand.Coordinator;
+
+    public Uri ClientUrl => _ports.ClientUrl;
 
     /// <summary>Gets the port on which the process listens for peers.</summary>
     public int PeerPort => _ports.Peer;
@@ -91,7 +99,7 @@ public sealed class TestMember : IAsyncDisposable
 
         WallClock.RemoveLeftovers();
         Interlocked.Increment(ref _life);
-        var command = ServerCommand.Coordinator with { Runner = [.. _clock.Runner, .. FindHeapLimit()] };
+        var command = Command with { Runner = [.. _clock.Runner, .. FindHeapLimit()] };
         _process = ServerProcess.Start(command, _ports, Folder, [.. _flags(this), .. ExtraFlags], Name);
     }
 

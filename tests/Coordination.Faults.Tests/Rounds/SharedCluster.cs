@@ -17,8 +17,8 @@ public sealed class SharedCluster : IAsyncDisposable
     {
     }
 
-    internal SharedCluster(int members) =>
-        _settings = new ClusterSettings { Members = members, SnapshotCount = 100, SnapshotCatchUpEntries = 20 };
+    internal SharedCluster(int members, bool usesGrains = false) =>
+        _settings = new ClusterSettings { Members = members, SnapshotCount = 100, SnapshotCatchUpEntries = 20, UsesGrains = usesGrains };
 
     /// <summary>Applies a fault to the cluster and returns the figures of the round. Throws if a check fails.</summary>
     public async Task<RoundReport> Play(string fault, PartitionChange change)

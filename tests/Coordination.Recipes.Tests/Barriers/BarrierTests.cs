@@ -7,7 +7,7 @@ public sealed class BarrierTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_counter_loses_no_concurrent_update(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -30,7 +30,7 @@ public sealed class BarrierTests(SharedServers servers)
         Assert.Equal(-6, await counter.AddAsync(-1, Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_barrier_blocks_all_waiters_until_it_is_opened(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -46,7 +46,7 @@ public sealed class BarrierTests(SharedServers servers)
         await Task.WhenAll(waiting).WaitAsync(Cancelled);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Parties_start_and_finish_each_round_together(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -68,7 +68,7 @@ public sealed class BarrierTests(SharedServers servers)
         }
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Parties_that_die_in_a_round_do_not_start_the_next_one(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -86,7 +86,7 @@ public sealed class BarrierTests(SharedServers servers)
         await (await first.WaitAsync(Cancelled)).DisposeAsync();
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_late_party_waits_for_the_next_round_and_does_not_delay_the_current_one(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -104,7 +104,7 @@ public sealed class BarrierTests(SharedServers servers)
         await (await early.WaitAsync(Cancelled)).DisposeAsync();
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_latch_counts_every_party_once(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

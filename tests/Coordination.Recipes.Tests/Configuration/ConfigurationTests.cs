@@ -8,7 +8,7 @@ public sealed class ConfigurationTests(SharedServers servers)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Versions_are_published_rolled_back_and_kept(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -32,7 +32,7 @@ public sealed class ConfigurationTests(SharedServers servers)
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => document.RollBackAsync(1, Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_document_is_replaced_only_if_the_expected_version_is_current(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -47,7 +47,7 @@ public sealed class ConfigurationTests(SharedServers servers)
         Assert.Equal(3, await document.ReplaceAsync("three", expected: 1, Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_gray_release_applies_to_matching_instances_until_it_is_promoted(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -72,7 +72,7 @@ public sealed class ConfigurationTests(SharedServers servers)
         await Assert.ThrowsAsync<InvalidOperationException>(() => document.PromoteGrayReleaseAsync(Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Versions_of_gray_releases_are_removed_from_the_history_too(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -87,7 +87,7 @@ public sealed class ConfigurationTests(SharedServers servers)
         Assert.Equal([5, 4, 1], (await document.GetHistoryAsync(Cancelled)).Select(version => version.Number));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_read_during_many_publications_returns_a_version(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -103,7 +103,7 @@ public sealed class ConfigurationTests(SharedServers servers)
         await publishing;
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Subscribers_receive_every_message_in_order_and_can_continue_after_the_last_one(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

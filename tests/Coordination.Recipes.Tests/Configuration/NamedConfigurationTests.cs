@@ -7,7 +7,7 @@ public sealed class NamedConfigurationTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_name_finds_the_document_with_either_prefix_and_the_latest_change_wins(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -26,7 +26,7 @@ public sealed class NamedConfigurationTests(SharedServers servers)
         Assert.Equal(("config/proxy", null), await Next(versions));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_document_written_by_hand_in_the_wrong_order_is_found_when_it_is_complete(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -49,7 +49,7 @@ public sealed class NamedConfigurationTests(SharedServers servers)
         Assert.Equal(("config/proxy", "text"), await Next(versions));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_watch_survives_a_state_that_cannot_be_read(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -7,7 +7,7 @@ public sealed class ElectionTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Candidates_lead_one_after_another_with_increasing_epochs(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -28,7 +28,7 @@ public sealed class ElectionTests(SharedServers servers)
         Assert.True(first.IsLost);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Observers_see_every_leader_and_every_proclamation(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -73,7 +73,7 @@ public sealed class ElectionTests(SharedServers servers)
         Assert.Equal(TimeSpan.Zero, old.Remaining);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_lease_of_another_process_takes_part_once_and_can_resign_by_key(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -90,7 +90,7 @@ public sealed class ElectionTests(SharedServers servers)
         Assert.Null(await election.FindLeaderAsync(Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task The_first_candidate_leads_regardless_of_the_lease_ids(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -8,7 +8,7 @@ public sealed class LeaderServiceTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Only_the_leader_works_and_the_next_one_continues_when_it_stops(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

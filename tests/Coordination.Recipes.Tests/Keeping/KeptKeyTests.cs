@@ -69,7 +69,7 @@ public sealed class KeptKeyTests(SharedServers servers)
         Assert.Empty(await FindLeases(client, life));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_write_after_the_disposal_of_the_client_throws(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -7,7 +7,7 @@ public sealed class LineTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task The_data_of_a_holder_and_locks_with_longer_names_do_not_block_a_lock(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -40,7 +40,7 @@ public sealed class LineTests(SharedServers servers)
         Assert.Null(await semaphore.TryAcquireAsync(cancellationToken: Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_client_that_chooses_its_own_key_excludes_the_recipe(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -50,7 +50,7 @@ public sealed class LineTests(SharedServers servers)
         Assert.Null(await new DistributedMutex(client.Root, "report").TryAcquireAsync(cancellationToken: Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task The_leader_of_an_election_with_a_longer_name_is_another_one(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -77,7 +77,7 @@ public sealed class LineTests(SharedServers servers)
     public void The_keys_of_other_clients_are_waiters(string name, bool isWaiter) =>
         Assert.Equal(isWaiter, WaiterKeys.IsWaiter("lock/", new KeyValue(name, "", 1, 1, 1, new LeaseId(0x2a))));
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_repeated_call_does_not_acquire_the_lock_before_its_holder_releases_it(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

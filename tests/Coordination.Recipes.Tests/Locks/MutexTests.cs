@@ -6,7 +6,7 @@ public sealed class MutexTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Waiters_acquire_the_lock_in_fifo_order_with_increasing_tokens(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -31,7 +31,7 @@ public sealed class MutexTests(SharedServers servers)
         await LineOf.AwaitLength(client.Root, "lock", 0);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_try_without_a_wait_acquires_a_free_lock_and_leaves_no_key_at_a_held_one(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -49,7 +49,7 @@ public sealed class MutexTests(SharedServers servers)
         Assert.NotNull(again);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_cancelled_waiter_leaves_the_queue(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -94,7 +94,7 @@ public sealed class MutexTests(SharedServers servers)
         Assert.False(current.IsLost);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_waiter_whose_lease_ends_enters_the_queue_again(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -113,7 +113,7 @@ public sealed class MutexTests(SharedServers servers)
         await acquired.PutAsync("protected", "v", Cancelled);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_session_can_hold_many_locks_but_each_only_once(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -134,7 +134,7 @@ public sealed class MutexTests(SharedServers servers)
         await Assert.ThrowsAsync<LockLostException>(() => first.PutAsync("k", "v", Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_wait_in_a_session_ends_when_the_session_is_lost(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -149,7 +149,7 @@ public sealed class MutexTests(SharedServers servers)
         await Assert.ThrowsAsync<LockLostException>(() => waiting.WaitAsync(Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Repeated_calls_for_one_lease_keep_its_position_in_the_queue(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -173,7 +173,7 @@ public sealed class MutexTests(SharedServers servers)
         await Assert.ThrowsAsync<LeaseNotFoundException>(() => mutex.AcquireForLeaseAsync(lease.Id, Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task An_infinite_timeout_waits_for_the_lock(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

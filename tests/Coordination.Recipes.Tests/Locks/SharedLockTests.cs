@@ -6,7 +6,7 @@ public sealed class SharedLockTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Readers_share_the_lock_and_wait_for_earlier_writers(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -32,7 +32,7 @@ public sealed class SharedLockTests(SharedServers servers)
         Assert.NotNull(along);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_semaphore_grants_its_permits_in_fifo_order(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -59,7 +59,7 @@ public sealed class SharedLockTests(SharedServers servers)
         Assert.True(inFourth.FencingToken < inFifth.FencingToken);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_waiter_that_leaves_does_not_let_later_ones_proceed_too_early(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -80,7 +80,7 @@ public sealed class SharedLockTests(SharedServers servers)
         await (await third.WaitAsync(Cancelled)).DisposeAsync();
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Nested_work_enters_the_scope_again_with_the_same_token(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -108,7 +108,7 @@ public sealed class SharedLockTests(SharedServers servers)
         await LineOf.AwaitLength(client.Root, "lock/", 0);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Work_of_a_scope_runs_on_the_scheduler_of_its_caller(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -6,7 +6,7 @@ public sealed class MemberGroupTests(SharedServers servers, SingleServers shortL
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Watchers_see_members_join_change_and_leave(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -11,7 +11,7 @@ public sealed class DelayTests(SharedServers servers)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_delayed_message_is_delivered_on_time_when_the_wall_clock_is_set_back(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -27,7 +27,7 @@ public sealed class DelayTests(SharedServers servers)
         Assert.Equal("m", (await receiving.WaitAsync(Cancelled)).Body);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_message_released_with_a_delay_is_delivered_on_time_when_the_wall_clock_is_set_back(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -44,7 +44,7 @@ public sealed class DelayTests(SharedServers servers)
         Assert.Equal(2, (await receiving.WaitAsync(Cancelled)).Attempt);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_consumer_whose_clock_is_an_hour_off_receives_a_message_on_time(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -63,7 +63,7 @@ public sealed class DelayTests(SharedServers servers)
         }
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_message_is_due_when_the_lease_that_measures_its_delay_has_ended(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -80,7 +80,7 @@ public sealed class DelayTests(SharedServers servers)
         Assert.Equal("m", (await consumer.ReceiveAsync(Cancelled)).Body);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_waiting_consumer_restarts_the_clock_of_the_queue_before_it_is_old(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -101,7 +101,7 @@ public sealed class DelayTests(SharedServers servers)
         Assert.InRange(last.KeyValue!.Version, first.KeyValue!.Version + 1, first.KeyValue.Version + 5);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Releases_that_compare_wall_clocks_can_use_the_same_queue(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -120,7 +120,7 @@ public sealed class DelayTests(SharedServers servers)
             $"queue/delayed/{due + (long)Delay.TotalMilliseconds:d15}/255/{1:d20}", Assert.Single(delayed.KeyValues).Key.ToString());
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_clock_that_was_overwritten_by_hand_is_started_again(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -135,7 +135,7 @@ public sealed class DelayTests(SharedServers servers)
         Assert.Equal(JsonValueKind.Number, JsonDocument.Parse(clock.KeyValue!.Value.Bytes).RootElement.GetProperty("previous").ValueKind);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Keys_that_are_not_messages_are_skipped(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -8,7 +8,7 @@ public sealed class QueueTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Messages_are_delivered_by_priority_and_then_in_fifo_order(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -31,7 +31,7 @@ public sealed class QueueTests(SharedServers servers)
         Assert.Equal(0, await queue.GetLengthAsync(Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Messages_are_counted_by_state(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -47,7 +47,7 @@ public sealed class QueueTests(SharedServers servers)
         Assert.Equal(new QueueCounts(Ready: 1, Claimed: 1, Delayed: 1, Dead: 1), await queue.GetCountsAsync(Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_message_of_a_lost_consumer_is_delivered_again_and_its_acknowledgement_fails(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -70,7 +70,7 @@ public sealed class QueueTests(SharedServers servers)
         await LineOf.AwaitLength(client.Root, "queue/attempts/", 0);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_message_that_is_delivered_too_often_is_a_dead_letter_until_it_is_requeued(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -97,7 +97,7 @@ public sealed class QueueTests(SharedServers servers)
         Assert.Equal(("bad", 0, 1L), Describe(revived));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_failed_message_is_delivered_again_after_a_pause_that_doubles(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -116,7 +116,7 @@ public sealed class QueueTests(SharedServers servers)
         Assert.Equal("bad", Assert.Single(await queue.GetDeadLettersAsync(Cancelled)).Body);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_delayed_message_is_delivered_when_it_is_due(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -143,7 +143,7 @@ public sealed class QueueTests(SharedServers servers)
         Assert.Equal(("early", 0, 2L), Describe(again));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_full_queue_rejects_messages(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -160,7 +160,7 @@ public sealed class QueueTests(SharedServers servers)
         Assert.Equal(3, await queue.EnqueueAsync("c", cancellationToken: Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_queue_keeps_its_limit_with_concurrent_producers(ServerKind kind)
     {
         const int Room = 10;
@@ -185,7 +185,7 @@ public sealed class QueueTests(SharedServers servers)
         Assert.Equal((Room, Room), (refusals.Sum(), await queue.GetLengthAsync(Cancelled)));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_queue_with_a_start_condition_delivers_when_it_is_met(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -211,7 +211,7 @@ public sealed class QueueTests(SharedServers servers)
         Assert.Equal("told", (await told.WaitAsync(Cancelled)).Body);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Many_producers_and_consumers_process_each_message_once(ServerKind kind)
     {
         const int Producers = 3;

@@ -6,7 +6,7 @@ public sealed class HandWrittenInstanceTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task An_instance_written_by_hand_is_found_and_keeps_its_unknown_fields(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -42,7 +42,7 @@ public sealed class HandWrittenInstanceTests(SharedServers servers)
         Assert.Contains("\"owner\":{\"team\":\"shop\"}", stored.KeyValue!.Value.ToString(), StringComparison.Ordinal);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Registrations_that_cannot_be_read_are_listed_with_the_reason(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -58,7 +58,7 @@ public sealed class HandWrittenInstanceTests(SharedServers servers)
         Assert.Equal("2", Assert.Single(await registry.GetInstancesAsync("orders", InstanceFilter.All, Cancelled)).Id);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_watch_shows_registrations_that_cannot_be_read_until_they_are_corrected(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -50,7 +50,7 @@ public sealed class HealthTests(SharedServers servers)
         Assert.Equal(InstanceHealth.Warning, await Look(heart));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task The_worst_result_of_all_checks_is_published(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -72,7 +72,7 @@ public sealed class HealthTests(SharedServers servers)
         Assert.Equal((InstanceHealth.Critical, "overloaded"), await Next(seen));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task An_instance_that_stays_critical_is_deregistered_until_it_is_healthy(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -94,7 +94,7 @@ public sealed class HealthTests(SharedServers servers)
         Assert.Equal(ServiceChangeKind.Added, await NextKind(seen));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task An_instance_that_starts_critical_has_the_same_time_to_become_healthy(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

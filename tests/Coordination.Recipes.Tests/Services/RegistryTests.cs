@@ -19,7 +19,7 @@ public sealed class RegistryTests(SharedServers servers)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task An_instance_is_found_as_it_was_registered_until_it_is_deregistered(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -38,7 +38,7 @@ public sealed class RegistryTests(SharedServers servers)
         Assert.Single(await registry.GetInstancesAsync("mail", cancellationToken: Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task An_instance_with_a_given_lease_can_be_changed_and_removed_by_any_process(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -63,7 +63,7 @@ public sealed class RegistryTests(SharedServers servers)
         await Assert.ThrowsAsync<LeaseNotFoundException>(() => registry.RegisterForLeaseAsync(Orders, lease, Cancelled));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Queries_filter_by_tags_zone_version_metadata_and_health(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -89,7 +89,7 @@ public sealed class RegistryTests(SharedServers servers)
             (await registry.GetInstancesAsync("orders", filter, Cancelled)).Select(instance => instance.Id);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_watch_returns_the_existing_instances_and_then_every_change(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -117,7 +117,7 @@ public sealed class RegistryTests(SharedServers servers)
         Assert.Equal((ServiceChangeKind.Removed, "2"), Describe(await Next(deltas)));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_draining_instance_gets_no_new_requests_and_is_removed_after_the_grace_period(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -158,7 +158,7 @@ public sealed class RegistryTests(SharedServers servers)
         Assert.NotEqual(first.Lease, again.Changes[0].Instance.Lease);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task The_latest_registration_stays_when_the_replaced_one_drains_and_stops(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -172,7 +172,7 @@ public sealed class RegistryTests(SharedServers servers)
         Assert.Equal("10.0.0.8", Assert.Single(await registry.GetInstancesAsync("orders", cancellationToken: Cancelled)).Address);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Keys_that_are_not_instances_are_skipped(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

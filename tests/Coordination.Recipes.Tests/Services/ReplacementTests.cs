@@ -11,7 +11,7 @@ public sealed class ReplacementTests(SharedServers servers)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task Replicas_without_an_id_are_both_listed(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -76,7 +76,7 @@ public sealed class ReplacementTests(SharedServers servers)
         Assert.False(registration.ReplacedToken.IsCancellationRequested);
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryServer(AndGrains = true)]
     public async Task A_replaced_member_is_notified(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -21,14 +21,9 @@ internal sealed class Billing(Journal journal)
     public void Start(CoordinationClient client, Background background)
     {
         var options = new LockOptions { TimeToLive = Workload.TimeToLive };
-        var busy = new DistributedMutex(client.Root, _busy.Name, options);
         var rare = new DistributedMutex(client.Root, _long.Name, options);
         var election = new Election(client.Root, _election.Name, new ElectionOptions { TimeToLive = Workload.TimeToLive });
-        background.Repeat(_busy.Name, Interval, async stop =>
-        {
-            await using var handle = await busy.AcquireAsync(stop);
-            await Hold(_busy, handle.FencingToken, () => handle.IsLost, () => handle.PutAsync("locks/busy-state", "used", stop));
-        });
+        StartBusy(client, background);
         background.Repeat(_long.Name, Interval, async stop =>
         {
             await using var handle = await rare.AcquireAsync(stop);
@@ -38,6 +33,17 @@ internal sealed class Billing(Journal journal)
         {
             await using var leader = await election.CampaignAsync("billing", stop);
             await Hold(_election, leader.Epoch, () => leader.IsLost, () => UntilStepEnds(leader.LostToken, stop));
+        });
+    }
+
+    /// <summary>Starts a process that competes only for the busy lock.</summary>
+    public void StartBusy(CoordinationClient client, Background background)
+    {
+        var busy = new DistributedMutex(client.Root, _busy.Name, new LockOptions { TimeToLive = Workload.TimeToLive });
+        background.Repeat(_busy.Name, Interval, async stop =>
+        {
+            await using var handle = await busy.AcquireAsync(stop);
+            await Hold(_busy, handle.FencingToken, () => handle.IsLost, () => handle.PutAsync("locks/busy-state", "used", stop));
         });
     }
 

@@ -23,6 +23,8 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, Journ
     /// <summary>Gets the client of the checks.</summary>
     public CoordinationClient Root => field ??= Connect(user: null);
 
+    private OrleansApplication Orleans => field ??= new OrleansApplication(cluster, certificates, _billing, journal);
+
     public Task Register() => _orders.Register(Connect("orders"), Root);
 
     public async Task Start(Uri proxy)
@@ -46,7 +48,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, Journ
     public void MayLose(DateTime since)
     {
         journal.Note($"changes since {since:HH:mm:ss.fff} may be lost");
-        Ledgers.ToList().ForEach(ledger => ledger.MayLose(since));
+        Ledgers.Append(Orleans.Ledger).ToList().ForEach(ledger => ledger.MayLose(since));
         _billing.Resources.ToList().ForEach(resource => resource.MayLose(since));
     }
 
@@ -66,6 +68,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, Journ
     /// <summary>Checks all promises to the applications.</summary>
     public async Task Check()
     {
+        await Orleans.Check(Root);
         await _billing.Check(Root);
         await Continues();
         foreach (var (ledger, cache) in _caches)
@@ -80,7 +83,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, Journ
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_background.DisposeAsync().AsTask(), _orders.DisposeAsync().AsTask());
+        await Task.WhenAll(_background.DisposeAsync().AsTask(), _orders.DisposeAsync().AsTask(), Orleans.DisposeAsync().AsTask());
         await Task.WhenAll(_caches.Values.Select(static cache => cache.DisposeAsync().AsTask()));
         await Task.WhenAll(_hosts.Select(static host => host.DisposeAsync().AsTask()));
     }
