@@ -28,6 +28,9 @@ internal sealed partial class NodeSilo(
     ClusterMembers members, NodePorts ports, OutgoingTls? tls, PartitionHost store, ReplicaLifecycle replicas,
     NodeOptions options, ILoggerFactory loggers) : IAsyncDisposable
 {
+    /// <summary>With less memory, a full store and a silo together can exhaust the heap.</summary>
+    private const long MemoryMebibytesMin = 512;
+
     /// <summary>A graceful stop needs a quorum, which is missing when all members stop together.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
 
@@ -49,22 +52,32 @@ internal sealed partial class NodeSilo(
     public SiloHost? Host => Volatile.Read(ref _host);
 
     /// <summary>Gets a value that indicates whether other members can be asked about all their replicas.</summary>
-    public bool CanCallMembers => IsActive
-        || (members.All.Count > 1 && !members.All.Any(member => member.HasStarted && members.NeedsSilo(member.Id)));
+    public bool CanCallMembers => IsActive || (members.All.Count > 1 && !HasEarlierMembers);
 
     /// <summary>Gets a value that indicates whether grains can be called now.</summary>
     public bool IsActive => Volatile.Read(ref _attached) is not null || Host?.Address is not null;
 
     private static bool IsSupported => RuntimeFeature.IsDynamicCodeSupported;
 
+    /// <summary>Gets a value that indicates whether a member runs a release that can only be called through its silo.</summary>
+    private bool HasEarlierMembers => members.All.Any(member => member.HasStarted && members.NeedsSilo(member.Id));
+
     /// <summary>Lets grains serve the store, and starts the silo unless this node has none. The node must serve clients.</summary>
     public void Start(IStoreService service)
     {
         Hosting.Service = service;
-        if (IsSupported && options.RunsSilo)
+        if (!IsSupported || !options.RunsSilo)
         {
-            _starting = Task.Run(StartAsync);
+            return;
         }
+
+        if (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes < MemoryLimit.HeapOf(MemoryMebibytesMin << 20) && !HasEarlierMembers)
+        {
+            LogTooLittleMemory(MemoryMebibytesMin);
+            return;
+        }
+
+        _starting = Task.Run(StartAsync);
     }
 
     /// <summary>Uses the silo of the application that hosts this node.</summary>
@@ -214,6 +227,11 @@ internal sealed partial class NodeSilo(
             Extend = silo => SiloDialer.AddTo(silo, members, tls),
         };
     }
+
+    [LoggerMessage(
+        EventId = 6044, Level = LogLevel.Information,
+        Message = "this member runs no Orleans silo, because it has less than {Mebibytes} MiB of memory")]
+    private partial void LogTooLittleMemory(long mebibytes);
 
     [LoggerMessage(EventId = 6041, Level = LogLevel.Information, Message = "Orleans grains host the replicas of this member: {Count}")]
     private partial void LogHosting(int count);

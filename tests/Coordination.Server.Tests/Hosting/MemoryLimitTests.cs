@@ -60,6 +60,20 @@ public sealed class MemoryLimitTests
         await AssertHasAsync(channel, 1);
     }
 
+    [Theory]
+    [InlineData(256, "runs no Orleans silo")]
+    [InlineData(512, "Orleans grains host the replicas")]
+    public async Task A_member_has_a_silo_only_if_it_can_be_filled_beside_it(long mebibytes, string logged)
+    {
+        var server = ServerCommand.WithSilo with { Runner = Server.Runner };
+        await using var cluster = new ServerCluster(server, 1) { FlagsOf = _ => [$"--memory-limit-bytes={mebibytes * MiB}"] };
+        await cluster.StartAll(Token);
+        await Eventually.Holds(() => cluster[0].Output.Contains(logged, StringComparison.Ordinal));
+        using var channel = cluster.Ports[0].OpenChannel();
+
+        await AssertHasAsync(channel, await FillAsync(channel));
+    }
+
     [Fact]
     public async Task A_member_with_less_memory_stops_the_writes_that_others_accept()
     {
