@@ -36,6 +36,31 @@ public sealed class SingleProcessTests
         folder.Delete(recursive: true);
     }
 
+    [Fact]
+    public async Task The_silo_and_an_orleans_client_reach_the_store_through_its_grains()
+    {
+        var folder = Directory.CreateTempSubdirectory("single-");
+        using var silo = Build(folder, static silo => silo.AddCoordinationClient());
+        await silo.StartAsync(Stores.Token);
+        var gateway = silo.Services.GetRequiredService<ILocalSiloDetails>().GatewayAddress.Endpoint;
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.UseOrleansClient(client => client.UseStaticClustering(gateway).AddCoordinationClient());
+        using var frontEnd = builder.Build();
+        await frontEnd.StartAsync(Stores.Token);
+
+        var (inside, outside) = (ClientOf(silo), ClientOf(frontEnd));
+        var written = await inside.KeyValues.PutAsync("key", "value", cancellationToken: Stores.Token);
+        var read = await outside.KeyValues.GetAsync("key", cancellationToken: Stores.Token);
+
+        Assert.Equal(written.Revision, read.KeyValue?.ModRevision);
+        Assert.Equal(outside.Endpoints, inside.Endpoints);
+        await frontEnd.StopAsync(Stores.Token);
+        await silo.StopAsync(Stores.Token);
+        folder.Delete(recursive: true);
+
+        static CoordinationClient ClientOf(IHost host) => host.Services.GetRequiredService<CoordinationClient>();
+    }
+
     [Theory]
     [InlineData("http://10.0.0.1", "http://10.0.0.1", "is not a URL with a port")]
     [InlineData(null, "http://10.0.0.1:2380", "but not Address")]
@@ -52,7 +77,7 @@ public sealed class SingleProcessTests
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);
     }
 
-    private static IHost Build(DirectoryInfo folder)
+    private static IHost Build(DirectoryInfo folder, Action<ISiloBuilder>? configure = null)
     {
         var ports = LoopbackPorts.Find();
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -60,6 +85,7 @@ public sealed class SingleProcessTests
         {
             silo.ConfigureEndpoints(IPAddress.Loopback, ports.Peer, ports.Client);
             silo.UseEmbeddedCoordination(store => store.DataDirectory = folder.FullName);
+            configure?.Invoke(silo);
         });
         return builder.Build();
     }

@@ -240,7 +240,11 @@ internal static class ReferenceTable
 
         // Orleans clients of real servers.
         [OrleansClients] = new(
-            "tests", ["Coordination.Client", "Coordination.Orleans", "Coordination.Protocol", "Coordination.Silo.Contracts"],
+            "tests",
+            [
+                "Coordination.Client", "Coordination.Orleans", "Coordination.Protocol", "Coordination.Silo.Contracts",
+                "Coordination.Processes",
+            ],
             ["Microsoft.Orleans."]),
 
         // Nodes and clusters in the process of a test.
@@ -267,7 +271,8 @@ internal static class ReferenceTable
 
         // Black-box tests too: they break processes, disks and connections, and check the results that clients received.
         ["Coordination.Faults.Tests"] = new(
-            "tests", ["Coordination.Protocol", "Coordination.Linearizability", "Coordination.Processes", "Coordination.Client", OrleansClients],
+            "tests",
+            ["Coordination.Protocol", "Coordination.Linearizability", "Coordination.Processes", "Coordination.Client", OrleansClients],
             ["xunit.v3", .. Grpc]),
 
         // A whole site. It starts the programs, and references them only so that they are built first.

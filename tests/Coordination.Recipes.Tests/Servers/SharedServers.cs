@@ -3,28 +3,13 @@ using Coordination.OrleansClients;
 namespace Coordination.Recipes.Tests.Servers;
 
 /// <summary>The servers for tests that do not break them. Each test uses another namespace.</summary>
-public sealed class SharedServers : ServersOfEachKind
+public sealed class SharedServers : ServersWithGrains
 {
     private int _namespaces;
-    private OrleansClient? _orleans;
-
-    protected override IEnumerable<ServerKind> Kinds => Enum.GetValues<ServerKind>();
-
-    public override async ValueTask InitializeAsync()
-    {
-        await base.InitializeAsync();
-        _orleans = await OrleansClient.Start([new Uri(this[ServerKind.Grains].Url)]);
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        await (_orleans?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await base.DisposeAsync();
-    }
 
     /// <summary>Returns a client with a new namespace.</summary>
     public CoordinationClient Connect(ServerKind kind) =>
-        kind == ServerKind.Grains ? _orleans!.Connect(NextNamespace()) : this[kind].Connect(NextNamespace());
+        kind == ServerKind.Grains ? Orleans.Connect(NextNamespace()) : this[kind].Connect(NextNamespace());
 
     /// <summary>Returns a client with a new namespace, whose calls the test can delay.</summary>
     public CoordinationClient Connect(ServerKind kind, Road road) => this[kind].Connect(NextNamespace(), road);
