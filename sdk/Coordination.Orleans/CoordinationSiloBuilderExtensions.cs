@@ -17,6 +17,19 @@ namespace Orleans.Hosting;
 /// </summary>
 public static class CoordinationSiloBuilderExtensions
 {
+    /// <summary>
+    /// Adds a <see cref="CoordinationClient"/> that reaches the store through the grains of this silo's cluster, which must use
+    /// <c>UseEmbeddedCoordination</c>. It replaces the client that the silo had, and serves while the silo is active.
+    /// </summary>
+    /// <param name="builder">The silo.</param>
+    /// <param name="configure">Sets a user, a namespace or timeouts.</param>
+    public static ISiloBuilder AddCoordinationClient(this ISiloBuilder builder, Action<CoordinationClientOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        GrainClient.Add(builder.Services, configure);
+        return builder;
+    }
+
     /// <summary>Keeps the membership of the cluster in the store, and declares silos dead as soon as their processes end.</summary>
     /// <param name="builder">The silo.</param>
     /// <param name="configure">Sets the options; null for the default.</param>

@@ -3,12 +3,12 @@ using Orleans;
 namespace Coordination.Silo.Contracts;
 
 /// <summary>
-/// Serves the store at one replica. Messages are those of the gRPC services. Every grain serves every key, but the grain of a key's
-/// partition needs no other member for that. <see cref="StoreGrains"/> has the ids of the grains.
+/// Serves the store at one replica, with the messages of the gRPC services. Requests for other partitions are forwarded. <see
+/// cref="StoreGrains"/> returns the grains.
 /// </summary>
 /// <remarks>
-/// Orleans can deliver a call twice after a connection broke, so each method tolerates that. Releases call each other: add methods,
-/// never change them.
+/// Each method tolerates duplicate calls, which Orleans can send after a connection failure. Different releases use this interface
+/// together, so add methods and never change them.
 /// </remarks>
 [Alias("coordination.IStoreGrain")]
 public interface IStoreGrain : IGrainWithStringKey
@@ -40,7 +40,7 @@ public interface IStoreGrain : IGrainWithStringKey
     [Alias("Receive"), ResponseTimeout(StoreGrains.Timeout)]
     Task<StoreReply> ReceiveAsync(Guid stream, long round);
 
-    /// <summary>Ends a stream. A stream that nobody receives from ends by itself.</summary>
+    /// <summary>Closes a stream. Idle streams are closed automatically.</summary>
     [Alias("Close"), Orleans.Concurrency.OneWay]
     Task CloseAsync(Guid stream);
 }

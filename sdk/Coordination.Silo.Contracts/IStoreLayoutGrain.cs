@@ -2,7 +2,7 @@ using Orleans;
 
 namespace Coordination.Silo.Contracts;
 
-/// <summary>Says where the partitions are. Every silo has this grain, also one without data.</summary>
+/// <summary>Returns the locations of the partitions. Every silo has this grain, including silos without data.</summary>
 [Alias("coordination.IStoreLayoutGrain")]
 public interface IStoreLayoutGrain : IGrainWithStringKey
 {

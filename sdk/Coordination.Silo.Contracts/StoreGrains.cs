@@ -13,7 +13,7 @@ public static class StoreGrains
     /// <summary>The type of the grains that know the layout.</summary>
     public const string LayoutType = "store-layout";
 
-    /// <summary>The key of the layout's grain on whichever silo gets the call first.</summary>
+    /// <summary>The key that selects the layout grain of the caller's silo or gateway.</summary>
     public const string NearestKey = "nearest";
 
     /// <summary>Replaces the application's timeout for grain calls. Callers have shorter timeouts of their own.</summary>
@@ -23,8 +23,8 @@ public static class StoreGrains
     public static TimeSpan ReceiveWait { get; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Gets the time after a response within which a caller writes to a member without a ping. A stopping member refuses calls for longer
-    /// than that, so writes are not sent to a silo that has gone, where their outcome would be unknown.
+    /// Gets the time after a response in which a caller can write without a ping. A stopping member rejects calls for a longer time, so
+    /// callers learn of the shutdown before their writes could be lost.
     /// </summary>
     public static TimeSpan TrustTime { get; } = TimeSpan.FromMilliseconds(400);
 

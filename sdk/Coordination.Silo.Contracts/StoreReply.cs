@@ -20,7 +20,9 @@ public sealed record StoreReply([property: Id(0)] StoreOutcome Outcome, [propert
     [Id(4)]
     public ulong Leader { get; init; }
 
-    /// <summary>Gets the time for which the member has forgotten no write, with <see cref="StoreOutcome.SessionUnknown"/>.</summary>
+    /// <summary>
+    /// Gets the time since the member started or discarded its sessions. Set for <see cref="StoreOutcome.SessionUnknown"/>.
+    /// </summary>
     [Id(5)]
     public TimeSpan Remembered { get; init; }
 

@@ -35,7 +35,7 @@ internal static class GatewayWatch
             return;
         }
 
-        // The first to fail says why; the other ends by that.
+        // Cancel the other task, and throw the error of the task that failed first.
         var first = asking.IsCompleted ? asking : telling;
         await ended.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(asking, telling).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

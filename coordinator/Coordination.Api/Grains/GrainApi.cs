@@ -11,8 +11,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Coordination.Api.Grains;
 
 /// <summary>
-/// The API as the grains of replicas call it. A call gets the headers that it would have over gRPC, and takes the same way from there:
-/// users, limits, audit and metrics apply. Thread-safe.
+/// Serves the API to the grains of replicas. Calls get the same headers as gRPC calls, so users, limits, audit and metrics apply.
+/// Thread-safe.
 /// </summary>
 internal sealed class GrainApi(GrainMethods methods, PartitionMaps maps, PartitionHost store, IPartitionHosting hosting) : IStoreService
 {

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Coordination.Api.Grains;
 
 /// <summary>
-/// The methods that grains serve, by their paths, with encoded messages. Filled when methods are bound, which is before anything is served.
+/// Maps gRPC paths to methods that take and return encoded messages, for grains. All methods are added before the node serves clients.
 /// </summary>
 internal sealed class GrainMethods(EtcdServiceOptions options)
 {
@@ -20,7 +20,7 @@ internal sealed class GrainMethods(EtcdServiceOptions options)
     public delegate Task EncodedStream(
         ChannelReader<byte[]> requests, ChannelWriter<byte[]> responses, IFeatureCollection features, CancellationToken left);
 
-    /// <summary>Adds a method of one message in and one out.</summary>
+    /// <summary>Adds a unary method.</summary>
     public void Add<TRequest, TResponse>(
         MethodBinding binding, MessageParser<TRequest> parser, Func<TRequest, IFeatureCollection, ValueTask<TResponse>> method)
         where TRequest : class, IMessage<TRequest>

@@ -28,7 +28,9 @@ internal sealed partial class NodeSilo(
     ClusterMembers members, NodePorts ports, OutgoingTls? tls, PartitionHost store, ReplicaLifecycle replicas,
     NodeOptions options, ILoggerFactory loggers) : IAsyncDisposable
 {
-    /// <summary>With less memory, a full store and a silo together can exhaust the heap.</summary>
+    /// <summary>
+    /// The memory below which no silo starts. This is a precaution: the memory budgets of the store reserve nothing for a silo.
+    /// </summary>
     private const long MemoryMebibytesMin = 512;
 
     /// <summary>A graceful stop needs a quorum, which is missing when all members stop together.</summary>
@@ -180,7 +182,7 @@ internal sealed partial class NodeSilo(
         return null;
     }
 
-    /// <summary>A larger request closes its connection. Up to this size, the caller gets the same refusal as over gRPC.</summary>
+    /// <summary>Returns the size at which the gateway closes the connection. Smaller requests are checked like gRPC requests.</summary>
     private static int GetMessageBytesMax(int requestBytesMax) => (int)Math.Min(int.MaxValue / 2, (4L * requestBytesMax) + (4 << 20));
 
     /// <summary>Activates the grains of the replicas that run. Later replicas are created by their grains.</summary>

@@ -3,12 +3,14 @@ using Coordination.Silo.Partitions;
 namespace Coordination.Server.Cluster;
 
 /// <summary>
-/// The one place at which orders reach the replicas of this member, whichever member gives them. An order goes to the grain of its replica.
-/// No replica may depend on a silo, so the order is carried out directly if there is none, or if the grain fails or is late. Thread-safe.
+/// Runs commands for the replicas of this member through their grains. If the silo is not active, or a grain call fails or times out, it
+/// calls the replica directly. Thread-safe.
 /// </summary>
 internal sealed class OwnReplicas(NodeSilo silo, TimeProvider time) : IPartitionHosting
 {
-    /// <summary>The time after which a grain counts as late. Orders are safe to carry out twice, also at the same time.</summary>
+    /// <summary>
+    /// The timeout of a grain call. The call may still run afterwards, which is safe because the commands are idempotent.
+    /// </summary>
     private static readonly TimeSpan GrainTimeout = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
@@ -33,7 +35,7 @@ internal sealed class OwnReplicas(NodeSilo silo, TimeProvider time) : IPartition
     }
 
     /// <inheritdoc/>
-    /// <remarks>A transfer can take longer than the timeout, so the grain first has to answer a question in time.</remarks>
+    /// <remarks>A transfer can exceed the timeout, so a request for the report first checks that the grain responds.</remarks>
     public async Task<LeadershipMove> TransferLeadershipAsync(uint partition, ulong member, CancellationToken cancellationToken) =>
         await TryGrainAsync(partition, static grain => grain.GetReportAsync(CancellationToken.None))
             ? await GetGrain(partition).TransferLeadershipAsync(member, CancellationToken.None).WaitAsync(cancellationToken)
@@ -55,7 +57,7 @@ internal sealed class OwnReplicas(NodeSilo silo, TimeProvider time) : IPartition
         }
         catch (Exception)
         {
-            // The silo has stopped, or is busy. If the order itself has failed, it fails again without the grain.
+            // The silo has stopped or is busy. If the command itself failed, the direct call throws the same error.
             return false;
         }
     }

@@ -11,8 +11,8 @@ using SiloUnavailableException = Coordination.Silo.Hosting.SiloUnavailableExcept
 namespace Coordination.Server.Cluster;
 
 /// <summary>
-/// Calls replicas on any member. An order travels over the peer port, which every member has, to that member's <see cref="OwnReplicas"/>.
-/// Only members of the first releases are called through their silos. Thread-safe.
+/// Calls replicas on any member. Requests use the peer port, and the receiving member passes them to <see cref="OwnReplicas"/>. Members of
+/// the first releases are called through their silos. Thread-safe.
 /// </summary>
 internal sealed class ReplicaRequests(
     NodeSilo silo, IPartitionHosting own, ReplicaNetwork peers, ClusterMembers members, TimeSpan electionTimeout, TimeProvider time)

@@ -3,12 +3,12 @@ namespace Coordination.Server;
 /// <summary>The Orleans clients that can connect to the client ports of a node with a silo.</summary>
 public enum OrleansGateway
 {
-    /// <summary>Those that connect from a loopback address.</summary>
+    /// <summary>The gateway accepts only clients with a loopback address.</summary>
     Loopback,
 
-    /// <summary>All that reach a client port.</summary>
+    /// <summary>The gateway accepts clients from any address.</summary>
     All,
 
-    /// <summary>None.</summary>
+    /// <summary>The gateway is disabled.</summary>
     Off,
 }

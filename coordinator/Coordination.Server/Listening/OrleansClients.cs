@@ -14,7 +14,7 @@ internal sealed class OrleansClients(OrleansGateway gateway)
     /// <summary>Gets the connections for the silo's gateway.</summary>
     public SiloConnections Connections { get; } = new();
 
-    /// <summary>Returns whether the silo has taken a connection whose first bytes have arrived.</summary>
+    /// <summary>Passes a connection to the silo if it is from an allowed Orleans client. Its first bytes must have arrived.</summary>
     public bool TryServe(ConnectionContext connection) =>
         IsAllowed(connection.RemoteEndPoint) && BeginsWithPreamble(connection) && Connections.TryHandOver(connection);
 

@@ -29,7 +29,7 @@ internal sealed class ClientMessages(SiloAddress gateway, int messageBytesMax)
 
     private readonly byte[] _gateway = Encode(gateway);
 
-    /// <summary>Gets the beginning of the keys of the clients inside silos.</summary>
+    /// <summary>Gets the key prefix of the client that Orleans hosts inside each silo.</summary>
     public static ReadOnlySpan<byte> HostedClient => "hosted-"u8;
 
     /// <summary>Copies the preamble, and removes it from the input. Returns false if it is incomplete.</summary>
@@ -110,7 +110,7 @@ internal sealed class ClientMessages(SiloAddress gateway, int messageBytesMax)
         return field.WrittenSpan.ToArray();
     }
 
-    /// <summary>Reads a field after its length. Names have a hash code between both.</summary>
+    /// <summary>Reads a length-prefixed field. A name has a hash code between its length and its bytes.</summary>
     private static ReadOnlySpan<byte> ReadField(ReadOnlySpan<byte> header, ref int position, bool isName)
     {
         Require(position < header.Length, "a header is incomplete");
@@ -150,7 +150,7 @@ internal sealed class ClientMessages(SiloAddress gateway, int messageBytesMax)
         ReadField(header, ref position, isName: true);
         ReadField(header, ref position, isName: false);
 
-        // The target's silo becomes this gateway, whichever address the client has used for it.
+        // Replace the target silo with this gateway, so that a client cannot make the silo connect to another address.
         var before = header[..position];
         ReadField(header, ref position, isName: false);
         var after = header[position..];

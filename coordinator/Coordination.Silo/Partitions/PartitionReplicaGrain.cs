@@ -11,9 +11,8 @@ using Orleans.Runtime;
 namespace Coordination.Silo.Partitions;
 
 /// <summary>
-/// Hosts a replica of this member: creates and deletes it, transfers its leadership, and serves the store at it. What the replica should
-/// be is in the partition map, and its log and data belong to the node. The grain has no state, so a duplicate activation, which Orleans
-/// allows for short times, is harmless. It stays active for as long as its replica exists.
+/// Hosts a replica of this member: creates and deletes it, transfers its leadership, and serves requests. The node owns the log and the
+/// data. The grain has no state, so duplicate activations are harmless. It is deactivated when its replica is deleted.
 /// </summary>
 [Reentrant]
 [KeepAlive]

@@ -9,10 +9,10 @@ public interface IStoreService
     /// <summary>Returns the members and partitions.</summary>
     StoreLayout GetLayout();
 
-    /// <summary>Makes a call with one request. Refusals are replies.</summary>
+    /// <summary>Makes a unary call. A gRPC error is returned in the reply.</summary>
     Task<StoreReply> CallAsync(StoreCall call, uint partition);
 
-    /// <summary>Runs a call with streams, and returns its end.</summary>
+    /// <summary>Runs a streaming call, and returns its final status.</summary>
     /// <param name="call">The method and its user.</param>
     /// <param name="requests">The encoded requests.</param>
     /// <param name="responses">Receives the encoded responses.</param>

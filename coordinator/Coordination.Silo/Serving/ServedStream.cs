@@ -4,7 +4,7 @@ using Coordination.Silo.Contracts;
 namespace Coordination.Silo.Serving;
 
 /// <summary>
-/// A call with streams, between the grain calls that carry its messages. A slow receiver delays the method, as a connection would.
+/// Buffers the messages of a streaming call between grain calls. The buffers are bounded, so a slow receiver delays the method.
 /// Thread-safe.
 /// </summary>
 internal sealed class ServedStream : IDisposable
@@ -15,7 +15,7 @@ internal sealed class ServedStream : IDisposable
     /// <summary>A reply takes no further responses once it has this size.</summary>
     private const int ReplyBytes = 1 << 20;
 
-    /// <summary>A stream ends after this time without a call to receive. Its caller has most likely gone.</summary>
+    /// <summary>The idle timeout. A stream is closed if the caller does not poll it for this time.</summary>
     internal static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(30);
 
     private readonly Channel<byte[]> _requests = Channel.CreateBounded<byte[]>(MessagesMax);
@@ -45,7 +45,7 @@ internal sealed class ServedStream : IDisposable
     /// <inheritdoc cref="IStoreGrain.SendAsync"/>
     public async Task<StoreReply> SendAsync(long sent, byte[][] requests)
     {
-        // A copy of an earlier call finds another count, and is left out.
+        // A duplicate call has an outdated count, and is ignored.
         if (Interlocked.CompareExchange(ref _sent, sent + requests.Length, sent) == sent)
         {
             foreach (var request in requests)
@@ -71,7 +71,7 @@ internal sealed class ServedStream : IDisposable
                 _round = round;
             }
 
-            // A copy of the last call gets the same responses, since either reply can be the one that arrives.
+            // A duplicate call gets the same responses, because the caller may receive either reply.
             return round == _round ? _receiving : Task.FromResult(StoreReply.Of(StoreOutcome.Lost));
         }
     }

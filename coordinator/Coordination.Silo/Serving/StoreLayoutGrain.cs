@@ -7,7 +7,7 @@ using Orleans.Placement;
 
 namespace Coordination.Silo.Serving;
 
-/// <summary>Tells callers where the partitions are. A silo that is asked by its address does not pass the question on.</summary>
+/// <summary>Returns the layout of the store. If the key is a silo address, the grain does not query other silos.</summary>
 [Reentrant]
 [Immovable]
 [PinnedPlacement]

@@ -16,7 +16,7 @@ internal sealed class StoreServer(LocalNode node, TimeProvider time) : ILifecycl
     /// <summary>The limit of open streams. Each watch of a client has one.</summary>
     private const int StreamsMax = 100_000;
 
-    /// <summary>The time for which a stopping silo refuses calls before it goes.</summary>
+    /// <summary>The time for which a stopping silo rejects calls before it continues its shutdown.</summary>
     private static readonly TimeSpan RefusalTime = StoreGrains.TrustTime * 1.5;
 
     private static readonly Task<StoreReply> NotServing = Task.FromResult(StoreReply.Of(StoreOutcome.NotServing));
@@ -30,7 +30,7 @@ internal sealed class StoreServer(LocalNode node, TimeProvider time) : ILifecycl
     private volatile bool _hasCallers;
 
     /// <inheritdoc/>
-    /// <remarks>A later stage stops earlier: here before other silos learn that this one stops.</remarks>
+    /// <remarks>Stages stop in reverse order, so this runs before the silo announces its shutdown.</remarks>
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(StoreServer), ServiceLifecycleStage.Active + 1, static _ => Task.CompletedTask, StopAsync);
 

@@ -4,15 +4,15 @@ using Coordination.Silo.Contracts;
 namespace Coordination.Silo.Serving;
 
 /// <summary>
-/// Remembers which writes have arrived, so that a copy which Orleans sends again is not applied. A caller numbers its writes within a
-/// session. Sessions are created here, so a forgotten one never returns. Thread-safe.
+/// Detects duplicate writes, which Orleans can send after a connection failure. Callers number their writes within a session. Only this
+/// class creates session ids, so the id of a discarded session stays invalid. Thread-safe.
 /// </summary>
 internal sealed class WriteSessions(TimeProvider time)
 {
-    /// <summary>The number of recent writes that a session tells apart. One that was overtaken by more counts as a copy.</summary>
+    /// <summary>The number of recent writes that a session tracks. Older numbers are rejected as duplicates.</summary>
     internal const int Window = 16384;
 
-    /// <summary>With more sessions, all are forgotten, and their callers ask for new ones.</summary>
+    /// <summary>The limit of sessions. At the limit all sessions are discarded, and callers request new ones.</summary>
     internal const int SessionsMax = 8192;
 
     private readonly Lock _lock = new();
@@ -41,7 +41,7 @@ internal sealed class WriteSessions(TimeProvider time)
         }
     }
 
-    /// <summary>Records a write. Returns null the first time, and otherwise the reply to it.</summary>
+    /// <summary>Records a write. Returns null for a new write, and a rejection for a duplicate or an unknown session.</summary>
     public StoreReply? Admit(Guid session, long number)
     {
         lock (_lock)
@@ -64,7 +64,7 @@ internal sealed class WriteSessions(TimeProvider time)
                 return false;
             }
 
-            // The places of skipped numbers still have the marks of the previous round.
+            // The bits form a ring, so clear the bits of skipped numbers before they are reused.
             for (var skipped = number - 1; skipped > Math.Max(_highest, number - Window); skipped--)
             {
                 _seen[(int)(skipped % Window)] = false;

@@ -6,8 +6,8 @@ using Grpc.Core;
 namespace Coordination.Orleans;
 
 /// <summary>
-/// Carries the calls of a client to the store's grains, in place of a connection. Failures have the statuses of gRPC, so the client decides
-/// as usual what it repeats. Thread-safe.
+/// Sends the calls of a client to the store's grains instead of a gRPC connection. Failures are reported as gRPC statuses, so the client's
+/// retry rules apply. Thread-safe.
 /// </summary>
 internal sealed class GrainCalls(StoreRoutes routes) : CallInvoker
 {

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Coordination.Silo.Contracts;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Orleans;
 using Orleans.Messaging;
@@ -18,9 +19,12 @@ internal static class GrainClient
     /// <summary>A placeholder for the endpoint, which appears in logs and errors. The client never connects to it.</summary>
     private static readonly Uri Address = new("http://orleans-grains");
 
-    /// <summary>Makes the interfaces of the grains known to Orleans, which searches only the application's own references.</summary>
-    public static void AddTypes(IServiceCollection services) =>
+    /// <summary>Registers the client, and the grain interfaces, which Orleans would not find in an indirect reference.</summary>
+    public static void Add(IServiceCollection services, Action<CoordinationClientOptions>? configure)
+    {
         services.AddSerializer(static types => types.AddAssembly(typeof(IStoreGrain).Assembly));
+        services.Replace(ServiceDescriptor.Singleton(provider => Create(provider, configure)));
+    }
 
     /// <exception cref="OrleansConfigurationException">The options have endpoints.</exception>
     public static CoordinationClient Create(IServiceProvider services, Action<CoordinationClientOptions>? configure = null)
@@ -44,7 +48,7 @@ internal static class GrainClient
         return new CoordinationClient(options);
     }
 
-    /// <summary>Returns what carries the calls of a client that the caller creates.</summary>
+    /// <summary>Creates a call invoker that sends calls to the grains.</summary>
     public static CallInvoker CreateCalls(IServiceProvider services, CoordinationClientOptions? options = null)
     {
         options ??= new CoordinationClientOptions();

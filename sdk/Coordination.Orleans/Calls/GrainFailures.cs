@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace Coordination.Orleans;
 
-/// <summary>Turns what happened to the call of a grain into the gRPC status that the client expects.</summary>
+/// <summary>Converts failures of grain calls to gRPC statuses.</summary>
 internal static class GrainFailures
 {
     /// <summary>Returns the failure of a call that was not processed, so that the client also repeats a write.</summary>
@@ -21,7 +21,7 @@ internal static class GrainFailures
         _ => Interrupted("The connection to the member was lost."),
     };
 
-    /// <summary>Orleans puts whole messages and stack traces into its exceptions. Their beginning says what happened.</summary>
+    /// <summary>Returns the first line of an exception message. Orleans appends message headers and stack traces.</summary>
     public static string ReasonOf(Exception failure)
     {
         const int LengthMax = 200;

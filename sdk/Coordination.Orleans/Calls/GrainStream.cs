@@ -6,16 +6,15 @@ using Grpc.Core;
 namespace Coordination.Orleans;
 
 /// <summary>
-/// A call with streams in both directions, made of calls of a grain: requests are sent in batches, and responses are fetched by calls that
-/// wait for them. The first request chooses the member. The stream never skips a message: it fails like a connection, and the client opens
-/// another one. One thread can write while one reads.
+/// Implements a duplex stream with grain calls. It sends requests in batches, and receives responses by long polling. The first request
+/// selects the member. If a call fails, the stream fails, and the client opens a new one. It supports one reader and one writer.
 /// </summary>
 internal sealed class GrainStream<TRequest, TResponse> : IClientStreamWriter<TRequest>, IAsyncStreamReader<TResponse>, IDisposable
 {
-    /// <summary>The requests that wait, and that one call carries.</summary>
+    /// <summary>The limit of queued requests, and of the requests in one batch.</summary>
     private const int RequestsMax = 128;
 
-    /// <summary>The time for the trip of a call, besides its wait for responses. A call through a lost gateway never ends.</summary>
+    /// <summary>The timeout of a call, in addition to the polling time. A call through a failed gateway gets no response.</summary>
     private static readonly TimeSpan TripMax = TimeSpan.FromSeconds(3);
 
     private readonly Guid _id = Guid.NewGuid();
@@ -59,7 +58,7 @@ internal sealed class GrainStream<TRequest, TResponse> : IClientStreamWriter<TRe
     }
 
     /// <inheritdoc/>
-    /// <remarks>The member is not told. It ends the stream when this is disposed.</remarks>
+    /// <remarks>This does not notify the member. <see cref="Dispose"/> closes the stream there.</remarks>
     public Task CompleteAsync()
     {
         _requests.Writer.TryComplete();
@@ -107,7 +106,7 @@ internal sealed class GrainStream<TRequest, TResponse> : IClientStreamWriter<TRe
         }
         catch (Exception)
         {
-            // Orleans has stopped, or the member is gone. A stream that is not closed ends by itself.
+            // Orleans has stopped, or the member is unreachable. The member closes the stream after its idle timeout.
         }
     }
 
@@ -151,7 +150,7 @@ internal sealed class GrainStream<TRequest, TResponse> : IClientStreamWriter<TRe
         }
     }
 
-    /// <summary>Streams use the grain of partition 0, which lives as long as its member, at a member that has their first key.</summary>
+    /// <summary>Selects a member for the first request. Streams always use its grain of partition 0, which is never deleted.</summary>
     private async Task<MemberLink> ChooseAsync()
     {
         _requests.Reader.TryPeek(out var first);

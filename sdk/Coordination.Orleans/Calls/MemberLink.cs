@@ -5,8 +5,8 @@ using Orleans;
 namespace Coordination.Orleans;
 
 /// <summary>
-/// The grains of one member, as a caller sees them. Orleans does not say whether a failed call was delivered, and a lost one only times
-/// out. So a member that has been silent is pinged before it gets a write, and while a call waits for it. Thread-safe.
+/// Calls the grains of one member, and tracks its health. Orleans does not report whether a failed call was delivered. Therefore an idle
+/// member is pinged before a write, and during a slow call. Thread-safe.
 /// </summary>
 internal sealed class MemberLink(ulong member, IGrainFactory grains, TimeSpan pingTimeout, TimeProvider time)
 {
@@ -74,7 +74,8 @@ internal sealed class MemberLink(ulong member, IGrainFactory grains, TimeSpan pi
             return reply;
         }
 
-        // An earlier copy can only have been processed before the member forgot the session. A tenth is left for the drift of clocks.
+        // If the write was sent after the member discarded its sessions, no duplicate can have been applied. The factor allows for clock
+        // drift.
         Volatile.Write(ref _heardAt, 0);
         return time.GetElapsedTime(sentAt) < reply.Remembered * 0.9
             ? throw GrainFailures.NotSent("The member has started again.")
@@ -104,7 +105,7 @@ internal sealed class MemberLink(ulong member, IGrainFactory grains, TimeSpan pi
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            // Even a rejection by Orleans can be that of a second copy, after the first one was processed.
+            // The outcome is unknown even after a rejection, because Orleans may have rejected only a duplicate.
             Volatile.Write(ref _heardAt, 0);
             throw GrainFailures.Interrupted($"member {member:x}: {GrainFailures.ReasonOf(failure)}");
         }
@@ -150,7 +151,7 @@ internal sealed class MemberLink(ulong member, IGrainFactory grains, TimeSpan pi
         }
         catch (Exception failure)
         {
-            // Orleans has many exceptions for a silo that cannot be reached, and all of them mean that.
+            // Orleans reports an unreachable silo with many exception types. Any of them marks the member as down.
             (_isSilent, _failure) = (true, GrainFailures.ReasonOf(failure));
         }
 

@@ -22,7 +22,7 @@ internal sealed class SharedPort(EndPoint requested, Func<ConnectionContext, boo
     /// <summary>Gets the receiver of connections that are not HTTP, or null.</summary>
     public Func<ConnectionContext, bool>? TryHandOver { get; } = tryHandOver;
 
-    /// <summary>Gets the receiver of Orleans clients, which owns a connection if it returns true. Others are handled as HTTP.</summary>
+    /// <summary>Gets the handler for Orleans clients. If it returns true, it owns the connection. Otherwise the port serves HTTP.</summary>
     public Func<ConnectionContext, bool>? TryServeOrleans { get; init; }
 
     /// <summary>Gets the TLS of the port; null if none of its URLs needs it.</summary>
