@@ -13,7 +13,10 @@ internal sealed class StartAllocations : IDisposable
     private const nint LargePagesLength = 12 << 20;
     private const nint LargePageSize = 2 << 20;
 
-    private readonly bool _isOn = GC.TryStartNoGCRegion(AllocatedMax);
+    /// <summary>The region commits its memory in advance, which a smaller heap cannot spare.</summary>
+    private const long HeapBytesMin = 512L << 20;
+
+    private readonly bool _isOn = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >= HeapBytesMin && GC.TryStartNoGCRegion(AllocatedMax);
 
     public StartAllocations()
     {
