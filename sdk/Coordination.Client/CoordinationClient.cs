@@ -44,7 +44,14 @@ public sealed class CoordinationClient : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         ThrowIfInvalid(options, nameof(options));
         _connections = new Connections(options);
-        _root = new CoordinationNamespace(options.Namespace, _connections);
+        _root = new CoordinationNamespace(options.Namespace, _connections, ClientScope.Process);
+    }
+
+    /// <summary>Creates a client for a scope. It uses the connections of another client, and ends with it.</summary>
+    internal CoordinationClient(CoordinationClient shared, ClientScope scope)
+    {
+        _connections = shared._connections;
+        _root = new CoordinationNamespace(shared._root.Prefix, _connections, scope);
     }
 
     /// <summary>Gets the addresses of the servers, without user names and passwords.</summary>
@@ -64,6 +71,9 @@ public sealed class CoordinationClient : IAsyncDisposable
 
     /// <summary>Gets the timeout of one attempt; see <see cref="CoordinationClientOptions.AttemptTimeout"/>.</summary>
     internal TimeSpan AttemptTimeout => _connections.Options.AttemptTimeout;
+
+    /// <summary>Gets the client for partitions.</summary>
+    internal PartitionClient Partitions => new(_connections.UnaryCaller);
 
     /// <summary>Returns a namespace within the one of the options. It shares the connections of this client.</summary>
     /// <param name="prefix">The prefix of every key in it, such as <c>app/</c>.</param>
@@ -102,8 +112,11 @@ public sealed class CoordinationClient : IAsyncDisposable
         AddressFamily family = AddressFamily.Unspecified, CancellationToken cancellationToken = default) =>
         LocalAddress.GetAsync(_connections, family, cancellationToken);
 
-    /// <summary>Ends all watches and sessions and closes the connections.</summary>
-    public ValueTask DisposeAsync() => _connections.DisposeAsync();
+    /// <summary>
+    /// Ends all watches and sessions and closes the connections. The client of an Orleans grain releases what the grain holds instead, and
+    /// leaves the connections of its silo open.
+    /// </summary>
+    public ValueTask DisposeAsync() => _root.Scope == ClientScope.Process ? _connections.DisposeAsync() : new(_root.Scope.EndAsync());
 
     /// <summary>Returns the id of the member that leads, as one member knows it; 0 without a leader.</summary>
     internal async Task<ulong> GetLeaderIdAsync(CancellationToken cancellationToken)

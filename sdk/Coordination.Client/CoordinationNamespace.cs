@@ -11,14 +11,15 @@ public sealed class CoordinationNamespace
 {
     private readonly Connections _connections;
 
-    internal CoordinationNamespace(Key prefix, Connections connections)
+    internal CoordinationNamespace(Key prefix, Connections connections, ClientScope scope)
     {
         Prefix = prefix;
+        Scope = scope;
         _connections = connections;
         var keyPrefix = new KeyPrefix(prefix);
         KeyValues = new KeyValueClient(connections.UnaryCaller, keyPrefix);
-        Leases = new LeaseClient(connections.UnaryCaller, connections.Keeper, keyPrefix);
-        Watches = new WatchClient(connections, keyPrefix);
+        Leases = new LeaseClient(connections.UnaryCaller, connections.Keeper, keyPrefix, scope);
+        Watches = new WatchClient(connections, keyPrefix, scope);
     }
 
     /// <summary>Gets the prefix.</summary>
@@ -37,6 +38,12 @@ public sealed class CoordinationNamespace
     /// <value>The default discards everything.</value>
     public ILoggerFactory LoggerFactory => _connections.Options.LoggerFactory ?? NullLoggerFactory.Instance;
 
+    /// <summary>Gets the scope of the client.</summary>
+    internal ClientScope Scope { get; }
+
+    /// <summary>Gets an object that is the same for all namespaces and scopes of a client.</summary>
+    internal object ClientIdentity => _connections;
+
     /// <summary>Opens a cache: a copy of a key range in this process that a watch keeps up to date.</summary>
     /// <param name="range">The keys, such as <c>KeyRange.Prefix("services/")</c>.</param>
     /// <param name="cancellationToken">Cancels the wait for the first snapshot.</param>
@@ -47,5 +54,5 @@ public sealed class CoordinationNamespace
 
     /// <summary>Returns a namespace within this one.</summary>
     /// <param name="prefix">The prefix to append to the one of this namespace.</param>
-    public CoordinationNamespace InNamespace(Key prefix) => new(Prefix.Append(prefix), _connections);
+    public CoordinationNamespace InNamespace(Key prefix) => new(Prefix.Append(prefix), _connections, Scope);
 }

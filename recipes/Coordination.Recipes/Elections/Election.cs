@@ -46,6 +46,8 @@ public sealed class Election
 
     internal TimeSpan TimeToLive { get; }
 
+    internal ClientScope Scope => _store.Scope;
+
     /// <summary>
     /// Becomes a candidate, and waits until this process is the leader. The wait survives broken connections and failures of servers. If
     /// its lease is lost, it starts again at the end of the queue.

@@ -65,6 +65,8 @@ public sealed partial class LeaderService : BackgroundService
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, _election.Scope.Ending);
+        stoppingToken = stop.Token;
         while (!stoppingToken.IsCancellationRequested)
         {
             try
@@ -97,8 +99,7 @@ public sealed partial class LeaderService : BackgroundService
         var cancelling = CancelBeforeLossAsync(leadership, end);
         try
         {
-            await _work(leadership, end.Token).ConfigureAwait(false);
-            return !end.IsCancellationRequested;
+            return await _election.Scope.RunAsync(WorkAsync, end.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
@@ -109,6 +110,12 @@ public sealed partial class LeaderService : BackgroundService
             await end.CancelAsync().ConfigureAwait(false);
             await cancelling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Log.LeadsNoMore(_logger, _election.Name, leadership.Epoch.Value);
+        }
+
+        async Task<bool> WorkAsync(CancellationToken token)
+        {
+            await _work(leadership, token).ConfigureAwait(false);
+            return !end.IsCancellationRequested;
         }
     }
 

@@ -27,6 +27,9 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     private List<TaskCompletionSource> _waiting = [];
     private Value? _value;
 
+    /// <summary>Set before <see cref="ReplacedToken"/> is cancelled, which can wait for the scheduler of a grain.</summary>
+    private volatile bool _isReplaced;
+
     // Used only by the loop once it runs: the session of the key, and the last known revision of the key.
     private LeaseSession? _session;
     private long _revision;
@@ -56,6 +59,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
 
         _watch = AwaitReplacementAsync(_revision);
         _loop = RunAsync(_session, first);
+        store.Scope.Add(this);
     }
 
     /// <summary>Sets the value, null to delete the key, without waiting for the write. Has no effect after the end.</summary>
@@ -88,6 +92,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>Deletes the key, immediately or when a server responds again.</summary>
     public async ValueTask DisposeAsync()
     {
+        store.Scope.Remove(this);
         await _stop.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_loop, _watch).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await DisposeLostSessionsAsync().ConfigureAwait(false);
@@ -106,12 +111,18 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         try
         {
             await KeyWait.UntilAsync(store, key, IsReplaced, _stop.Token, writtenAt).ConfigureAwait(false);
-            _ = _replaced.CancelAsync();
+            CancelReplacedToken();
         }
         catch (CoordinationException)
         {
             // The user may write the key but not read it. The next write notices it, too.
         }
+    }
+
+    private void CancelReplacedToken()
+    {
+        _isReplaced = true;
+        store.Scope.Cancel(_replaced);
     }
 
     /// <summary>Returns whether the key belongs to another owner.</summary>
@@ -165,7 +176,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     {
         while (true)
         {
-            var lost = _replaced.IsCancellationRequested ? CancellationToken.None : session.LostToken;
+            var lost = _isReplaced ? CancellationToken.None : session.LostToken;
             using (var wake = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, lost))
             {
                 await _changed.WaitAsync(wake.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -176,7 +187,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
             try
             {
                 // The previous write may already have written this value.
-                if (!_replaced.IsCancellationRequested && (written != (session.Id, value) || session.IsLost))
+                if (!_isReplaced && (written != (session.Id, value) || session.IsLost))
                 {
                     while (!await TryWriteAsync(session, value).ConfigureAwait(false))
                     {
@@ -253,7 +264,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         var present = ((GetResult)answer.Results[0]).KeyValue;
         if (IsReplaced(present))
         {
-            _ = _replaced.CancelAsync();
+            CancelReplacedToken();
             return true;
         }
 

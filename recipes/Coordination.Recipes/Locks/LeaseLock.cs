@@ -261,6 +261,7 @@ internal sealed class LeaseLock(
 
         var handle = new LockHandle(store, session, holder, holders.IsEmpty ? Measure(session, joined, release) : Count(session, release));
         _ = _descriptions.AddHolderAsync(session, holder, handle, joined);
+        store.Scope.Add(handle);
         return handle;
     }
 

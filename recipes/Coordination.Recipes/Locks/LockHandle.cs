@@ -90,5 +90,9 @@ public sealed class LockHandle : IAsyncDisposable
     /// Releases the lock, so that the next waiter can acquire it. If no server responds, the release is repeated in the background until
     /// one does or the client is disposed. Does not throw in that case, and does nothing when called again.
     /// </summary>
-    public ValueTask DisposeAsync() => Interlocked.Exchange(ref _isReleased, 1) == 0 ? _release() : ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        _store.Scope.Remove(this);
+        return Interlocked.Exchange(ref _isReleased, 1) == 0 ? _release() : ValueTask.CompletedTask;
+    }
 }

@@ -13,7 +13,7 @@ internal static class MessageTraces
     private static readonly TimeSpan LeaseLife = TimeSpan.FromDays(2);
     private static readonly TimeSpan LeaseUse = TimeSpan.FromDays(1);
 
-    private static readonly ConditionalWeakTable<CoordinationNamespace, LeaseInUse> Leases = [];
+    private static readonly ConditionalWeakTable<object, LeaseInUse> Leases = [];
 
     /// <summary>Returns the write that stores the current trace; null if there is none, or if it is not recorded.</summary>
     public static async ValueTask<Func<Key, Operation>?> CreateWriteAsync(
@@ -24,14 +24,14 @@ internal static class MessageTraces
             return null;
         }
 
-        if (!Leases.TryGetValue(store, out var lease) || time.GetElapsedTime(lease.GrantedAt) >= LeaseUse)
+        if (!Leases.TryGetValue(store.ClientIdentity, out var lease) || time.GetElapsedTime(lease.GrantedAt) >= LeaseUse)
         {
             try
             {
                 var grantedAt = time.GetTimestamp();
                 var granted = await store.Leases.GrantAsync(LeaseLife, cancellationToken: cancellationToken).ConfigureAwait(false);
                 lease = new LeaseInUse(granted.Id, grantedAt);
-                Leases.AddOrUpdate(store, lease);
+                Leases.AddOrUpdate(store.ClientIdentity, lease);
             }
             catch (CoordinationException)
             {
@@ -45,7 +45,7 @@ internal static class MessageTraces
     }
 
     /// <summary>Forgets the lease, because it does not exist any more.</summary>
-    public static void ForgetLease(CoordinationNamespace store) => Leases.Remove(store);
+    public static void ForgetLease(CoordinationNamespace store) => Leases.Remove(store.ClientIdentity);
 
     /// <summary>Returns the trace; the default value if there is none.</summary>
     public static ActivityContext Parse(KeyValue? trace)

@@ -12,6 +12,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly KeptKey _key;
+    private readonly ClientScope _scope;
     private readonly RegistrationOptions _options;
     private readonly CancellationTokenSource _stop = new();
     private readonly ITimer _timer;
@@ -31,6 +32,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
         }
 
         _key = new KeptKey(store, key, options.TimeToLive);
+        _scope = store.Scope;
         _options = options;
         _reported = new HealthReport(instance.Health, instance.Note);
         _results = [.. options.Checks.Select(_ => new HealthReport(InstanceHealth.Passing))];
@@ -126,6 +128,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
     /// </summary>
     public async ValueTask DisposeAsync()
     {
+        _scope.Remove(this);
         await _stop.CancelAsync().ConfigureAwait(false);
         await _checks.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _timer.DisposeAsync().ConfigureAwait(false);
@@ -141,14 +144,16 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
         // The instance may have been critical for too long while no server could be reached.
         UpdateKey();
         _checks = Task.WhenAll(_options.Checks.Select(RunPeriodicallyAsync));
+        _scope.Add(this);
     }
 
     private async Task RunPeriodicallyAsync(HealthCheck check, int index)
     {
         using var timer = new PeriodicTimer(check.Interval, _options.TimeProvider);
-        while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, _scope.Ending);
+        while (await timer.WaitForNextTickAsync(stop.Token).ConfigureAwait(false))
         {
-            if (await RunCheckAsync(check, index, _stop.Token).ConfigureAwait(false))
+            if (await RunCheckAsync(check, index, stop.Token).ConfigureAwait(false))
             {
                 UpdateKey();
             }
@@ -158,7 +163,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
     /// <summary>Runs a check. Returns whether the health of the instance changed.</summary>
     private async Task<bool> RunCheckAsync(HealthCheck check, int index, CancellationToken cancellationToken)
     {
-        var report = await check.ReportAsync(_options.TimeProvider, cancellationToken).ConfigureAwait(false);
+        var report = await check.ReportAsync(_options.TimeProvider, _scope, cancellationToken).ConfigureAwait(false);
         lock (_lock)
         {
             _results[index] = report;

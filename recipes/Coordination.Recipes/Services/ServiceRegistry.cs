@@ -107,7 +107,7 @@ public sealed class ServiceRegistry
                 return null;
             }
 
-            var wanted = change(instance);
+            var wanted = await _store.Scope.RunAsync(_ => Task.FromResult(change(instance)), cancellationToken).ConfigureAwait(false);
             var text = InstanceDocument.Write(wanted, before.Value);
             if (text == InstanceDocument.Write(instance, before.Value))
             {

@@ -9,6 +9,7 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
     private const string KeyValues = "etcdserverpb.KV";
     private const string Leases = "etcdserverpb.Lease";
     private const string Cluster = "etcdserverpb.Cluster";
+    private const string Partitions = "coordination.v1.Partitions";
 
     public static Rpc Range { get; } = new(KeyValues, "Range", OperationClass.Repeatable);
 
@@ -43,7 +44,11 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
 
     public static Rpc Status { get; } = new("etcdserverpb.Maintenance", "Status", OperationClass.Repeatable);
 
-    public static Rpc GetSelfCompaction { get; } = new("coordination.v1.Partitions", "GetSelfCompaction", OperationClass.Repeatable);
+    public static Rpc GetSelfCompaction { get; } = new(Partitions, "GetSelfCompaction", OperationClass.Repeatable);
+
+    public static Rpc ListPartitions { get; } = new(Partitions, "ListPartitions", OperationClass.Repeatable);
+
+    public static Rpc CreatePartition { get; } = new(Partitions, "CreatePartition", OperationClass.Write);
 
     /// <summary>Gets the service and method.</summary>
     public string Name { get; } = $"{Service}/{Method}";

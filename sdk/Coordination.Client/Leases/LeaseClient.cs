@@ -14,12 +14,14 @@ public sealed class LeaseClient
     private readonly UnaryCaller _caller;
     private readonly LeaseKeeper _keeper;
     private readonly KeyPrefix _prefix;
+    private readonly ClientScope _scope;
 
-    internal LeaseClient(UnaryCaller caller, LeaseKeeper keeper, KeyPrefix prefix)
+    internal LeaseClient(UnaryCaller caller, LeaseKeeper keeper, KeyPrefix prefix, ClientScope scope)
     {
         _caller = caller;
         _keeper = keeper;
         _prefix = prefix;
+        _scope = scope;
     }
 
     /// <summary>
@@ -147,11 +149,13 @@ public sealed class LeaseClient
 
     private async Task<LeaseSession> OpenAsync(TimeSpan timeToLive, CancellationToken cancellationToken)
     {
+        _scope.ThrowIfEnded();
         var (grant, sentAt) = await GrantAsync(Rpc.GrantToSession, timeToLive, LeaseId.None, cancellationToken)
             .ConfigureAwait(false);
-        var session = new LeaseSession(this, _keeper, grant, sentAt);
+        var session = new LeaseSession(this, _keeper, _scope, grant, sentAt);
         _keeper.Add(session);
         _keeper.Telemetry.Instruments.Sessions.Add(1);
+        _scope.Add(session);
         return session;
     }
 

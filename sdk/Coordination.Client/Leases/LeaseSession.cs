@@ -18,6 +18,7 @@ public sealed class LeaseSession : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly LeaseClient _client;
     private readonly LeaseKeeper _keeper;
+    private readonly ClientScope _scope;
     private readonly CancellationTokenSource _lost = new();
     private readonly ITimer _timer;
     private long _renewedAt;
@@ -27,12 +28,14 @@ public sealed class LeaseSession : IAsyncDisposable
 
     /// <param name="client">The client that revokes the lease.</param>
     /// <param name="keeper">The keeper that renews it.</param>
+    /// <param name="scope">The scope of the client.</param>
     /// <param name="grant">The response of the server.</param>
     /// <param name="sentAt">The time at which the request was sent, on the keeper's clock.</param>
-    internal LeaseSession(LeaseClient client, LeaseKeeper keeper, LeaseGrant grant, long sentAt)
+    internal LeaseSession(LeaseClient client, LeaseKeeper keeper, ClientScope scope, LeaseGrant grant, long sentAt)
     {
         _client = client;
         _keeper = keeper;
+        _scope = scope;
         Id = grant.Id;
         TimeToLive = grant.TimeToLive;
         LostToken = _lost.Token;
@@ -46,7 +49,10 @@ public sealed class LeaseSession : IAsyncDisposable
     /// <summary>Gets the granted time to live.</summary>
     public TimeSpan TimeToLive { get; }
 
-    /// <summary>Gets a token that is cancelled when the session is lost or disposed. Its callbacks run on the thread pool.</summary>
+    /// <summary>
+    /// Gets a token that is cancelled when the session is lost or disposed. Its callbacks run on the thread pool, or on the scheduler of
+    /// the Orleans grain that the client belongs to.
+    /// </summary>
     public CancellationToken LostToken { get; }
 
     /// <summary>Gets a value that indicates whether the session is lost or disposed. It never becomes false again.</summary>
@@ -87,6 +93,7 @@ public sealed class LeaseSession : IAsyncDisposable
     {
         End(LeaseLossCause.Disposed);
         _keeper.Remove(this);
+        _scope.Remove(this);
         await _timer.DisposeAsync().ConfigureAwait(false);
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0 || Cause == LeaseLossCause.GoneAtServer || ClientStopping.IsCancellationRequested)
         {
@@ -136,8 +143,8 @@ public sealed class LeaseSession : IAsyncDisposable
 
         _keeper.Telemetry.SessionEnded(Id, cause);
 
-        // On the thread pool: callbacks that throw or block must not stop the renewal of other leases.
-        _ = _lost.CancelAsync();
+        // On another thread: callbacks that throw or block must not stop the renewal of other leases.
+        _scope.Cancel(_lost);
         return true;
     }
 

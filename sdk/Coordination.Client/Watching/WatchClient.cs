@@ -24,17 +24,19 @@ public sealed class WatchClient
     private readonly Authenticator _authenticator;
     private readonly Telemetry _telemetry;
     private readonly KeyPrefix _prefix;
+    private readonly ClientScope _scope;
     private readonly KeyValueClient _keyValues;
     private readonly TimeProvider _time;
     private readonly TimeSpan _openMax;
     private readonly string? _userName;
 
-    internal WatchClient(Connections connections, KeyPrefix prefix)
+    internal WatchClient(Connections connections, KeyPrefix prefix, ClientScope scope)
     {
         _endpoints = connections.Endpoints;
         _authenticator = connections.Authenticator;
         _telemetry = connections.Telemetry;
         _prefix = prefix;
+        _scope = scope;
         _keyValues = new KeyValueClient(connections.UnaryCaller, prefix);
         _time = connections.Options.TimeProvider;
         _openMax = connections.Options.AttemptTimeout;
@@ -62,8 +64,12 @@ public sealed class WatchClient
     /// changes: read the current state, and start a watch at the next revision.
     /// </exception>
     /// <exception cref="RequestRefusedException">The user lacks the permission, or the server rejected its password.</exception>
-    public async IAsyncEnumerable<WatchBatch> WatchRangeAsync(
-        KeyRange range, WatchOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<WatchBatch> WatchRangeAsync(
+        KeyRange range, WatchOptions? options = null, CancellationToken cancellationToken = default) =>
+        _scope.LimitAsync(FollowAsync(range, options, cancellationToken));
+
+    private async IAsyncEnumerable<WatchBatch> FollowAsync(
+        KeyRange range, WatchOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         options ??= WatchOptions.Default;
         ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision, nameof(options));

@@ -117,7 +117,8 @@ public sealed class HealthTests(SharedServers servers)
     public void A_check_with_an_invalid_interval_is_rejected() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => new TcpHealthCheck("a", 1) { Interval = TimeSpan.Zero });
 
-    private static async Task<InstanceHealth> Look(HealthCheck check) => (await check.ReportAsync(TimeProvider.System, Cancelled)).Health;
+    private static async Task<InstanceHealth> Look(HealthCheck check) =>
+        (await check.ReportAsync(TimeProvider.System, ClientScope.Process, Cancelled)).Health;
 
     private static async Task<(InstanceHealth Status, string? Note)> Next(IAsyncEnumerator<IReadOnlyList<ServiceInstance>> seen)
     {

@@ -27,13 +27,13 @@ public abstract class HealthCheck
     public abstract Task<HealthReport> CheckAsync(CancellationToken cancellationToken);
 
     /// <summary>Runs the check once, and turns timeouts and exceptions into a result.</summary>
-    internal async Task<HealthReport> ReportAsync(TimeProvider time, CancellationToken stop)
+    internal async Task<HealthReport> ReportAsync(TimeProvider time, ClientScope scope, CancellationToken stop)
     {
         using var timer = new CancellationTokenSource(Timeout, time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, timer.Token);
         try
         {
-            return await CheckAsync(limit.Token).ConfigureAwait(false);
+            return await scope.RunAsync(CheckAsync, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
