@@ -52,6 +52,7 @@ public static class EmbeddedCoordinationExtensions
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         builder.Services.AddSingleton<IMembershipTable>(static services => services.GetRequiredService<EmbeddedMembershipTable>());
         builder.Services.AddSingleton<EndedSilos>();
+        StatePartitions.AddTo(builder.Services, options);
         return builder
             .AddCoordinationGrainStorageAsDefault(static storage => storage.Client = ClientOf)
             .UseCoordinationReminders(static reminders => reminders.Client = ClientOf);

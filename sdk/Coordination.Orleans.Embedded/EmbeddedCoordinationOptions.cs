@@ -29,4 +29,11 @@ public sealed class EmbeddedCoordinationOptions
     /// </summary>
     /// <value>The default is null.</value>
     public Func<NodeOptions, NodeOptions>? ConfigureNode { get; set; }
+
+    /// <summary>
+    /// Gets or sets the number of partitions over which new states of grains are spread, up to 64. The cluster records the number once, and
+    /// ignores later changes. With 0, the states stay in the default partition, where earlier releases can read them.
+    /// </summary>
+    /// <value>The default is 3.</value>
+    public int StatePartitions { get; set; } = 3;
 }

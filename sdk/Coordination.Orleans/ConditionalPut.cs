@@ -4,4 +4,8 @@ namespace Coordination.Orleans;
 /// <param name="Key">The key.</param>
 /// <param name="Value">The new value.</param>
 /// <param name="Revision">The revision of the present value; 0 if the key must not exist.</param>
-internal readonly record struct ConditionalPut(Key Key, Value Value, long Revision);
+internal readonly record struct ConditionalPut(Key Key, Value Value, long Revision)
+{
+    /// <summary>Gets another key that must not exist; empty for none.</summary>
+    public Key Missing { get; init; }
+}

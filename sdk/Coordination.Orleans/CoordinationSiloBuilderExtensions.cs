@@ -69,7 +69,7 @@ public static class CoordinationSiloBuilderExtensions
         {
             var options = services.GetRequiredService<IOptionsMonitor<CoordinationGrainStorageOptions>>().Get(name);
             return new CoordinationGrainStorage(
-                ProviderStore.OfService(services, options, "states"), options.GrainStorageSerializer,
+                new StateStore(ProviderStore.OfService(services, options, ProviderStore.States)), options.GrainStorageSerializer,
                 services.GetRequiredService<IActivatorProvider>());
         });
         return builder;
@@ -107,7 +107,7 @@ public static class CoordinationSiloBuilderExtensions
     internal static CoordinationMembershipTable CreateMembershipTable(IServiceProvider services) =>
         new(MembershipStoreOf(services), services.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId);
 
-    /// <summary>Adds the options of a provider, and their validation.</summary>
+    /// <summary>Adds the options of a provider and their validation, and binds the clients of grains.</summary>
     /// <param name="services">The services of the host.</param>
     /// <param name="name">The name of the options; empty for unnamed options.</param>
     /// <param name="provider">The provider, for messages.</param>
@@ -115,6 +115,7 @@ public static class CoordinationSiloBuilderExtensions
     internal static void AddProviderOptions<T>(this IServiceCollection services, string name, string provider, Action<T>? configure)
         where T : CoordinationProviderOptions
     {
+        GrainClients.AddTo(services);
         services.AddOptions<T>(name).Configure(options => configure?.Invoke(options));
         services.AddSingleton<IConfigurationValidator>(host => new ProviderValidator(
             host, host.GetRequiredService<IOptionsMonitor<T>>().Get(name), provider));

@@ -16,6 +16,9 @@ internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
     /// <summary>The name of the membership in <see cref="OfCluster"/>, which silos and clients share.</summary>
     public const string Membership = "membership";
 
+    /// <summary>The name of the states in <see cref="OfService"/>.</summary>
+    public const string States = "states";
+
     /// <summary>The number of attempts to commit a transaction whose response is lost.</summary>
     private const int AttemptsMax = 3;
 
@@ -46,22 +49,43 @@ internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
 
     /// <summary>Writes keys in one transaction if each of them has its expected revision.</summary>
     /// <returns>The revision of the write; null if a key has another revision.</returns>
-    public async Task<long?> TryPutAsync(ConditionalPut[] puts, CancellationToken cancellationToken)
+    public Task<long?> TryPutAsync(ConditionalPut[] puts, CancellationToken cancellationToken) =>
+        TryPutAsync(puts, mayBeApplied: false, cancellationToken);
+
+    /// <summary>Writes keys in one transaction if each of them has its expected revision.</summary>
+    /// <param name="puts">The writes.</param>
+    /// <param name="mayBeApplied">Whether they were sent before, and the response was lost.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The revision of the write; null if a key has another revision.</returns>
+    public async Task<long?> TryPutAsync(ConditionalPut[] puts, bool mayBeApplied, CancellationToken cancellationToken)
     {
         var first = puts[0];
-        var (result, isRepeated) = await CommitAsync(
-            KeyValues.When([.. puts.Select(static put => Condition.ModRevision(put.Key, Comparison.Equal, put.Revision))])
-                .Then([.. puts.Select(static put => Operation.Put(put.Key, put.Value))])
-                .Else(Operation.Get(first.Key)),
-            cancellationToken).ConfigureAwait(false);
+        var (result, isRepeated) = await CommitAsync(CreateTransaction(puts).Else(Operation.Get(first.Key)), cancellationToken)
+            .ConfigureAwait(false);
         if (result.Succeeded)
         {
             return result.Revision;
         }
 
         // The first attempt was applied if the key has the new value, and a revision that is not the expected one.
-        return isRepeated && ((GetResult)result.Results[0]).KeyValue is { } found && found.Value == first.Value
+        return (isRepeated || mayBeApplied) && ((GetResult)result.Results[0]).KeyValue is { } found && found.Value == first.Value
             && found.ModRevision != first.Revision ? found.ModRevision : null;
+    }
+
+    /// <summary>Returns a transaction that applies all writes or none.</summary>
+    public Transaction CreateTransaction(ConditionalPut[] puts)
+    {
+        List<Condition> conditions = new(puts.Length + 1);
+        foreach (var put in puts)
+        {
+            conditions.Add(Condition.ModRevision(put.Key, Comparison.Equal, put.Revision));
+            if (!put.Missing.IsEmpty)
+            {
+                conditions.Add(Condition.Missing(put.Missing));
+            }
+        }
+
+        return KeyValues.When([.. conditions]).Then(Array.ConvertAll(puts, static put => Operation.Put(put.Key, put.Value)));
     }
 
     /// <summary>Deletes a key that must have a revision.</summary>

@@ -345,7 +345,7 @@ internal static class ReferenceTable
             [
                 "Coordination.Orleans", "Coordination.Orleans.Embedded", "Coordination.Orleans.SiloHost", "Coordination.Client",
                 "Coordination.Client.Hosting", "Coordination.Server", "Coordination.Processes", OrleansClients,
-                "Coordination.Silo", "Coordination.Silo.Contracts", "Coordination.Protocol",
+                "Coordination.Silo", "Coordination.Silo.Contracts", "Coordination.Protocol", "Coordination.Recipes",
             ],
             ["xunit.v3", "Microsoft.Orleans."]),
 

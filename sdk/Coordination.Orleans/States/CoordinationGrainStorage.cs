@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orleans;
 using Orleans.Runtime;
 using Orleans.Serialization.Serializers;
@@ -7,11 +6,11 @@ using Orleans.Storage;
 namespace Coordination.Orleans;
 
 /// <summary>
-/// Stores each state of a grain in one key. The ETag is the revision of the last write, so a second activation of the grain cannot
+/// Stores each state of a grain in one key. The ETag has the revision of the last write, so a second activation of the grain cannot
 /// overwrite what it has not read. Thread-safe.
 /// </summary>
 internal sealed class CoordinationGrainStorage(
-    ProviderStore store, IGrainStorageSerializer serializer, IActivatorProvider activators) : IGrainStorage
+    StateStore store, IGrainStorageSerializer serializer, IActivatorProvider activators) : IGrainStorage
 {
     /// <inheritdoc/>
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
@@ -29,16 +28,14 @@ internal sealed class CoordinationGrainStorage(
     public async Task ReadStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        var found = (await store.KeyValues.GetAsync(KeyOf(stateName, grainId), cancellationToken: cancellationToken).ConfigureAwait(false))
-            .KeyValue;
-        if (found is null)
+        if (await store.FindAsync(grainId, stateName, cancellationToken).ConfigureAwait(false) is not var (value, version))
         {
             Reset(grainState);
             return;
         }
 
-        grainState.State = serializer.Deserialize<T>(new BinaryData(found.Value.Bytes));
-        grainState.ETag = ETagOf(found.ModRevision);
+        grainState.State = serializer.Deserialize<T>(new BinaryData(value.Bytes));
+        grainState.ETag = version.ToString();
         grainState.RecordExists = true;
     }
 
@@ -48,13 +45,12 @@ internal sealed class CoordinationGrainStorage(
     public async Task WriteStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        var key = KeyOf(stateName, grainId);
         var value = serializer.Serialize(grainState.State).ToMemory();
-        var revision = RevisionOf(stateName, grainId, grainState);
+        var version = VersionOf(stateName, grainId, grainState);
         try
         {
-            var written = await store.TryPutAsync([new(key, value, revision)], cancellationToken).ConfigureAwait(false);
-            grainState.ETag = written is { } now ? ETagOf(now) : throw Changed(stateName, grainId, grainState.ETag);
+            var written = await store.TryWriteAsync(grainId, stateName, value, version, cancellationToken).ConfigureAwait(false);
+            grainState.ETag = written?.ToString() ?? throw Changed(stateName, grainId, grainState.ETag);
             grainState.RecordExists = true;
         }
         catch (RequestRefusedException refusal) when (refusal.Error == CoordinationError.InvalidRequest)
@@ -72,12 +68,8 @@ internal sealed class CoordinationGrainStorage(
     public async Task ClearStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        var key = KeyOf(stateName, grainId);
-        var revision = RevisionOf(stateName, grainId, grainState);
-        var isCleared = revision == 0
-            ? (await store.KeyValues.GetAsync(key, cancellationToken: cancellationToken).ConfigureAwait(false)).KeyValue is null
-            : await store.TryDeleteAsync(key, revision, cancellationToken).ConfigureAwait(false);
-        if (!isCleared)
+        var version = VersionOf(stateName, grainId, grainState);
+        if (!await store.TryClearAsync(grainId, stateName, version, cancellationToken).ConfigureAwait(false))
         {
             throw Changed(stateName, grainId, grainState.ETag);
         }
@@ -85,20 +77,8 @@ internal sealed class CoordinationGrainStorage(
         Reset(grainState);
     }
 
-    private static string ETagOf(long revision) => revision.ToString(CultureInfo.InvariantCulture);
-
-    /// <summary>Returns the revision that a state was read at; 0, as for a missing key, if it did not exist.</summary>
-    private static long RevisionOf<T>(string stateName, GrainId grain, IGrainState<T> state)
-    {
-        if (string.IsNullOrEmpty(state.ETag))
-        {
-            return 0;
-        }
-
-        return long.TryParse(state.ETag, NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
-            ? revision
-            : throw Changed(stateName, grain, state.ETag);
-    }
+    private static StateVersion VersionOf<T>(string stateName, GrainId grain, IGrainState<T> state) =>
+        StateVersion.Parse(state.ETag) ?? throw Changed(stateName, grain, state.ETag);
 
     private static InconsistentStateException Changed(string stateName, GrainId grain, string? etag) => new(
         $"The state '{stateName}' of grain {grain} was changed since this activation read it.", storedEtag: "unknown",
@@ -110,6 +90,4 @@ internal sealed class CoordinationGrainStorage(
         state.ETag = null;
         state.RecordExists = false;
     }
-
-    private Key KeyOf(string stateName, GrainId grain) => $"{store.Prefix}{ProviderStore.NameOf(grain)}/{EscapedName.Escape(stateName)}";
 }
