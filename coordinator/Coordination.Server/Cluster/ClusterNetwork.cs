@@ -76,7 +76,8 @@ internal sealed class ClusterNetwork : IAsyncDisposable
         {
             port = local.Ports.Peer.Count == 0 ? null : await PeerPort.OpenAsync(
                 local.Ports.Peer, replicas.Network,
-                open => PeerApplication.Build(open, watches, members, replicas.Participants, witnesses, skipped, time, local.Loggers),
+                open => PeerApplication.Build(
+                    open, watches, members, replicas.Participants, witnesses, skipped, local.Options.Elastic, time, local.Loggers),
                 local.Meters, local.Loggers);
             foreach (var member in identity.Members.Where(member => !local.TakesOver && member.Id != identity.MemberId))
             {

@@ -1,6 +1,7 @@
 using Coordination.Api.Watching;
 using Coordination.Partitioning.Members;
 using Coordination.Replication.Network;
+using Coordination.Server.Elastic;
 using Coordination.Server.Hosting;
 using Coordination.Server.Http;
 using Coordination.Server.Listening;
@@ -18,7 +19,7 @@ internal static class PeerApplication
 
     public static WebApplication Build(
         OpenPorts ports, PeerWatches watches, ClusterMembers members, Participants participants, WitnessAdmission witnesses,
-        SkippedEntryAnswers skipped, TimeProvider time, ILoggerFactory loggers)
+        SkippedEntryAnswers skipped, ElasticEndpoints? elastic, TimeProvider time, ILoggerFactory loggers)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -38,6 +39,7 @@ internal static class PeerApplication
         application.MapGrpcService<PeerWatchService>();
         MemberEndpoints.Map(application, members, participants, witnesses);
         skipped.Map(application);
+        elastic?.Map(application);
         application.UseEndpoints(static _ => { });
         return application;
     }

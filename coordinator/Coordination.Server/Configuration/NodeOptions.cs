@@ -5,6 +5,7 @@ using Coordination.Partitioning.Requests;
 using Coordination.Replication;
 using Coordination.Replication.Watching;
 using Coordination.Server.Configuration;
+using Coordination.Server.Elastic;
 using Coordination.Server.Listening;
 using Microsoft.Extensions.Logging;
 
@@ -36,6 +37,9 @@ public sealed record NodeOptions
 
     /// <summary>Gets an action for the replica of partition 0, before the start waits for a leader. Tests start elections there.</summary>
     internal Action<PartitionReplica>? ReplicaOpened { get; init; }
+
+    /// <summary>Gets the endpoints for the other processes of a cluster that chooses its members itself; otherwise null.</summary>
+    internal ElasticEndpoints? Elastic { get; init; }
 
     /// <summary>Gets the name of this member in messages and in <see cref="InitialCluster"/>.</summary>
     public string Name { get; init; } = "default";

@@ -39,7 +39,7 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
             : new SpaceKeeper(foundation.Store, options, options.TimeProvider, foundation.Loggers.CreateLogger<SpaceKeeper>());
         _folder = folder;
         _logger = logger;
-        Failed = LogFailureAsync();
+        Failed = LogFailureAsync(expectsRemoval: options.Elastic is not null);
     }
 
     /// <summary>
@@ -274,16 +274,16 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
         Log.Ready(_logger, urls);
     }
 
-    private async Task<Exception> LogFailureAsync()
+    private async Task<Exception> LogFailureAsync(bool expectsRemoval)
     {
         var failure = await _foundation.Ended;
-        if (failure is MemberRemovedException)
-        {
-            Log.Removed(_logger);
-        }
-        else
+        if (failure is not MemberRemovedException)
         {
             Log.Failed(_logger, failure);
+        }
+        else if (!expectsRemoval)
+        {
+            Log.Removed(_logger);
         }
 
         return failure;

@@ -19,7 +19,8 @@ internal sealed class NodeCalls : CallInvoker
 
     private CallInvoker? _node;
 
-    private CallInvoker Node => Volatile.Read(ref _node) ?? throw new RpcException(NotStarted);
+    /// <summary>Gets or sets a function that returns what carries a call while there is no node.</summary>
+    public Func<IMethod, CallInvoker?>? FindFallback { get; set; }
 
     /// <summary>Returns a client of the node.</summary>
     /// <param name="loggers">The client's loggers; null for none.</param>
@@ -39,23 +40,28 @@ internal sealed class NodeCalls : CallInvoker
     /// <inheritdoc/>
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Node.AsyncUnaryCall(method, host, options, request);
+        Choose(method).AsyncUnaryCall(method, host, options, request);
 
     /// <inheritdoc/>
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, string? host, CallOptions options) => Node.AsyncDuplexStreamingCall(method, host, options);
+        Method<TRequest, TResponse> method, string? host, CallOptions options) =>
+        Choose(method).AsyncDuplexStreamingCall(method, host, options);
 
     /// <inheritdoc/>
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Node.AsyncServerStreamingCall(method, host, options, request);
+        Choose(method).AsyncServerStreamingCall(method, host, options, request);
 
     /// <inheritdoc/>
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, string? host, CallOptions options) => Node.AsyncClientStreamingCall(method, host, options);
+        Method<TRequest, TResponse> method, string? host, CallOptions options) =>
+        Choose(method).AsyncClientStreamingCall(method, host, options);
 
     /// <inheritdoc/>
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Node.BlockingUnaryCall(method, host, options, request);
+        Choose(method).BlockingUnaryCall(method, host, options, request);
+
+    private CallInvoker Choose(IMethod method) =>
+        Volatile.Read(ref _node) ?? FindFallback?.Invoke(method) ?? throw new RpcException(NotStarted);
 }

@@ -1,0 +1,106 @@
+using System.Globalization;
+using Coordination.Server.Cluster;
+using Coordination.Server.Hosting;
+using Coordination.Server.Http;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Coordination.Server.Elastic;
+
+/// <summary>
+/// The HTTP endpoints of the peer port for the other processes of the application: their reports, and the calls of those without a node.
+/// Like members, the callers have full access. Thread-safe.
+/// </summary>
+internal sealed class ElasticEndpoints(ProcessReports reports)
+{
+    /// <summary>The path of reports. The body is the state, a space, and the peer URL.</summary>
+    public const string ReportPath = "/processes/reports";
+
+    /// <summary>The path of calls, followed by the full name of a <see cref="RemoteMethod"/>. The bodies are its messages.</summary>
+    public const string CallPath = "/processes/calls";
+
+    /// <summary>The header with the gRPC status code of a failed call. Without it, 4xx and 503 mean that no call was made.</summary>
+    public const string StatusHeader = "X-Call-Status";
+
+    private static readonly Metadata LeaderRequired = new() { { "hasleader", "true" } };
+
+    private readonly NodeCalls _calls = new();
+    private volatile CoordinatorNode? _node;
+
+    /// <summary>Answers with a node from now on; null when it stops.</summary>
+    public void Attach(CoordinatorNode? node)
+    {
+        _calls.Attach(node);
+        _node = node;
+    }
+
+    public void Map(IEndpointRouteBuilder endpoints)
+    {
+        endpoints.MapPost(ReportPath, context => Admit(context) is { } node ? RecordAsync(context, node) : Task.CompletedTask);
+        foreach (var (name, method) in RemoteMethod.All)
+        {
+            endpoints.MapPost(CallPath + name, context => Admit(context) is null ? Task.CompletedTask : CallAsync(context, method));
+        }
+    }
+
+    /// <summary>Only processes of this cluster send the header. Browsers cannot without permission.</summary>
+    private CoordinatorNode? Admit(HttpContext context)
+    {
+        var node = _node;
+        if (node is not null && context.Request.Headers[MemberEndpoints.ClusterHeader] == MemberEndpoints.DescribeCluster(node.ClusterId))
+        {
+            return node;
+        }
+
+        context.Response.StatusCode = node is null ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status403Forbidden;
+        return null;
+    }
+
+    private async Task RecordAsync(HttpContext context, CoordinatorNode node)
+    {
+        using var body = new StreamReader(context.Request.Body);
+        if ((await body.ReadToEndAsync(context.RequestAborted)).Split(' ') is not [var name, var address]
+            || !Enum.TryParse<ProcessState>(name, out var state)
+            || !Uri.TryCreate(address, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
+        {
+            context.Response.StatusCode = StatusCodes.Status400BadRequest;
+            return;
+        }
+
+        state = reports.Record(address, state);
+        if (node.Foundation.Store.Default.IsLeader)
+        {
+            var members = node.Foundation.Members.All;
+            var isAdded = members.Any(member => !member.HasStarted && member.PeerUrls.Contains(address));
+            await PlainText.WriteAsync(
+                context, new ReportAnswer(state, isAdded, [.. members.Select(static member => member.PeerUrls[0])]).ToText());
+        }
+    }
+
+    private async Task CallAsync(HttpContext context, RemoteMethod method)
+    {
+        try
+        {
+            using var request = new MemoryStream();
+            await context.Request.Body.CopyToAsync(request, context.RequestAborted);
+            var options = new CallOptions(LeaderRequired, cancellationToken: context.RequestAborted);
+            var response = (await method.CallAsync(_calls, request.ToArray(), options)).ToByteArray();
+            context.Response.ContentLength = response.Length;
+            await context.Response.Body.WriteAsync(response, context.RequestAborted);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            context.Response.StatusCode = StatusCodes.Status400BadRequest;
+        }
+        catch (RpcException failure)
+        {
+            context.Response.StatusCode = StatusCodes.Status409Conflict;
+            context.Response.Headers[StatusHeader] = ((int)failure.StatusCode).ToString(CultureInfo.InvariantCulture);
+            await PlainText.WriteAsync(context, failure.Status.Detail);
+        }
+        catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
+        {
+            // The caller has closed the connection.
+        }
+    }
+}

@@ -1,0 +1,81 @@
+namespace Coordination.Server.Elastic;
+
+/// <summary>
+/// The latest state of each process, by its peer URL. Processes report to all members, so a new leader already has the states. Nothing is
+/// stored. Thread-safe.
+/// </summary>
+internal sealed class ProcessReports(TimeProvider time)
+{
+    /// <summary>The number of processes that are remembered. Reports of further ones are ignored.</summary>
+    private const int ProcessesMax = 10_000;
+
+    /// <summary>The time for which a report is valid. Processes repeat it every second.</summary>
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(3);
+
+    /// <summary>The same for a stopped process, which cannot repeat its report.</summary>
+    private static readonly TimeSpan StoppedLifetime = TimeSpan.FromHours(1);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Report> _reports = new(StringComparer.Ordinal);
+
+    /// <summary>Records a report, and returns the state. A leaving process that was released stays stopped.</summary>
+    public ProcessState Record(string address, ProcessState state)
+    {
+        var now = time.GetTimestamp();
+        lock (_lock)
+        {
+            var known = FindLocked(address);
+            if (known is null)
+            {
+                RemoveExpiredLocked();
+            }
+
+            state = known?.State == ProcessState.Stopped && state == ProcessState.Leaving ? ProcessState.Stopped : state;
+            if (known is not null || _reports.Count < ProcessesMax)
+            {
+                _reports[address] = new Report(state, known?.State == state ? known.Since : now, now);
+            }
+
+            return state;
+        }
+    }
+
+    /// <summary>Returns the state of a process, and for how long it has had it.</summary>
+    public (ProcessState State, TimeSpan Duration) Get(string address)
+    {
+        lock (_lock)
+        {
+            return FindLocked(address) is { } report ? (report.State, time.GetElapsedTime(report.Since)) : default;
+        }
+    }
+
+    /// <summary>Returns the processes that stand by, the newest first: a rolling deploy replaces the old ones next.</summary>
+    public IReadOnlyList<string> GetStandbys()
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. from report in _reports
+                   where report.Value.State == ProcessState.Standby && IsValid(report.Value)
+                   orderby report.Value.Since descending
+                   select report.Key,
+            ];
+        }
+    }
+
+    private Report? FindLocked(string address) => _reports.TryGetValue(address, out var report) && IsValid(report) ? report : null;
+
+    private void RemoveExpiredLocked()
+    {
+        foreach (var (address, _) in _reports.Where(report => !IsValid(report.Value)).ToList())
+        {
+            _reports.Remove(address);
+        }
+    }
+
+    private bool IsValid(Report report) =>
+        time.GetElapsedTime(report.Received) < (report.State == ProcessState.Stopped ? StoppedLifetime : Lifetime);
+
+    private sealed record Report(ProcessState State, long Since, long Received);
+}

@@ -1,0 +1,154 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Text.Json;
+using Coordination.Server.Cluster;
+using Coordination.Server.Tls;
+using Coordination.Transport.Links;
+
+namespace Coordination.Server.Elastic;
+
+/// <summary>
+/// Finds the members of a cluster, and sends requests to their peer ports. It keeps to the first cluster that it finds, because addresses
+/// can pass to other applications. Thread-safe.
+/// </summary>
+internal sealed class RemoteMembers : IDisposable
+{
+    /// <summary>The time for a connection, and for a list of members.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The time for other answers after the first list. Addresses of machines that are gone never answer.</summary>
+    private static readonly TimeSpan LateAnswers = TimeSpan.FromMilliseconds(200);
+
+    private readonly Func<CancellationToken, Task<IEnumerable<Uri>>> _findSeeds;
+    private readonly HttpClient _http;
+    private volatile IReadOnlyList<string> _known = [];
+    private ulong _clusterId;
+
+    public RemoteMembers(Func<CancellationToken, Task<IEnumerable<Uri>>> findSeeds, OutgoingTls? tls)
+    {
+        _findSeeds = findSeeds;
+        _http = new HttpClient(new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ConnectTimeout = Timeout,
+            ConnectCallback = (context, cancellationToken) => ConnectAsync(context, tls, cancellationToken),
+        });
+    }
+
+    /// <summary>Gets the id of the cluster; 0 until it is known.</summary>
+    public ulong ClusterId => Volatile.Read(ref _clusterId);
+
+    /// <summary>Gets or sets the peer URLs of the members, which can be outdated.</summary>
+    public IReadOnlyList<string> Known { get => _known; set => _known = value; }
+
+    /// <summary>Gets the reason why the last search found no member, for messages.</summary>
+    public string Problem { get; private set; } = "no member has answered yet";
+
+    /// <summary>Returns whether an exception of a request means that there is no response.</summary>
+    public static bool IsUnanswered(Exception failure) => failure is HttpRequestException or IOException or OperationCanceledException;
+
+    /// <summary>Keeps to the cluster of this process's data directory.</summary>
+    public void KeepTo(ulong clusterId) => Volatile.Write(ref _clusterId, clusterId);
+
+    /// <summary>Asks the known members and the seeds for the members.</summary>
+    /// <returns>Whether any server answered, even one that is starting or that belongs to another cluster.</returns>
+    public async Task<bool> SearchAsync(CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(Timeout);
+        var lists = await Task.WhenAll(Known.Select(url => AskAsync(new Uri(url), host: null, limit)).Append(AskSeedsAsync(limit)));
+        cancellationToken.ThrowIfCancellationRequested();
+
+        // A member that is cut off has an outdated list, so all lists count.
+        if (Join(lists) is [_, ..] members)
+        {
+            Known = members;
+        }
+
+        return lists.Any(static list => list is not null);
+    }
+
+    /// <summary>Sends a request to a member, and reads the whole response.</summary>
+    public async Task<HttpResponseMessage> PostAsync(string member, string path, byte[] body, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(new Uri(member), path)) { Content = new ByteArrayContent(body) };
+        request.Headers.Add(MemberEndpoints.ClusterHeader, MemberEndpoints.DescribeCluster(ClusterId));
+        return await _http.SendAsync(request, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _http.Dispose();
+
+    private static string[]? Join(string[]?[] lists) =>
+        lists.All(static list => list is null) ? null : [.. lists.SelectMany(static list => list ?? []).Distinct()];
+
+    private static async ValueTask<Stream> ConnectAsync(
+        SocketsHttpConnectionContext context, OutgoingTls? tls, CancellationToken cancellationToken)
+    {
+        var stream = new NetworkStream(await UnixSocketUrl.ConnectAsync(context.DnsEndPoint, cancellationToken), ownsSocket: true);
+        var request = context.InitialRequestMessage;
+        var server = request.Headers.Host is { } host ? new Uri($"{request.RequestUri!.Scheme}://{host}") : request.RequestUri!;
+        return tls is not null && UrlScheme.IsSecured(server)
+            ? await tls.SecureAsync(stream, server, SslApplicationProtocol.Http11, cancellationToken)
+            : stream;
+    }
+
+    private async Task<string[]?> AskSeedsAsync(CancellationTokenSource limit)
+    {
+        try
+        {
+            return Join(await Task.WhenAll((await _findSeeds(limit.Token)).Select(seed => AskSeedAsync(seed, limit))));
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // The function belongs to the application. The next search calls it again; until then, a cluster may exist.
+            Problem = $"the seeds could not be found ({failure.Message.TrimEnd('.')})";
+            return [];
+        }
+    }
+
+    /// <summary>Asks every address of a name, because only some of the processes are members.</summary>
+    private async Task<string[]?> AskSeedAsync(Uri seed, CancellationTokenSource limit)
+    {
+        try
+        {
+            var addresses = await Dns.GetHostAddressesAsync(seed.DnsSafeHost, limit.Token);
+            return Join(await Task.WhenAll(addresses.Select(
+                address => AskAsync(new Uri($"{seed.Scheme}://{new IPEndPoint(address, seed.Port)}"), seed.Authority, limit))));
+        }
+        catch (Exception failure) when (failure is SocketException or ArgumentException or OperationCanceledException)
+        {
+            Problem = $"{seed.Host} has no address ({failure.Message.TrimEnd('.')})";
+            return null;
+        }
+    }
+
+    /// <returns>The peer URLs of the members; none if the server has no list of this cluster; null if it does not answer.</returns>
+    private async Task<string[]?> AskAsync(Uri server, string? host, CancellationTokenSource limit)
+    {
+        try
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(server, MemberEndpoints.Path)) { Headers = { Host = host } };
+            using var response = await _http.SendAsync(request, limit.Token);
+            if (!response.Headers.TryGetValues(MemberEndpoints.ClusterHeader, out var ids)
+                || !ulong.TryParse(ids.First(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var cluster)
+                || (Interlocked.CompareExchange(ref _clusterId, cluster, 0) is not 0 and var own && own != cluster))
+            {
+                Problem = $"{server.Authority} is starting, or is not a member of this cluster";
+                return [];
+            }
+
+            using var json = JsonDocument.Parse(await response.Content.ReadAsByteArrayAsync(limit.Token));
+            limit.CancelAfter(LateAnswers);
+            return [.. json.RootElement.EnumerateArray().Select(static member => member.GetProperty("peerURLs")[0].GetString()!)];
+        }
+        catch (Exception failure) when (IsUnanswered(failure) || failure is JsonException)
+        {
+            Problem = $"{server.Authority} does not answer ({failure.GetBaseException().Message.TrimEnd('.')})";
+            return null;
+        }
+    }
+}

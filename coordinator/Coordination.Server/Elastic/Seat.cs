@@ -1,0 +1,38 @@
+namespace Coordination.Server.Elastic;
+
+/// <summary>A member, as the leader sees it.</summary>
+/// <param name="Id">The member's id.</param>
+/// <param name="Address">Its peer URL.</param>
+internal sealed record Seat(ulong Id, string Address)
+{
+    public bool IsLeader { get; init; }
+
+    public bool IsLearner { get; init; }
+
+    /// <summary>Gets a value that indicates whether the member has copied the data and has served.</summary>
+    public bool HasStarted { get; init; } = true;
+
+    /// <summary>Gets a value that indicates whether the member votes. That begins a moment after its promotion.</summary>
+    public bool HasVote { get; init; } = true;
+
+    /// <summary>Gets a value that indicates whether the member is being removed, and still gives its replicas away.</summary>
+    public bool IsDraining { get; init; }
+
+    /// <summary>Gets a value that indicates whether a partition would have no majority of staying members without this one.</summary>
+    public bool IsNeeded { get; init; }
+
+    /// <summary>Gets the time since the member stopped responding; null if it responds.</summary>
+    public TimeSpan? Silence { get; init; }
+
+    /// <summary>Gets the state of the process at the member's address.</summary>
+    public ProcessState State { get; init; } = ProcessState.Member;
+
+    /// <summary>Gets the time for which the process has had its state.</summary>
+    public TimeSpan StateDuration { get; init; }
+
+    /// <summary>Gets a value that indicates whether the member responds, and will not end without a warning.</summary>
+    public bool IsPresent => Silence is null && State != ProcessState.Stopped;
+
+    /// <summary>Gets a value that indicates whether a process without data has the address of this member.</summary>
+    public bool HasLostData => HasStarted && Silence is not null && State == ProcessState.Standby;
+}

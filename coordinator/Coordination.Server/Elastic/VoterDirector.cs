@@ -1,0 +1,156 @@
+using System.Security.Cryptography;
+using Coordination.Partitioning.Changes;
+using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Members;
+using Coordination.Partitioning.Requests;
+using Coordination.Replication;
+using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
+
+namespace Coordination.Server.Elastic;
+
+/// <summary>
+/// Adds, promotes and removes members as <see cref="VoterPlan"/> says. It works on the leader of partition 0; a new leader starts its
+/// observations again. A change is written only if the members are still those that the plan saw, so two directors cannot both act. Runs
+/// from its creation until it is disposed.
+/// </summary>
+internal sealed partial class VoterDirector : IAsyncDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+
+    private static readonly Refusal Outdated = new(RefusalKind.Unavailable, "the members have changed");
+
+    private readonly PartitionReplica _home;
+    private readonly ClusterMembers _members;
+    private readonly MemberEditor _editor;
+    private readonly RespondingMembers _responding;
+    private readonly ProcessReports _reports;
+    private readonly ElasticOptions _options;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly BackgroundTask _task;
+    private Dictionary<ulong, long> _silentSince = [];
+
+    public VoterDirector(CoordinatorNode node, ProcessReports reports, ElasticOptions options)
+    {
+        _home = node.Foundation.Store.Default;
+        _members = node.Foundation.Members;
+        _editor = node.Services.GetRequiredService<MemberEditor>();
+        _responding = node.Services.GetRequiredService<RespondingMembers>();
+        _reports = reports;
+        _options = options;
+        _time = node.Services.GetRequiredService<TimeProvider>();
+        _logger = node.Foundation.Loggers.CreateLogger<VoterDirector>();
+        _task = BackgroundTask.Start("choosing the members", RunAsync, _time, _logger);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _task.DisposeAsync();
+
+    private static void CheckUnchanged(IReadOnlyList<ClusterMember> seen, IReadOnlyList<ClusterMember> current)
+    {
+        if (!seen.Select(RoleOf).SequenceEqual(current.Select(RoleOf)))
+        {
+            throw new RefusedException(Outdated);
+        }
+
+        static (ulong, bool, bool) RoleOf(ClusterMember member) => (member.Id, member.IsLearner, member.IsDraining);
+    }
+
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        await Task.Delay(Interval, _time, stopping);
+        if (!_home.IsLeader)
+        {
+            _silentSince.Clear();
+            return;
+        }
+
+        var members = _members.All;
+        var responding = await _responding.FindAsync().WaitAsync(stopping);
+        _silentSince = members.Select(static member => member.Id).Where(id => !responding.Contains(id))
+            .ToDictionary(static id => id, id => _silentSince.GetValueOrDefault(id, _time.GetTimestamp()));
+        var group = _home.GetMembers();
+        var ids = members.Select(static member => member.Id).ToHashSet();
+        if (group is not { IsCommitted: true, IsJoint: false } || !ids.SetEquals([.. group.Voters, .. group.Learners]))
+        {
+            // The group has not followed the last change yet.
+            return;
+        }
+
+        var seats = Describe(members, group.Voters);
+        var areMoving = PartitionMapRows.Decode(_home.Metadata.Current)
+            .Any(entry => entry.Id != 0 && (entry.IsChanging || !entry.Replicas.All(ids.Contains)));
+        if (new VoterPlan(seats, _reports.GetStandbys(), areMoving, _options).FindStep() is { } step)
+        {
+            await TakeAsync(step, members, seats).WaitAsync(stopping);
+        }
+    }
+
+    private Seat[] Describe(IReadOnlyList<ClusterMember> members, IReadOnlyList<ulong> voters)
+    {
+        Seat[] seats =
+        [
+            .. from member in members
+               let report = _reports.Get(member.PeerUrls[0])
+               select new Seat(member.Id, member.PeerUrls[0])
+               {
+                   IsLeader = member.Id == _members.SelfId,
+                   IsLearner = member.IsLearner,
+                   HasStarted = member.HasStarted,
+                   HasVote = voters.Contains(member.Id),
+                   IsDraining = member.IsDraining,
+                   Silence = _silentSince.TryGetValue(member.Id, out var since) ? _time.GetElapsedTime(since) : null,
+                   State = report.State,
+                   StateDuration = report.Duration,
+               },
+        ];
+        var staying = seats.Where(static seat => seat is { IsPresent: true, State: not ProcessState.Leaving })
+            .Select(static seat => seat.Id).ToHashSet();
+        var known = _home.Metadata.Current;
+        return [.. seats.Select(seat => seat with { IsNeeded = MemberEditor.FindNeeding(known, members, seat.Id, staying).Count > 0 })];
+    }
+
+    private async Task TakeAsync(VoterStep step, IReadOnlyList<ClusterMember> seen, Seat[] seats)
+    {
+        switch (step)
+        {
+            case VoterStep.Add(var address):
+                var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+                await SetAsync(seen, _ => new ClusterMember(id, string.Empty, [address], [], IsLearner: true));
+                LogAdded(address, id);
+                break;
+            case VoterStep.Promote(var seat):
+                await SetAsync(seen, current => MemberRules.Get(current, seat.Id) with { IsLearner = false });
+                LogPromoted(seat.Address, seat.Id);
+                break;
+            case VoterStep.Remove(var seat):
+                var present = seats.Where(static other => other.IsPresent).Select(static other => other.Id).ToHashSet();
+                await _editor.RemoveAsync(seat.Id, current => CheckUnchanged(seen, current), present);
+                LogRemoved(seat.Address, seat.Id, seat.State);
+                break;
+            case VoterStep.Release(var seat):
+                _reports.Record(seat.Address, ProcessState.Stopped);
+                LogReleased(seat.Address, seat.Id);
+                break;
+        }
+    }
+
+    private Task<ClusterMember> SetAsync(IReadOnlyList<ClusterMember> seen, Func<IReadOnlyList<ClusterMember>, ClusterMember> change) =>
+        _editor.SetAsync(current =>
+        {
+            CheckUnchanged(seen, current);
+            return change(current);
+        });
+
+    [LoggerMessage(5301, LogLevel.Information, "{Address} becomes member {Member:x}, and copies the data")]
+    private partial void LogAdded(string address, ulong member);
+
+    [LoggerMessage(5302, LogLevel.Information, "{Address} (member {Member:x}) gets a vote")]
+    private partial void LogPromoted(string address, ulong member);
+
+    [LoggerMessage(5303, LogLevel.Information, "removing {Address} (member {Member:x}); the state of its process is {State}")]
+    private partial void LogRemoved(string address, ulong member, ProcessState state);
+
+    [LoggerMessage(5304, LogLevel.Information, "{Address} (member {Member:x}) stops without a successor, and stays a member")]
+    private partial void LogReleased(string address, ulong member);
+}
