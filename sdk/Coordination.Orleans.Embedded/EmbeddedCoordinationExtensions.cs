@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
+using Orleans.Runtime;
 
 namespace Orleans.Hosting;
 
@@ -19,7 +20,7 @@ public static class EmbeddedCoordinationExtensions
     /// </summary>
     /// <param name="builder">The silo.</param>
     /// <param name="configure">Sets the options. The default is a single process.</param>
-    /// <exception cref="Orleans.Runtime.OrleansConfigurationException">An option is missing or invalid.</exception>
+    /// <exception cref="OrleansConfigurationException">An option is missing or invalid.</exception>
     /// <example><code>
     /// silo.UseEmbeddedCoordination(store =&gt;
     /// {
@@ -41,21 +42,63 @@ public static class EmbeddedCoordinationExtensions
         builder.Services.AddHostedService(static services => services.GetRequiredService<EmbeddedNode>());
         builder.Services.TryAddSingleton(ClientOf);
         ReplicaGrains.AddTo(builder, static services => services.GetRequiredService<EmbeddedNode>().Hosting);
-        builder.Configure<SiloOptions>(silo => silo.SiloName = NodeOptionsTranslator.NameOf(options));
+        if (options.HasDataDirectory)
+        {
+            builder.Configure<SiloOptions>(silo => silo.SiloName = NodeOptionsTranslator.NameOf(options));
+        }
+
+        if (options.Address is not null || options.HasSeeds)
+        {
+            CallDrain.AddTo(builder);
+        }
 
         // A silo that joins waits for the silos of killed processes, until they have not written a sign of life for three of these periods.
         builder.Configure<ClusterMembershipOptions>(static cluster => cluster.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(5));
         builder.Services.AddProviderOptions<CoordinationClusteringOptions>(
-            string.Empty, "Clustering", static clustering => clustering.Client = ClientOf);
+            string.Empty, "Clustering",
+            static clustering => clustering.Client = static services => services.GetRequiredService<EmbeddedNode>().MembershipClient);
         builder.Services.AddSingleton(static services => new EmbeddedMembershipTable(
             CoordinationSiloBuilderExtensions.CreateMembershipTable(services),
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         builder.Services.AddSingleton<IMembershipTable>(static services => services.GetRequiredService<EmbeddedMembershipTable>());
         builder.Services.AddSingleton<EndedSilos>();
         StatePartitions.AddTo(builder.Services, options);
+        if (options.HasSeeds)
+        {
+            // The nodes notice only the ends of members.
+            builder.AddEndedSiloDetector(ClientOf);
+        }
+
         return builder
             .AddCoordinationGrainStorageAsDefault(static storage => storage.Client = ClientOf)
             .UseCoordinationReminders(static reminders => reminders.Client = ClientOf);
+    }
+
+    /// <summary>
+    /// Finds the gateways of a cluster whose silos use <see cref="UseEmbeddedCoordination"/> with seeds, also after all silos were
+    /// replaced. The client reads the membership at the ports of the members, so it needs the same trust as a silo.
+    /// </summary>
+    /// <param name="builder">The client.</param>
+    /// <param name="configure">Sets the seeds.</param>
+    /// <exception cref="OrleansConfigurationException">The seeds are missing or invalid.</exception>
+    public static IClientBuilder UseEmbeddedCoordinationClustering(this IClientBuilder builder, Action<EmbeddedClusteringOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(configure);
+        var options = new EmbeddedClusteringOptions();
+        configure(options);
+        NodeOptionsTranslator.CheckUrls(options.Seeds);
+        if (options is { Seeds.Count: 0, FindSeeds: null })
+        {
+            throw new OrleansConfigurationException($"{nameof(options.Seeds)} is empty. Set it to the seeds of the silos.");
+        }
+
+        // A rolling deploy can replace all gateways within Orleans' default of a minute. The period is also the time for which the client
+        // avoids a gateway that has announced its stop.
+        builder.Configure<GatewayOptions>(static gateways => gateways.GatewayListRefreshPeriod = 2 * CallDrain.Duration);
+        builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<GatewayStore>(services, options));
+        return builder.UseCoordinationClustering(
+            static clustering => clustering.Client = static services => services.GetRequiredService<GatewayStore>().Client);
     }
 
     private static CoordinationClient ClientOf(IServiceProvider services) => services.GetRequiredService<EmbeddedNode>().Client;

@@ -24,6 +24,36 @@ public sealed class EmbeddedCoordinationOptions
     public IList<Uri> InitialMembers { get; } = [];
 
     /// <summary>
+    /// Gets URLs at which a starting process finds the cluster, in all processes the same. With seeds instead of
+    /// <see cref="InitialMembers"/>, any number of processes can run, and the cluster chooses its members among them. Together, the seeds
+    /// must lead to the <see cref="Address"/> of at least one member. Each address of a host name is asked.
+    /// </summary>
+    /// <remarks>
+    /// A process that finds no cluster waits. It creates a cluster only if its <see cref="DataDirectory"/> contains a file named
+    /// <c>create-cluster</c>, which it then deletes.
+    /// </remarks>
+    public IList<Uri> Seeds { get; } = [];
+
+    /// <summary>Gets or sets a function that returns further <see cref="Seeds"/>. It is called whenever the process searches.</summary>
+    /// <value>The default is null.</value>
+    public Func<CancellationToken, Task<IEnumerable<Uri>>>? FindSeeds { get; set; }
+
+    /// <summary>
+    /// Gets or sets a value that indicates whether this process can become a member. A process that cannot needs <see cref="Seeds"/>, and
+    /// uses neither <see cref="DataDirectory"/> nor <see cref="Address"/>.
+    /// </summary>
+    /// <value>The default is true.</value>
+    public bool HasDataDirectory { get; set; } = true;
+
+    /// <summary>Gets or sets the number of members that a cluster with <see cref="Seeds"/> chooses: 3 or 5.</summary>
+    /// <value>The default is 3.</value>
+    public int Voters { get; set; } = 3;
+
+    /// <summary>Gets or sets the time after which a cluster with <see cref="Seeds"/> replaces a member that does not respond.</summary>
+    /// <value>The default is 15 seconds, and the minimum is 2 seconds.</value>
+    public TimeSpan ReplaceAfter { get; set; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>
     /// Gets or sets a function that changes the other options of the store, for example TLS between the processes, or URLs at which
     /// <c>coordctl</c> can connect.
     /// </summary>
@@ -36,4 +66,7 @@ public sealed class EmbeddedCoordinationOptions
     /// </summary>
     /// <value>The default is 3.</value>
     public int StatePartitions { get; set; } = 3;
+
+    /// <summary>Gets a value that indicates whether the cluster chooses its members itself.</summary>
+    internal bool HasSeeds => Seeds.Count > 0 || FindSeeds is not null;
 }

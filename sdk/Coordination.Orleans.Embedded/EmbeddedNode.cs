@@ -12,7 +12,7 @@ namespace Coordination.Orleans.Embedded;
 
 /// <summary>
 /// The node in the process of an application. It starts before the silo, which needs the membership, and stops after it. If the node cannot
-/// continue, the application stops.
+/// continue, the application stops. In a cluster with seeds, <see cref="ElasticStore"/> decides when this process runs a node.
 /// </summary>
 internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisposable
 {
@@ -25,14 +25,28 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     private readonly IServiceProvider _services;
     private readonly ILoggerFactory _loggers;
     private readonly NodeCalls _calls = new();
-    private CoordinatorNode? _node;
+    private readonly NodeCalls _membershipCalls = new();
+    private readonly ElasticStore? _elastic;
+    private readonly Lock _attachment = new();
+    private volatile CoordinatorNode? _node;
+    private IGrainFactory? _grains;
+    private EmbeddedMembershipTable? _table;
+    private int _disposals;
 
     public EmbeddedNode(EmbeddedCoordinationOptions options, IServiceProvider services, ILoggerFactory loggers)
     {
         _options = options;
         _services = services;
         _loggers = loggers;
+        if (options.HasSeeds)
+        {
+            _elastic = new ElasticStore(options, services, loggers);
+            _calls.FindFallback = _elastic.ChooseCalls;
+            _membershipCalls.FindFallback = _ => _elastic.MembershipCalls;
+        }
+
         Client = _calls.CreateClient(loggers, GetOwnAddress);
+        MembershipClient = _membershipCalls.CreateClient(loggers, GetOwnAddress);
     }
 
     /// <summary>
@@ -41,23 +55,34 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     /// </summary>
     public CoordinationClient Client { get; }
 
-    /// <summary>Gets the replicas of the node, for the grains.</summary>
-    public IPartitionHosting Hosting =>
-        (_node ?? throw new InvalidOperationException("The store of this process is not running.")).Foundation.Silo.Hosting;
+    /// <summary>Gets the client of the membership table, which never calls grains.</summary>
+    public CoordinationClient MembershipClient { get; }
+
+    /// <summary>Gets the replicas of the node, for the grains; null while this process runs no node.</summary>
+    public IPartitionHosting? Hosting => _node?.Foundation.Silo.Hosting;
 
     /// <inheritdoc/>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        _node = await CoordinatorNode.StartEmbeddedAsync(
-            node => NodeOptionsTranslator.Apply(_options, node), _loggers, cancellationToken).ConfigureAwait(false);
-        _calls.Attach(_node);
-        _ = StopOnFailureAsync(_node.Failed);
+        _table = _services.GetRequiredService<EmbeddedMembershipTable>();
+        var silos = _services.GetRequiredService<EndedSilos>();
+        if (_elastic is null)
+        {
+            var node = await CoordinatorNode.StartEmbeddedAsync(
+                node => NodeOptionsTranslator.Apply(_options, node), _loggers, cancellationToken).ConfigureAwait(false);
+            Attach(node, silos);
+            _ = StopOnFailureAsync(node.Failed);
+        }
+        else
+        {
+            await _elastic.StartAsync(node => Attach(node, silos), cancellationToken).ConfigureAwait(false);
+            _ = _elastic.Ended.ContinueWith(
+                ended => Stop(ended.Exception!.GetBaseException()), CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted,
+                TaskScheduler.Default);
+        }
 
         // A silo that joins waits until all active silos respond. Those of killed processes never do.
-        var silos = _services.GetRequiredService<EndedSilos>();
         await silos.DeclareDeadAsync(name: null, cancellationToken).ConfigureAwait(false);
-        var hosting = Hosting;
-        _node.Foundation.ObserveEndedProcesses(member => silos.Check(hosting.GetSiloName(member)));
     }
 
     /// <inheritdoc/>
@@ -66,17 +91,18 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     /// <inheritdoc/>
     public Task StartedAsync(CancellationToken cancellationToken)
     {
-        _node?.Foundation.Silo.Attach(_services.GetRequiredService<IGrainFactory>());
+        AttachSilo(_services.GetRequiredService<IGrainFactory>());
         _services.GetRequiredService<EndedSilos>().Silo = _services.GetRequiredService<IClusterMembershipService>();
         return Task.CompletedTask;
     }
 
     /// <inheritdoc/>
-    public Task StoppingAsync(CancellationToken cancellationToken)
+    /// <remarks>The silo serves until the replicas are handed over.</remarks>
+    public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        _node?.Foundation.Silo.Attach(null);
+        await (_elastic?.LeaveAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+        AttachSilo(null);
         _services.GetRequiredService<EndedSilos>().Silo = null;
-        return Task.CompletedTask;
     }
 
     /// <inheritdoc/>
@@ -92,7 +118,7 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
         limit.CancelAfter(OtherSilosWaitMax);
         try
         {
-            while (await HasStoppingSiloAsync(limit.Token).ConfigureAwait(false))
+            while (_node is not null && await HasStoppingSiloAsync(limit.Token).ConfigureAwait(false))
             {
                 await Task.Delay(PollInterval, limit.Token).ConfigureAwait(false);
             }
@@ -108,10 +134,41 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        _calls.Attach(null);
-        if (Interlocked.Exchange(ref _node, null) is { } node)
+        if (Interlocked.Exchange(ref _disposals, 1) != 0)
         {
+            return;
+        }
+
+        _table?.Disconnect();
+        if (_elastic is not null)
+        {
+            await _elastic.DisposeAsync().ConfigureAwait(false);
+        }
+        else if (_node is { } node)
+        {
+            Attach(null, silos: null);
             await node.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private void Attach(CoordinatorNode? node, EndedSilos? silos)
+    {
+        _calls.Attach(node);
+        _membershipCalls.Attach(node);
+        node?.Foundation.ObserveEndedProcesses(member => silos?.Check(node.Foundation.Silo.Hosting.GetSiloName(member)));
+        lock (_attachment)
+        {
+            _node = node;
+            node?.Foundation.Silo.Attach(_grains);
+        }
+    }
+
+    private void AttachSilo(IGrainFactory? grains)
+    {
+        lock (_attachment)
+        {
+            _grains = grains;
+            _node?.Foundation.Silo.Attach(grains);
         }
     }
 
@@ -123,9 +180,10 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
             && membership.Members.Any(static silo => silo.Item1.Status is SiloStatus.ShuttingDown or SiloStatus.Stopping);
     }
 
-    private async Task StopOnFailureAsync(Task<Exception> failed)
+    private async Task StopOnFailureAsync(Task<Exception> failed) => Stop(await failed.ConfigureAwait(false));
+
+    private void Stop(Exception failure)
     {
-        var failure = await failed.ConfigureAwait(false);
         var logger = _loggers.CreateLogger<EmbeddedNode>();
         LogFailed(logger, failure.Message);
         _services.GetRequiredService<IHostApplicationLifetime>().StopApplication();

@@ -17,6 +17,12 @@ internal static class NodeOptionsTranslator
     /// <exception cref="OrleansConfigurationException">An option is missing or invalid; the message names it.</exception>
     public static void Check(EmbeddedCoordinationOptions options)
     {
+        CheckSeeds(options);
+        if (!options.HasDataDirectory)
+        {
+            return;
+        }
+
         if (string.IsNullOrEmpty(options.DataDirectory))
         {
             throw new OrleansConfigurationException(
@@ -41,7 +47,13 @@ internal static class NodeOptionsTranslator
             return;
         }
 
-        foreach (var address in options.InitialMembers.Append(options.Address))
+        CheckUrls(options.InitialMembers.Append(options.Address));
+    }
+
+    /// <exception cref="OrleansConfigurationException">A URL cannot be that of a member.</exception>
+    public static void CheckUrls(IEnumerable<Uri> addresses)
+    {
+        foreach (var address in addresses)
         {
             if (!address.IsAbsoluteUri || address.Scheme is not ("http" or "https") || address.IsDefaultPort)
             {
@@ -78,6 +90,28 @@ internal static class NodeOptionsTranslator
         }
 
         return options.ConfigureNode?.Invoke(node) ?? node;
+    }
+
+    private static void CheckSeeds(EmbeddedCoordinationOptions options)
+    {
+        CheckUrls(options.Seeds);
+        var problem = options switch
+        {
+            { HasSeeds: false, HasDataDirectory: false } =>
+                $"A process without a data directory needs {nameof(options.Seeds)}. Set them to the addresses of the other processes.",
+            { HasSeeds: false } => null,
+            { InitialMembers.Count: > 0 } =>
+                $"{nameof(options.Seeds)} and {nameof(options.InitialMembers)} are both set. Remove {nameof(options.InitialMembers)}.",
+            { HasDataDirectory: true, Address: null } =>
+                $"{nameof(options.Seeds)} are set, but not {nameof(options.Address)}. Set it to the one of this process.",
+            { Voters: not (3 or 5) } => $"{nameof(options.Voters)} is {options.Voters}. Set it to 3 or 5.",
+            { ReplaceAfter.TotalSeconds: < 2 } => $"{nameof(options.ReplaceAfter)} is too short. Set it to at least 2 seconds.",
+            _ => null,
+        };
+        if (problem is not null)
+        {
+            throw new OrleansConfigurationException(problem);
+        }
     }
 
     private static string SocketOf(EmbeddedCoordinationOptions options) =>

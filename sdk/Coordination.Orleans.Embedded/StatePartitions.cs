@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans;
 using Orleans.Providers;
@@ -25,8 +26,9 @@ internal static class StatePartitions
             {
                 var storage = host.GetRequiredService<IOptionsMonitor<CoordinationGrainStorageOptions>>()
                     .Get(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
-                return ActivatorUtilities.CreateInstance<StateSpreader>(
-                    host, ProviderStore.OfService(host, storage, ProviderStore.States), count);
+                return new StateSpreader(
+                    ProviderStore.OfService(host, storage, ProviderStore.States), count, options.Voters,
+                    host.GetRequiredService<ILocalSiloDetails>(), host.GetRequiredService<ILogger<StateSpreader>>());
             });
         }
     }

@@ -9,10 +9,10 @@ using Orleans.Hosting;
 using StackExchange.Redis;
 
 // A silo on the loopback interface. It uses the store at --store, or a Redis at --redis, or else is a member of a store in the processes at
-// --members.
+// --members. With --seeds, the processes choose the members, and one without --address has no data.
 var builder = Host.CreateApplicationBuilder(args);
 var settings = builder.Configuration;
-builder.Logging.SetMinimumLevel(LogLevel.Warning);
+builder.Logging.SetMinimumLevel(LogLevel.Warning).AddFilter("Coordination.Server.Elastic", LogLevel.Information);
 builder.UseOrleans(silo =>
 {
     silo.ConfigureEndpoints(IPAddress.Loopback, Number("silo"), Number("gateway"));
@@ -28,11 +28,22 @@ builder.UseOrleans(silo =>
         silo.UseRedisClustering(clustering => clustering.ConfigurationOptions = ConfigurationOptions.Parse(redis));
         silo.AddRedisGrainStorageAsDefault(storage => storage.ConfigurationOptions = ConfigurationOptions.Parse(redis));
     }
+    else if (settings["seeds"] is { } seeds)
+    {
+        silo.UseEmbeddedCoordination(embedded =>
+        {
+            embedded.Address = settings["address"] is { } address ? new Uri(address) : null;
+            embedded.HasDataDirectory = embedded.Address is not null;
+            embedded.FindSeeds = _ => Task.FromResult(seeds.Split(',').Select(static seed => new Uri(seed)));
+            embedded.ReplaceAfter = settings.GetValue("replace-after", embedded.ReplaceAfter);
+        });
+    }
     else
     {
         silo.UseEmbeddedCoordination(embedded =>
         {
             embedded.Address = new Uri(settings["address"]!);
+            embedded.StatePartitions = settings.GetValue("partitions", embedded.StatePartitions);
             foreach (var member in settings["members"]!.Split(','))
             {
                 embedded.InitialMembers.Add(new Uri(member));

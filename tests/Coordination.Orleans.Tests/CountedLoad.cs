@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Coordination.Orleans.SiloHost;
 
 namespace Coordination.Orleans.Tests;
@@ -17,6 +18,12 @@ internal sealed class CountedLoad
         _counter = counter;
         _running = Task.Run(RunAsync);
     }
+
+    /// <summary>Gets the number of increments that have succeeded.</summary>
+    public int Successes => Volatile.Read(ref _successes);
+
+    /// <summary>Gets the exceptions of the increments that have failed.</summary>
+    public ConcurrentQueue<Exception> Failures { get; } = [];
 
     /// <summary>Waits until more increments have succeeded that began after this call.</summary>
     public Task MakeProgressAsync()
@@ -50,9 +57,10 @@ internal sealed class CountedLoad
                 _acknowledged = await _counter.Increment();
                 Interlocked.Increment(ref _successes);
             }
-            catch (Exception)
+            catch (Exception failure)
             {
                 // The silo was killed.
+                Failures.Enqueue(failure);
                 await timer.WaitForNextTickAsync();
             }
         }

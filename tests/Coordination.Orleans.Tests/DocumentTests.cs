@@ -51,6 +51,42 @@ public sealed partial class DocumentTests(Stores stores)
     }
 
     [Fact]
+    public void Silo_finds_its_cluster_at_seeds()
+    {
+        var ownAddress = "10.0.0.1";
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+
+        // sample
+        builder.UseOrleans(silo => silo.UseEmbeddedCoordination(store =>
+        {
+            store.DataDirectory = "/var/lib/shop";
+            store.Address = new Uri($"http://{ownAddress}:2380");
+            store.Seeds.Add(new Uri("http://silos.shop.internal:2380"));
+        }));
+
+        // end
+        using var host = builder.Build();
+        Assert.NotNull(host.Services.GetService<CoordinationClient>());
+    }
+
+    [Fact]
+    public void Client_finds_gateways_at_seeds()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+
+        // sample
+        builder.UseOrleansClient(client =>
+        {
+            client.UseEmbeddedCoordinationClustering(store => store.Seeds.Add(new Uri("http://silos.shop.internal:2380")));
+            client.AddCoordinationClient();
+        });
+
+        // end
+        using var host = builder.Build();
+        Assert.NotNull(host.Services.GetService<IGatewayListProvider>());
+    }
+
+    [Fact]
     public void Silo_stores_its_data_itself()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -76,7 +112,7 @@ public sealed partial class DocumentTests(Stores stores)
         var document = RepositoryFile.Read("docs/orleans.md");
         var samples = Sample().Matches(RepositoryFile.Read("tests/Coordination.Orleans.Tests/DocumentTests.cs"));
 
-        Assert.Equal(3, samples.Count);
+        Assert.Equal(5, samples.Count);
         Assert.All(samples, sample =>
         {
             var lines = sample.Groups[1].Value.Split('\n').Select(static line => line.Length > 8 ? line[8..] : string.Empty);

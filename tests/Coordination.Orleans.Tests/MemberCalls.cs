@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Coordination.Orleans.Tests;
 
-/// <summary>Replaces members of a store in an application, over the unix socket of a process.</summary>
+/// <summary>Lists and replaces members of a store in an application, over the unix socket of a process.</summary>
 internal sealed class MemberCalls(string socket) : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler
@@ -17,6 +17,12 @@ internal sealed class MemberCalls(string socket) : IDisposable
             return new NetworkStream(connection, ownsSocket: true);
         },
     });
+
+    /// <summary>Returns the ids of the members that vote, by their addresses.</summary>
+    public async Task<Dictionary<string, string>> ListVotersAsync() =>
+        (await CallAsync("list", new { linearizable = true })).GetProperty("members").EnumerateArray()
+        .Where(static member => !member.TryGetProperty("isLearner", out _))
+        .ToDictionary(static member => member.GetProperty("peerURLs")[0].GetString()!, static member => $"{member.GetProperty("ID")}");
 
     /// <summary>Removes the member with one address, and adds a member with another.</summary>
     public async Task ReplaceAsync(string lost, string added)

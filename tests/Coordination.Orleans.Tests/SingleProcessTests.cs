@@ -37,6 +37,16 @@ public sealed class SingleProcessTests
     }
 
     [Fact]
+    public async Task An_application_whose_start_fails_after_the_silo_has_joined_ends()
+    {
+        var folder = Directory.CreateTempSubdirectory("single-");
+        var host = Build(folder, static silo => silo.AddStartupTask(static (_, _) => throw new InvalidDataException(), int.MaxValue));
+
+        await Assert.ThrowsAsync<InvalidDataException>(() => host.RunAsync(Stores.Token).WaitAsync(TimeSpan.FromMinutes(2), Stores.Token));
+        folder.Delete(recursive: true);
+    }
+
+    [Fact]
     public async Task The_silo_and_an_orleans_client_reach_the_store_through_its_grains()
     {
         var folder = Directory.CreateTempSubdirectory("single-");
@@ -72,6 +82,33 @@ public sealed class SingleProcessTests
         {
             store.Address = address is null ? null : new Uri(address);
             store.InitialMembers.Add(new Uri(member));
+        })));
+
+        Assert.Contains(reason, error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("seeds and members", "are both set")]
+    [InlineData("no address", "but not Address")]
+    [InlineData("no seeds and no directory", "needs Seeds")]
+    [InlineData("four voters", "3 or 5")]
+    [InlineData("no patience", "at least 2 seconds")]
+    public void Contradicting_seeds_are_refused(string mistake, string reason)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        var address = new Uri("http://127.0.0.1:2380");
+
+        var error = Assert.Throws<OrleansConfigurationException>(() => builder.UseOrleans(silo => silo.UseEmbeddedCoordination(store =>
+        {
+            store.Address = mistake == "no address" ? null : address;
+            store.HasDataDirectory = mistake != "no seeds and no directory";
+            store.FindSeeds = store.HasDataDirectory ? _ => Task.FromResult<IEnumerable<Uri>>([address]) : null;
+            store.Voters = mistake == "four voters" ? 4 : 3;
+            store.ReplaceAfter = mistake == "no patience" ? TimeSpan.Zero : store.ReplaceAfter;
+            if (mistake == "seeds and members")
+            {
+                store.InitialMembers.Add(address);
+            }
         })));
 
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);

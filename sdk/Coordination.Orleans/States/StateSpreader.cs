@@ -11,14 +11,16 @@ namespace Coordination.Orleans;
 /// <list type="number">
 /// <item>The silo announces, in a key with a lease, that it knows shards. Its name is that of its member of the store.</item>
 /// <item>When all members have done so, no process of an earlier release is left. Then the number of shards is recorded.</item>
-/// <item>When the store has three voters, the partitions are created. They take over the keys that the shards already have.</item>
+/// <item>When the store has its voters, the partitions are created. They take over the keys that the shards already have.</item>
 /// </list>
 /// </summary>
 /// <param name="store">The states.</param>
 /// <param name="shards">The number of shards, unless the store has recorded another one.</param>
+/// <param name="votersMin">The number of voters that the partitions wait for. They keep their number of replicas.</param>
 /// <param name="self">The silo.</param>
 /// <param name="logger">The logger.</param>
-internal sealed partial class StateSpreader(ProviderStore store, int shards, ILocalSiloDetails self, ILogger<StateSpreader> logger)
+internal sealed partial class StateSpreader(
+    ProviderStore store, int shards, int votersMin, ILocalSiloDetails self, ILogger<StateSpreader> logger)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private const int ReplicasMin = 3;
@@ -166,9 +168,9 @@ internal sealed partial class StateSpreader(ProviderStore store, int shards, ILo
     {
         var members = await store.Client.ListMembersAsync(stopping).ConfigureAwait(false);
         var voters = members.Count(static member => !member.IsLearner);
-        if (voters < ReplicasMin)
+        if (voters < votersMin)
         {
-            return $"the store has fewer than {ReplicasMin} voters";
+            return $"the store has fewer than {votersMin} voters";
         }
 
         var replicas = voters < ReplicasMax ? ReplicasMin : ReplicasMax;

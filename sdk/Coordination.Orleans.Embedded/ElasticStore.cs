@@ -1,0 +1,126 @@
+using System.Diagnostics.Metrics;
+using Coordination.Server;
+using Coordination.Server.Elastic;
+using Coordination.Server.Hosting;
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Orleans.Runtime;
+
+namespace Coordination.Orleans.Embedded;
+
+/// <summary>
+/// The part of a process in a cluster with seeds, where nodes come and go while the silos run. It finds the cluster, and chooses the way of
+/// calls while this process has no node. <see cref="EmbeddedNode"/> starts and stops it; any thread can make calls.
+/// </summary>
+internal sealed partial class ElasticStore : IAsyncDisposable
+{
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
+
+    private readonly EmbeddedCoordinationOptions _options;
+    private readonly IServiceProvider _services;
+    private readonly ILoggerFactory _loggers;
+    private readonly ILogger _logger;
+    private readonly NodeOptions _node;
+    private readonly ElasticOptions _elastic;
+    private readonly RemoteCluster _cluster;
+    private readonly Lazy<CallInvoker> _grains;
+    private readonly Lazy<ISiloStatusOracle> _silo;
+    private ElasticMember? _member;
+
+    public ElasticStore(EmbeddedCoordinationOptions options, IServiceProvider services, ILoggerFactory loggers)
+    {
+        (_options, _services, _loggers) = (options, services, loggers);
+        _logger = loggers.CreateLogger<ElasticStore>();
+        _node = NodeOptionsTranslator.Apply(options, EmbeddedOptions.In(string.Empty));
+        _elastic = new ElasticOptions(SeedList.Of(options.Seeds, options.FindSeeds), options.Voters, options.ReplaceAfter);
+        _cluster = new RemoteCluster(_elastic.FindSeeds, _node.PeerTls, loggers, services.GetRequiredService<IMeterFactory>());
+        _grains = new(() => GrainClient.CreateCalls(services));
+        _silo = new(services.GetRequiredService<ISiloStatusOracle>);
+    }
+
+    /// <summary>Gets the way of the membership, which a silo needs before it can call grains.</summary>
+    public CallInvoker MembershipCalls => _cluster.Calls;
+
+    /// <summary>Gets a task that fails if the node of this process cannot continue.</summary>
+    public Task Ended => _member?.Ended ?? Task.CompletedTask;
+
+    /// <summary>Returns the grains of the store. A silo that starts or stops cannot rely on them, and uses the members' ports.</summary>
+    public CallInvoker ChooseCalls(IMethod method) =>
+        _silo.Value.CurrentStatus != SiloStatus.Active && RemoteCluster.Carries(method) ? _cluster.Calls : _grains.Value;
+
+    /// <summary>Waits until the store responds, in this process or in others.</summary>
+    /// <param name="attach">Receives each node of this process after its start, and null before its stop.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task StartAsync(Action<CoordinatorNode?> attach, CancellationToken cancellationToken)
+    {
+        _member = _options.HasDataDirectory ? new ElasticMember(_elastic, _node, _cluster, attach, _loggers) : null;
+        var started = WaitForStoreAsync(cancellationToken);
+        while (await Task.WhenAny(started, Task.Delay(WarningInterval, CancellationToken.None)).ConfigureAwait(false) != started)
+        {
+            if (_cluster.Members.ClusterId == 0)
+            {
+                LogNoCluster(_cluster.Members.Problem, MemberFolder.PermitName);
+            }
+            else
+            {
+                LogNoMajority(string.Join(", ", _cluster.Members.Known));
+            }
+        }
+
+        await started.ConfigureAwait(false);
+    }
+
+    /// <summary>Waits until the cluster does not need this process. A third of the host's time to stop remains for the silo.</summary>
+    public async Task LeaveAsync(CancellationToken cancellationToken)
+    {
+        var timeout = _services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout > TimeSpan.Zero ? timeout * 2 / 3 : timeout);
+        try
+        {
+            await (_member?.LeaveAsync(limit.Token) ?? Task.CompletedTask).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            LogNotHandedOver();
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        if (_member is not null)
+        {
+            await _member.DisposeAsync().ConfigureAwait(false);
+        }
+
+        await _cluster.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task WaitForStoreAsync(CancellationToken cancellationToken)
+    {
+        if (_member is { } member)
+        {
+            await Task.WhenAny(member.Ready, member.Ended).Unwrap().WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        await _cluster.WaitForMajorityAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    [LoggerMessage(
+        EventId = 54, Level = LogLevel.Warning,
+        Message = "waiting for a cluster at the seeds: {Problem}. If there is none yet, create the empty file '{Permit}' in the data "
+            + "directory of one process")]
+    private partial void LogNoCluster(string problem, string permit);
+
+    [LoggerMessage(EventId = 55, Level = LogLevel.Warning, Message = "waiting for a majority of the members of the store: {Members}")]
+    private partial void LogNoMajority(string members);
+
+    [LoggerMessage(
+        EventId = 56, Level = LogLevel.Warning,
+        Message = "stopping before another process has taken over the data; a longer HostOptions.ShutdownTimeout gives it more time")]
+    private partial void LogNotHandedOver();
+}

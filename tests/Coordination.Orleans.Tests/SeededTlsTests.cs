@@ -1,0 +1,59 @@
+using System.Net;
+using Coordination.Recipes;
+using Coordination.Server;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans.Hosting;
+using Orleans.Messaging;
+
+namespace Coordination.Orleans.Tests;
+
+/// <summary>Seeds with TLS and client certificates, in the process of the test.</summary>
+public sealed class SeededTlsTests
+{
+    [Fact]
+    public async Task Only_a_client_with_a_certificate_finds_the_gateways()
+    {
+        using var authority = new TestCertificateAuthority();
+        var certificate = authority.IssueServer();
+        var tls = new TlsOptions
+        {
+            CertificateFile = certificate.CertificateFile,
+            KeyFile = certificate.KeyFile,
+            AuthorityFile = authority.CertificateFile,
+            RequireClientCertificate = true,
+        };
+        var folder = Directory.CreateTempSubdirectory("seeded-");
+        await File.WriteAllTextAsync(Path.Combine(folder.FullName, "create-cluster"), string.Empty, Stores.Token);
+        var (ports, seed) = (LoopbackPorts.Find(), new Uri($"https://127.0.0.1:{ReservedPorts.Next()}"));
+        using var silo = Host.CreateEmptyApplicationBuilder(null).UseOrleans(builder => builder
+            .ConfigureEndpoints(IPAddress.Loopback, ports.Peer, ports.Client)
+            .UseEmbeddedCoordination(store =>
+            {
+                (store.DataDirectory, store.Address) = (folder.FullName, seed);
+                store.Seeds.Add(seed);
+                store.ConfigureNode = node => node with { PeerTls = tls };
+            })).Build();
+        await silo.StartAsync(Stores.Token);
+
+        using var trusted = BuildClient(seed, tls);
+        await trusted.StartAsync(Stores.Token);
+        var mutex = new DistributedMutex(trusted.Services.GetRequiredService<CoordinationClient>().Root, "lock");
+        await (await mutex.AcquireAsync(Stores.Token)).DisposeAsync();
+        await trusted.StopAsync(Stores.Token);
+
+        using var stranger = BuildClient(seed, new TlsOptions { AuthorityFile = authority.CertificateFile });
+        await Assert.ThrowsAsync<UnavailableException>(
+            () => stranger.Services.GetRequiredService<IGatewayListProvider>().GetGatewaysAsync(Stores.Token));
+
+        await silo.StopAsync(Stores.Token);
+        folder.Delete(recursive: true);
+    }
+
+    private static IHost BuildClient(Uri seed, TlsOptions tls) => Host.CreateEmptyApplicationBuilder(null)
+        .UseOrleansClient(client => client.AddCoordinationClient().UseEmbeddedCoordinationClustering(store =>
+        {
+            store.Seeds.Add(seed);
+            store.Tls = tls;
+        })).Build();
+}
