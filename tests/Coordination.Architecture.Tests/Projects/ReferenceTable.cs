@@ -371,7 +371,9 @@ internal static class ReferenceTable
         ["Shop.Shipping"] = new("examples", ForAspire, []),
 
         // Silos that store their data themselves.
-        ["OrleansCluster"] = new("examples", ["Coordination.Orleans.Embedded"], ["Microsoft.Orleans."]),
+        ["OrleansCluster"] = new(
+            "examples", ["Coordination.Client", "Coordination.Orleans", "Coordination.Orleans.Embedded", "Coordination.Recipes"],
+            ["Microsoft.Orleans."]),
 
         // Starts the examples as programs. It references them so that they are built first, but does not use their code.
         ["Coordination.Examples.Tests"] = new(
