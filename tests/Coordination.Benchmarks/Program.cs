@@ -34,6 +34,7 @@ return args switch
     ["proxies", .. var rest] => await ProxiesCommand.RunAsync(rest),
     [PlainYarp.Role, var services, .. var settings] => await PlainYarp.RunAsync(services, settings),
     ["silos", .. var rest] => await SilosCommand.RunAsync(rest),
+    ["grains", var coordinator] => await GrainLocksCommand.RunAsync(coordinator),
     ["web", .. var rest] => await WebCommand.RunAsync(rest),
     ["site", var coordinator] => await SiteCommand.RunAsync(coordinator),
     ["shop"] => await ShopCommand.RunAsync(),
@@ -52,7 +53,7 @@ static int Usage()
         + "raft | wal [directory] | state [directory] | authority | load [options] | load --help | light COORDINATOR [seconds] | "
         + "history COORDINATOR [seconds] | outage COORDINATOR [options] | copies COORDINATOR [megabytes [copy]] | "
         + "backup COORDINATOR COORDCTL MEGABYTES | "
-        + "partitions COORDINATOR | recipes COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
+        + "partitions COORDINATOR | recipes COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | grains COORDINATOR | "
         + "web COORDINATOR | shop | site COORDINATOR | discovery COORDINATOR | console COORDINATOR | allocations PID SECONDS");
     return 2;
 }

@@ -5,7 +5,7 @@ namespace Coordination.Benchmarks.Silos;
 /// <summary>A store of an Orleans cluster, as a server or in the silos.</summary>
 /// <param name="Name">The name in the table.</param>
 /// <param name="Start">Starts the server in a folder; null if the silos are the store.</param>
-/// <param name="Argument">Returns the argument of silos that use the server.</param>
+/// <param name="Argument">Returns the argument of the silos, given the ports of the server.</param>
 internal sealed record SiloStore(
     string Name, Func<LoopbackPorts, DirectoryInfo, ServerProcess>? Start, Func<LoopbackPorts, string> Argument)
 {
@@ -18,7 +18,8 @@ internal sealed record SiloStore(
         Redis("Redis, synced", redis, "--save", "", "--appendonly", "yes", "--appendfsync", "always"),
         new("coordinator", (ports, folder) => ServerProcess.Start(new ServerCommand(coordinator), ports, folder, []),
             static ports => $"--store={ports.ClientUrl}"),
-        new("embedded", null, static _ => string.Empty),
+        new("embedded", null, static _ => "--partitions=3"),
+        new("embedded, no partitions", null, static _ => "--partitions=0"),
     ];
 
     private static SiloStore Redis(string name, string program, params string[] settings) => new(

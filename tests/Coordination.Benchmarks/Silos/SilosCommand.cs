@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Coordination.Benchmarks.Load.Reporting;
 using Coordination.Processes;
 
@@ -15,10 +16,11 @@ internal static class SilosCommand
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
     {
         var seconds = SecondsDefault;
-        if (arguments.Count is 0 or > 2
+        if (arguments.Count is 0 or > 3
             || (arguments.Count > 1 && (!int.TryParse(arguments[1], CultureInfo.InvariantCulture, out seconds) || seconds < 1)))
         {
-            await Console.Error.WriteLineAsync("usage: silos COORDINATOR [SECONDS]   (the published program; 8 seconds unless given)");
+            await Console.Error.WriteLineAsync(
+                "usage: silos COORDINATOR [SECONDS [STORES]]   (the published program; 8 seconds unless given; a regular expression)");
             return 2;
         }
 
@@ -26,7 +28,8 @@ internal static class SilosCommand
         {
             var redis = await DebianPackage.Require("redis-server", command: "redis-server", cancellation);
             List<(string Name, SiloFigures Figures)> measured = [];
-            foreach (var store in SiloStore.All(redis, Path.GetFullPath(arguments[0])))
+            var names = new Regex(arguments.ElementAtOrDefault(2) ?? string.Empty);
+            foreach (var store in SiloStore.All(redis, Path.GetFullPath(arguments[0])).Where(store => names.IsMatch(store.Name)))
             {
                 await Console.Error.WriteLineAsync($"measuring {store.Name}");
                 await using var cluster = await SiloCluster.StartAsync(store, cancellation);
@@ -47,6 +50,9 @@ internal static class SilosCommand
         WriteRow("the same, 99th percentile", static figures => Milliseconds(figures.Slowest));
         WriteRow("call that writes nothing, median", static figures => Milliseconds(figures.Read));
         WriteRow("writes per second, 32 callers", static figures => figures.PerSecond.ToString("N0", CultureInfo.InvariantCulture));
+        WriteRow(
+            "failed calls in a rolling restart",
+            static figures => FormattableString.Invariant($"{figures.Restart.Failed:N0} of {figures.Restart.Calls:N0}"));
         WriteRow(
             "all grains respond after a silo is killed",
             static figures => FormattableString.Invariant($"{figures.Recovered.TotalSeconds:0.0} s"));
