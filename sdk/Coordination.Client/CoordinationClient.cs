@@ -5,8 +5,8 @@ namespace Coordination.Client;
 
 /// <summary>
 /// A client for one cluster of coordinators, or of etcd 3.4 and later. Create one instance per process and reuse it. All members are
-/// thread-safe. Connections are opened on first use. Disposing the client ends its watches and lease sessions, but revokes no lease: the
-/// keys of a session expire after its time to live, unless the session is disposed first.
+/// thread-safe. Connections are opened on first use. Disposing the client ends its watches and lease sessions, but deletes no keys: those
+/// of a session expire after its time to live, unless the session is disposed first.
 /// </summary>
 /// <example><code>
 /// await using var client = new CoordinationClient("http://127.0.0.1:2379");

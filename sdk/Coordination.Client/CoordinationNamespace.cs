@@ -18,7 +18,7 @@ public sealed class CoordinationNamespace
         _connections = connections;
         var keyPrefix = new KeyPrefix(prefix);
         KeyValues = new KeyValueClient(connections.UnaryCaller, keyPrefix);
-        Leases = new LeaseClient(connections.UnaryCaller, connections.Keeper, keyPrefix, scope);
+        Leases = new LeaseClient(connections.UnaryCaller, connections.Keeper, connections.Spares, keyPrefix, scope);
         Watches = new WatchClient(connections, keyPrefix, scope);
     }
 

@@ -37,7 +37,7 @@ public sealed class CoordinationSynchronizationHandle : IDistributedSynchronizat
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
-        // The release ends the lease, which cancels the token of the handle, too.
+        // The release cancels the token of the handle, too.
         _loss.Unregister();
         return _handle.DisposeAsync();
     }

@@ -44,7 +44,7 @@ public sealed class DistributedMutex
     /// <exception cref="RequestRefusedException">
     /// The server rejected the lease or the keys, because the store is full or the user has no permission.
     /// </exception>
-    /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
+    /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) => _lock.AcquireAsync(default, cancellationToken);
 
     /// <summary>Acquires the lock if it becomes available in time.</summary>
@@ -60,8 +60,8 @@ public sealed class DistributedMutex
         _lock.TryAcquireAsync(timeout, cancellationToken);
 
     /// <summary>
-    /// Waits for the lock and acquires it with an existing session. That saves a request for each lock, but all locks of the session are
-    /// lost together. Disposing the handle releases the lock and keeps the session.
+    /// Waits for the lock and acquires it with an existing session. That saves renewals if many locks are held, but all locks of the
+    /// session are lost together. Disposing the handle releases the lock and keeps the session.
     /// </summary>
     /// <param name="session">The session. It can hold each lock only once.</param>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue, as soon as a server responds.</param>

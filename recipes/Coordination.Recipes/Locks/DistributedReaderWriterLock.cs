@@ -29,13 +29,13 @@ public sealed class DistributedReaderWriterLock
 
     /// <summary>Acquires the lock for reading, after all earlier writers.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
+    /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireReadAsync(CancellationToken cancellationToken = default) =>
         _readers.AcquireAsync(default, cancellationToken);
 
     /// <summary>Acquires the lock for writing, after all earlier readers and writers.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
+    /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireWriteAsync(CancellationToken cancellationToken = default) =>
         _writers.AcquireAsync(default, cancellationToken);
 

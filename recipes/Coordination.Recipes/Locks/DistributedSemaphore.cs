@@ -27,7 +27,7 @@ public sealed class DistributedSemaphore
 
     /// <summary>Waits in the queue until a permit is acquired.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
+    /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) => _lock.AcquireAsync(default, cancellationToken);
 
     /// <summary>Acquires a permit if one becomes available in time.</summary>

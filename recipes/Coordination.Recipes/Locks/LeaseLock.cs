@@ -29,15 +29,18 @@ internal sealed class LeaseLock(
     private readonly HolderDescriptions _descriptions = new(store, holders, options.TimeProvider);
 
     /// <summary>
-    /// Acquires the lock with a new session, which ends with the handle. Starts over if the session is lost during the wait.
+    /// Acquires the lock with a session that ends with the handle. Starts over if the session is lost during the wait.
     /// </summary>
     /// <param name="value">The value of the key; null for a description of this process.</param>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     public async Task<LockHandle> AcquireAsync(Value? value, CancellationToken cancellationToken)
     {
-        while (true)
+        for (var isRestart = false; ; isRestart = true)
         {
-            if (await AttemptAsync(value, wait: null, cancellationToken).ConfigureAwait(false) is { Handle: { } handle })
+            var attempt = holders.IsEmpty
+                ? AttemptWithSpareLeaseAsync(wait: null, isRestart, cancellationToken)
+                : AttemptAsync(value, wait: null, cancellationToken);
+            if (await attempt.ConfigureAwait(false) is { Handle: { } handle })
             {
                 return handle;
             }
@@ -57,13 +60,16 @@ internal sealed class LeaseLock(
         }
 
         using var wait = new Deadline(timeout, options.TimeProvider);
+        var isRestart = false;
         for (var lateRestarts = 0; lateRestarts <= LateRestartsMax; lateRestarts += wait.HasPassed ? 1 : 0)
         {
-            var attempt = await AttemptAsync(default, wait, cancellationToken).ConfigureAwait(false);
+            var attempt = await AttemptWithSpareLeaseAsync(wait, isRestart, cancellationToken).ConfigureAwait(false);
             if (!attempt.IsLost)
             {
                 return attempt.Handle;
             }
+
+            isRestart = true;
         }
 
         throw new LockLostException("The lease was lost several times while the lock was being acquired; the lock is not held.");
@@ -135,7 +141,45 @@ internal sealed class LeaseLock(
         }
     }
 
-    /// <summary>Tries to acquire the lock with a new session.</summary>
+    /// <summary>Tries to acquire a lock with a lease that the client can use again afterwards.</summary>
+    /// <param name="wait">Limits the wait for other holders; null for no limit.</param>
+    /// <param name="isRestart">Whether the last attempt has lost its lease. The other spare leases may be lost, too.</param>
+    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
+    private async Task<LockAttempt> AttemptWithSpareLeaseAsync(Deadline? wait, bool isRestart, CancellationToken cancellationToken)
+    {
+        var session = await store.Leases.BorrowSessionAsync(options.TimeToLive, isRestart, cancellationToken).ConfigureAwait(false);
+        var entry = new QueueEntry(store, queue, session);
+        LockHandle? handle = null;
+        var joined = options.TimeProvider.GetUtcNow();
+        try
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, session.LostToken);
+            var canWait = wait is not { HasPassed: true };
+            if (await entry.TryEnterAsync(KeyOf(session.Id), HolderDocument.Describe(joined), canWait, limit.Token).ConfigureAwait(false)
+                    is var (waiter, status)
+                && await IsAvailableAsync(waiter, status, wait, limit.Token).ConfigureAwait(false))
+            {
+                handle = await HoldAsync(session, waiter, joined, () => ReleaseWithSessionAsync(session, waiter, entry), limit.Token)
+                    .ConfigureAwait(false);
+            }
+
+            return new LockAttempt(handle, IsLost: false);
+        }
+        catch (Exception failure) when (IsLoss(failure, session, cancellationToken))
+        {
+            await session.DisposeAsync().ConfigureAwait(false);
+            return new LockAttempt(null, IsLost: true);
+        }
+        finally
+        {
+            if (handle is null)
+            {
+                await entry.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Tries to win an election with a new session.</summary>
     /// <param name="value">The value of the key; null for a description of this process.</param>
     /// <param name="wait">Limits the wait for other holders; null for no limit, also while no server responds.</param>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
@@ -299,14 +343,14 @@ internal sealed class LeaseLock(
         }
     }
 
-    private async ValueTask ReleaseWithSessionAsync(LeaseSession session, OwnedKey holder)
+    private async ValueTask ReleaseWithSessionAsync(LeaseSession session, OwnedKey holder, QueueEntry? entry = null)
     {
         if (delay is { IsEnabled: true })
         {
             await ReleaseAsync(session, holder).ConfigureAwait(false);
         }
 
-        await session.DisposeAsync().ConfigureAwait(false);
+        await (entry?.DisposeAsync() ?? session.DisposeAsync()).ConfigureAwait(false);
     }
 
     /// <summary>

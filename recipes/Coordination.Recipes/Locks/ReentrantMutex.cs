@@ -20,7 +20,7 @@ public sealed class ReentrantMutex(DistributedMutex mutex)
     /// <paramref name="cancellationToken"/>.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait and the work.</param>
-    /// <exception cref="UnavailableException">No server granted a lease in time. The work was not started.</exception>
+    /// <exception cref="UnavailableException">No server responded in time. The work was not started.</exception>
     public async Task RunAsync(Func<LockHandle, CancellationToken, Task> work, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(work);

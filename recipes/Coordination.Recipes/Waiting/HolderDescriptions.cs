@@ -30,7 +30,8 @@ internal sealed class HolderDescriptions(CoordinationNamespace store, Key prefix
         var acquired = time.GetUtcNow();
         return IgnoreFailureAsync(async () =>
         {
-            await Task.Delay(HeldMin, time, session.LostToken).ConfigureAwait(false);
+            // Most holders end this wait, and an exception would cost more than the rest of their release.
+            await Task.Delay(HeldMin, time, session.LostToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!handle.IsLost)
             {
                 await store.KeyValues.When(holder.ExistsCondition)

@@ -68,6 +68,44 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         return (waiter, existing, status);
     }
 
+    /// <summary>Adds a waiter whose lease has no other key. Throws the client's exception when no server responds in time.</summary>
+    /// <param name="key">The waiter's key.</param>
+    /// <param name="value">The value of the key.</param>
+    /// <param name="lease">The lease of the key.</param>
+    /// <param name="canWait">False to write nothing, and return null, if the waiter would not be at the head.</param>
+    /// <param name="onRetry">Called when an attempt had no response. It can still create the key, until the lease is revoked.</param>
+    /// <param name="cancellationToken">Cancels the wait for a response. The key may still be created.</param>
+    public async Task<(OwnedKey Waiter, WaiterStatus Status)?> TryEnterAsync(
+        Key key, Value value, LeaseId lease, bool canWait, Action onRetry, CancellationToken cancellationToken)
+    {
+        var last = Operation.GetRange(
+            ahead, new RangeOptions { Read = WithoutValues, SortBy = SortBy.CreateRevision, Descending = true, Limit = permits + 1 });
+        var put = Operation.Put(key, value, new PutOptions { Lease = lease });
+        var own = Operation.Get(key, WithoutValues);
+        var entry = canWait
+            ? store.KeyValues.When(Condition.Missing(key)).Else(own)
+            : store.KeyValues.When(Condition.Missing(key), Condition.NoLeaseIn(ahead)).Else(own, last);
+        entry = delayMarker.IsEmpty ? entry.Then(put, last) : entry.Then(put, last, Operation.Get(delayMarker));
+        var entered = await entry.CommitRepeatablyAsync(onRetry, cancellationToken).ConfigureAwait(false);
+        if (entered.Succeeded)
+        {
+            var before = ((RangeResult)entered.Results[1]).KeyValues.Where(other => other.Key != key).ToList();
+            var isKnown = before.TrueForAll(IsWaiter);
+            var status = new WaiterStatus(isKnown && before.Count < permits, FindDelayMarker(entered), entered.Revision, !isKnown);
+            return (new OwnedKey(key, entered.Revision), status);
+        }
+
+        if (((GetResult)entered.Results[0]).KeyValue is { } existing)
+        {
+            return (new OwnedKey(key, existing.CreateRevision), new WaiterStatus(false, null, entered.Revision, IsUnknown: true));
+        }
+
+        // The keys with leases may be too few to use up the permits, or no waiters.
+        return ((RangeResult)entered.Results[1]).KeyValues.Count(IsWaiter) >= permits
+            ? null
+            : await TryEnterAsync(key, value, lease, canWait: true, onRetry, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Reads the current status of a waiter.</summary>
     /// <param name="waiter">The waiter.</param>
     /// <param name="cancellationToken">Cancels the request.</param>

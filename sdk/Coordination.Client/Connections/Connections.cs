@@ -12,6 +12,7 @@ internal sealed class Connections : IAsyncDisposable
         Leaders = options.PreferLeader ? new LeaderTracker(Endpoints, Authenticator, options, Telemetry) : null;
         UnaryCaller = new UnaryCaller(Endpoints, Authenticator, Leaders, options, Telemetry);
         Keeper = new LeaseKeeper(Endpoints, Authenticator, options, Telemetry);
+        Spares = new SpareLeases(Keeper.Time);
     }
 
     public CoordinationClientOptions Options { get; }
@@ -29,8 +30,11 @@ internal sealed class Connections : IAsyncDisposable
 
     public LeaseKeeper Keeper { get; }
 
+    public SpareLeases Spares { get; }
+
     public async ValueTask DisposeAsync()
     {
+        await Spares.DisposeAsync().ConfigureAwait(false);
         await Keeper.DisposeAsync().ConfigureAwait(false);
         if (Leaders is not null)
         {

@@ -22,6 +22,9 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
     /// <summary>Gets the method for transactions that only read.</summary>
     public static Rpc ReadingTransaction { get; } = new(KeyValues, "Txn", OperationClass.Repeatable);
 
+    /// <summary>Gets the method for transactions that write, and that can safely be applied twice.</summary>
+    public static Rpc RepeatableTransaction { get; } = new(KeyValues, "Txn", OperationClass.Repeatable) { PrefersLeader = true };
+
     public static Rpc Compact { get; } = new(KeyValues, "Compact", OperationClass.Write);
 
     public static Rpc Grant { get; } = new(Leases, "LeaseGrant", OperationClass.Write);
@@ -54,4 +57,7 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
     public string Name { get; } = $"{Service}/{Method}";
 
     public bool IsWrite => Class == OperationClass.Write;
+
+    /// <summary>Gets a value that indicates whether <see cref="CoordinationClientOptions.PreferLeader"/> applies.</summary>
+    public bool PrefersLeader { get; init; } = Class == OperationClass.Write;
 }

@@ -133,7 +133,7 @@ internal sealed class UnaryCaller
         }
 
         progress.BeganAt = _time.GetTimestamp();
-        var endpoint = _endpoints.Choose(preferred: progress.Rpc.IsWrite ? _leaders?.Find() : null);
+        var endpoint = _endpoints.Choose(preferred: progress.Rpc.PrefersLeader ? _leaders?.Find() : null);
         progress.Trace.Attempt(endpoint.Address);
         for (var isRenewed = false; ; isRenewed = true)
         {

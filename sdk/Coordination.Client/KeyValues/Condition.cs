@@ -62,6 +62,10 @@ public sealed class Condition
     public static Condition Lease(Key key, LeaseId lease) => On(
         key, Comparison.Equal, new Etcd.Compare { Target = Etcd.Compare.Types.CompareTarget.Lease, Lease = lease.Value });
 
+    /// <summary>No key of the range has a lease.</summary>
+    internal static Condition NoLeaseIn(KeyRange range) => new(
+        range, new Etcd.Compare { Target = Etcd.Compare.Types.CompareTarget.Lease, Lease = 0 });
+
     internal Etcd.Compare ToProtocol(KeyPrefix prefix)
     {
         var compare = _compare.Clone();

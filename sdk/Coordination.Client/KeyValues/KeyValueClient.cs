@@ -202,6 +202,27 @@ public sealed class KeyValueClient
         return transaction.ReadResponse(_prefix, response, response.Header.Revision);
     }
 
+    internal async Task<TransactionResult> CommitRepeatablyAsync(
+        Transaction transaction, Action? onRetry, CancellationToken cancellationToken)
+    {
+        var request = transaction.ToProtocol(_prefix);
+        var attempts = 0;
+        var response = await _caller.CallAsync(
+            Rpc.RepeatableTransaction,
+            (endpoint, call) =>
+            {
+                if (attempts++ > 0)
+                {
+                    onRetry?.Invoke();
+                }
+
+                return endpoint.KeyValues.TxnAsync(request, call);
+            },
+            cancellationToken,
+            request: request).ConfigureAwait(false);
+        return transaction.ReadResponse(_prefix, response, response.Header.Revision);
+    }
+
     private Task<Etcd.CompactionResponse> SendAsync(Etcd.CompactionRequest request, CancellationToken cancellationToken) =>
         _caller.CallAsync(Rpc.Compact, (endpoint, call) => endpoint.KeyValues.CompactAsync(request, call), cancellationToken);
 

@@ -58,6 +58,13 @@ public sealed class Transaction
     public Task<TransactionResult> CommitAsync(CancellationToken cancellationToken = default) =>
         _client.CommitAsync(this, cancellationToken);
 
+    /// <summary>Commits a transaction that can safely be applied twice. It is retried like a read.</summary>
+    /// <param name="onRetry">Called before each further attempt. The earlier one may still be applied, at any later time.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="UnavailableException">No server responded in time; the transaction may still be applied.</exception>
+    internal Task<TransactionResult> CommitRepeatablyAsync(Action? onRetry, CancellationToken cancellationToken) =>
+        _client.CommitRepeatablyAsync(this, onRetry, cancellationToken);
+
     internal bool IsRead() =>
         Array.TrueForAll(_then, operation => operation.IsRead) && Array.TrueForAll(_else, operation => operation.IsRead);
 

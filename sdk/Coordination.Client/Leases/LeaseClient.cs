@@ -16,8 +16,9 @@ public sealed class LeaseClient
     private readonly KeyPrefix _prefix;
     private readonly ClientScope _scope;
 
-    internal LeaseClient(UnaryCaller caller, LeaseKeeper keeper, KeyPrefix prefix, ClientScope scope)
+    internal LeaseClient(UnaryCaller caller, LeaseKeeper keeper, SpareLeases spares, KeyPrefix prefix, ClientScope scope)
     {
+        Spares = spares;
         _caller = caller;
         _keeper = keeper;
         _prefix = prefix;
@@ -29,6 +30,9 @@ public sealed class LeaseClient
     /// time of <c>Coordination.Testing</c> subscribes.
     /// </summary>
     internal static event Action<IEnumerable<Uri>, Task<LeaseSession>>? SessionOpening;
+
+    /// <summary>Gets the spare leases of the client.</summary>
+    internal SpareLeases Spares { get; }
 
     /// <summary>Grants a lease without renewing it; see <see cref="OpenSessionAsync"/> for one that the client renews.</summary>
     /// <param name="timeToLive">
@@ -123,17 +127,21 @@ public sealed class LeaseClient
     /// <exception cref="ArgumentOutOfRangeException">The time to live is not above zero, or too long. Nothing was granted.</exception>
     /// <exception cref="RequestRefusedException">The store is full.</exception>
     /// <exception cref="UnavailableException">No server responded in time.</exception>
-    public Task<LeaseSession> OpenSessionAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
-    {
-        if (SessionOpening is not { } subscribers)
-        {
-            return OpenAsync(timeToLive, cancellationToken);
-        }
+    public Task<LeaseSession> OpenSessionAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
+        OpenObservedAsync(timeToLive, _scope, cancellationToken);
 
-        var started = new TaskCompletionSource<Task<LeaseSession>>();
-        var session = started.Task.Unwrap();
-        subscribers(_keeper.Addresses, session);
-        started.SetResult(OpenAsync(timeToLive, cancellationToken));
+    /// <summary>Opens a session whose lease can be used again after <see cref="LeaseSession.ReturnAsync"/>.</summary>
+    /// <param name="timeToLive">The time to live of the lease.</param>
+    /// <param name="needsNewLease">True to grant a lease even if there is a spare one, which the servers may have lost.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    internal async ValueTask<LeaseSession> BorrowSessionAsync(TimeSpan timeToLive, bool needsNewLease, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        _scope.ThrowIfEnded();
+        var lender = (needsNewLease ? null : Spares.TryTake(timeToLive))
+            ?? await OpenObservedAsync(timeToLive, ClientScope.Process, cancellationToken).ConfigureAwait(false);
+        var session = new LeaseSession(lender, _scope);
+        _scope.Add(session);
         return session;
     }
 
@@ -147,15 +155,29 @@ public sealed class LeaseClient
         return _caller.CallAsync(rpc, (endpoint, call) => endpoint.Leases.LeaseRevokeAsync(request, call), cancellationToken);
     }
 
-    private async Task<LeaseSession> OpenAsync(TimeSpan timeToLive, CancellationToken cancellationToken)
+    private Task<LeaseSession> OpenObservedAsync(TimeSpan timeToLive, ClientScope scope, CancellationToken cancellationToken)
     {
-        _scope.ThrowIfEnded();
+        if (SessionOpening is not { } subscribers)
+        {
+            return OpenAsync(timeToLive, scope, cancellationToken);
+        }
+
+        var started = new TaskCompletionSource<Task<LeaseSession>>();
+        var session = started.Task.Unwrap();
+        subscribers(_keeper.Addresses, session);
+        started.SetResult(OpenAsync(timeToLive, scope, cancellationToken));
+        return session;
+    }
+
+    private async Task<LeaseSession> OpenAsync(TimeSpan timeToLive, ClientScope scope, CancellationToken cancellationToken)
+    {
+        scope.ThrowIfEnded();
         var (grant, sentAt) = await GrantAsync(Rpc.GrantToSession, timeToLive, LeaseId.None, cancellationToken)
             .ConfigureAwait(false);
-        var session = new LeaseSession(this, _keeper, _scope, grant, sentAt);
+        var session = new LeaseSession(this, _keeper, scope, grant, sentAt) { RequestedTimeToLive = timeToLive };
         _keeper.Add(session);
         _keeper.Telemetry.Instruments.Sessions.Add(1);
-        _scope.Add(session);
+        scope.Add(session);
         return session;
     }
 

@@ -20,7 +20,11 @@ public sealed class LeaseSession : IAsyncDisposable
     private readonly LeaseKeeper _keeper;
     private readonly ClientScope _scope;
     private readonly CancellationTokenSource _lost = new();
-    private readonly ITimer _timer;
+    private readonly ITimer? _timer;
+
+    /// <summary>The session that renews the lease, if this one has only borrowed it; see <see cref="SpareLeases"/>.</summary>
+    private readonly LeaseSession? _lender;
+    private readonly CancellationTokenRegistration _lenderLoss;
     private long _renewedAt;
     private TimeSpan _validFor;
     private LeaseLossCause _cause;
@@ -41,6 +45,21 @@ public sealed class LeaseSession : IAsyncDisposable
         LostToken = _lost.Token;
         _timer = keeper.Time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Renewed(sentAt, grant.TimeToLive);
+    }
+
+    /// <summary>Initializes a session that is the only user of a lease until it returns or revokes it.</summary>
+    /// <param name="lender">The session that renews the lease.</param>
+    /// <param name="scope">The scope of the borrower.</param>
+    internal LeaseSession(LeaseSession lender, ClientScope scope)
+    {
+        _lender = lender;
+        _client = lender._client;
+        _keeper = lender._keeper;
+        _scope = scope;
+        Id = lender.Id;
+        TimeToLive = lender.TimeToLive;
+        LostToken = _lost.Token;
+        _lenderLoss = lender.LostToken.UnsafeRegister(static session => ((LeaseSession)session!).End(LeaseLossCause.Disposed), this);
     }
 
     /// <summary>Gets the id of the lease.</summary>
@@ -77,10 +96,13 @@ public sealed class LeaseSession : IAsyncDisposable
         {
             lock (_lock)
             {
-                return CauseLocked() == LeaseLossCause.None ? RemainingLocked() : TimeSpan.Zero;
+                return CauseLocked() == LeaseLossCause.None ? _lender?.Remaining ?? RemainingLocked() : TimeSpan.Zero;
             }
         }
     }
+
+    /// <summary>Gets the time to live that was requested. Servers can raise it.</summary>
+    internal TimeSpan RequestedTimeToLive { get; init; }
 
     /// <summary>Gets a token that is cancelled when the client is disposed.</summary>
     internal CancellationToken ClientStopping => _keeper.Stopping;
@@ -91,10 +113,16 @@ public sealed class LeaseSession : IAsyncDisposable
     /// </summary>
     public async ValueTask DisposeAsync()
     {
+        if (_lender is not null)
+        {
+            await (TryEndLoan() ? _lender.DisposeAsync() : ValueTask.CompletedTask).ConfigureAwait(false);
+            return;
+        }
+
         End(LeaseLossCause.Disposed);
         _keeper.Remove(this);
         _scope.Remove(this);
-        await _timer.DisposeAsync().ConfigureAwait(false);
+        await _timer!.DisposeAsync().ConfigureAwait(false);
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0 || Cause == LeaseLossCause.GoneAtServer || ClientStopping.IsCancellationRequested)
         {
             return;
@@ -105,6 +133,26 @@ public sealed class LeaseSession : IAsyncDisposable
         if (Cause == LeaseLossCause.Disposed)
         {
             await revocation.WaitAsync(RevokeMax, _keeper.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>
+    /// Ends a borrowed session, and keeps its lease for the next borrower. If the session is lost or the keys cannot be deleted, the lease
+    /// is revoked instead. Waits as long as <see cref="DisposeAsync"/>.
+    /// </summary>
+    /// <param name="deleteKeys">
+    /// Deletes all keys of the lease; null if it has none. No request that could still attach a key may be under way.
+    /// </param>
+    internal async ValueTask ReturnAsync(Func<CancellationToken, Task>? deleteKeys)
+    {
+        if (IsLost)
+        {
+            await DisposeAsync().ConfigureAwait(false);
+        }
+        else if (TryEndLoan())
+        {
+            await DeleteAndReturnAsync(_lender!, deleteKeys).WaitAsync(RevokeMax, _keeper.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -123,7 +171,7 @@ public sealed class LeaseSession : IAsyncDisposable
 
             _renewedAt = sentAt;
             _validFor = timeToLive * 0.9;
-            _timer.Change(Durations.TimerDue(RemainingLocked()), Timeout.InfiniteTimeSpan);
+            _timer!.Change(Durations.TimerDue(RemainingLocked()), Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -141,11 +189,41 @@ public sealed class LeaseSession : IAsyncDisposable
             _cause = cause = late == LeaseLossCause.None ? cause : late;
         }
 
-        _keeper.Telemetry.SessionEnded(Id, cause);
+        if (_lender is null)
+        {
+            _keeper.Telemetry.SessionEnded(Id, cause);
+        }
 
         // On another thread: callbacks that throw or block must not stop the renewal of other leases.
         _scope.Cancel(_lost);
         return true;
+    }
+
+    /// <summary>Ends a borrowed session. Returns true only once: that caller decides what happens to the lease.</summary>
+    private bool TryEndLoan()
+    {
+        End(LeaseLossCause.Disposed);
+        _lenderLoss.Unregister();
+        _scope.Remove(this);
+        return Interlocked.Exchange(ref _isDisposed, 1) == 0;
+    }
+
+    private async Task DeleteAndReturnAsync(LeaseSession lender, Func<CancellationToken, Task>? deleteKeys)
+    {
+        try
+        {
+            await (deleteKeys?.Invoke(ClientStopping) ?? Task.CompletedTask).ConfigureAwait(false);
+            if (_client.Spares.TryAdd(lender))
+            {
+                return;
+            }
+        }
+        catch (Exception failure) when (failure is CoordinationException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The revocation deletes the keys, and is repeated until a server responds.
+        }
+
+        await lender.DisposeAsync().ConfigureAwait(false);
     }
 
     private void OnTimer()
@@ -160,7 +238,7 @@ public sealed class LeaseSession : IAsyncDisposable
             // The lease was renewed in between, or outlives the longest timer.
             if (RemainingLocked() is var remaining && remaining > TimeSpan.Zero)
             {
-                _timer.Change(Durations.TimerDue(remaining), Timeout.InfiniteTimeSpan);
+                _timer!.Change(Durations.TimerDue(remaining), Timeout.InfiniteTimeSpan);
                 return;
             }
         }
@@ -172,9 +250,10 @@ public sealed class LeaseSession : IAsyncDisposable
     }
 
     private LeaseLossCause CauseLocked() =>
-        _cause == LeaseLossCause.None && _validFor > TimeSpan.Zero && RemainingLocked() <= TimeSpan.Zero
-            ? LeaseLossCause.NotRenewedInTime
-            : _cause;
+        _cause != LeaseLossCause.None ? _cause
+        : _lender is not null ? _lender.Cause
+        : _validFor > TimeSpan.Zero && RemainingLocked() <= TimeSpan.Zero ? LeaseLossCause.NotRenewedInTime
+        : LeaseLossCause.None;
 
     private TimeSpan RemainingLocked() => _validFor - _keeper.Time.GetElapsedTime(_renewedAt);
 }

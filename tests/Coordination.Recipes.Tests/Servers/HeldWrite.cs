@@ -5,7 +5,8 @@ namespace Coordination.Recipes.Tests.Servers;
 
 /// <summary>A write that the test delays.</summary>
 /// <param name="text">A part of the name of a written key.</param>
-public sealed class HeldWrite(string text)
+/// <param name="isDeletion">Whether the key is deleted.</param>
+public sealed class HeldWrite(string text, bool isDeletion = false)
 {
     private readonly TaskCompletionSource<Func<Task>> _sent = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -23,7 +24,8 @@ public sealed class HeldWrite(string text)
     public void Break() => _answered.SetException(new RpcException(new Status(StatusCode.Unavailable, "The connection broke.")));
 
     internal bool IsOf(TxnRequest write) =>
-        write.Success.Any(operation => operation.RequestPut?.Key.ToStringUtf8().Contains(text, StringComparison.Ordinal) ?? false);
+        write.Success.Select(operation => isDeletion ? operation.RequestDeleteRange?.Key : operation.RequestPut?.Key)
+            .Any(key => key?.ToStringUtf8().Contains(text, StringComparison.Ordinal) ?? false);
 
     internal AsyncUnaryCall<T> Take<T>(Func<Task<T>> send, CancellationToken cancellationToken)
     {

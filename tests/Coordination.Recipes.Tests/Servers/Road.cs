@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Coordination.Protocol.Etcd;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
@@ -12,6 +13,7 @@ public sealed class Road : Interceptor, IDisposable
 {
     private readonly List<GrpcChannel> _channels = [];
     private readonly TaskCompletionSource _watching = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentQueue<string> _calls = new();
     private HeldWrite? _wanted;
     private volatile bool _isCut;
 
@@ -20,6 +22,23 @@ public sealed class Road : Interceptor, IDisposable
 
     /// <summary>Delays the next transaction that writes a key whose name contains the text.</summary>
     public HeldWrite Hold(string text) => _wanted = new HeldWrite(text);
+
+    /// <summary>Delays the next transaction that deletes a key whose name contains the text.</summary>
+    public HeldWrite HoldDeletion(string text) => _wanted = new HeldWrite(text, isDeletion: true);
+
+    /// <summary>
+    /// Returns the methods of the calls since the last time. It leaves out renewals and the descriptions of holders, which depend on time.
+    /// </summary>
+    public List<string> TakeCalls()
+    {
+        List<string> calls = [];
+        while (_calls.TryDequeue(out var call))
+        {
+            calls.Add(call);
+        }
+
+        return calls;
+    }
 
     /// <summary>Blocks all further requests. Open streams continue.</summary>
     public void Cut() => _isCut = true;
@@ -51,6 +70,11 @@ public sealed class Road : Interceptor, IDisposable
                 () => { });
         }
 
+        if (request is not TxnRequest { Success: [{ RequestPut: not null }] })
+        {
+            _calls.Enqueue(context.Method.Name);
+        }
+
         var wanted = _wanted;
         if (wanted is null || request is not TxnRequest write || !wanted.IsOf(write)
             || Interlocked.CompareExchange(ref _wanted, null, wanted) != wanted)
@@ -70,6 +94,7 @@ public sealed class Road : Interceptor, IDisposable
     {
         if (context.Method.Name == nameof(Watch))
         {
+            _calls.Enqueue(context.Method.Name);
             _watching.TrySetResult();
         }
 

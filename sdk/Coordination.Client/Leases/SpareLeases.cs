@@ -1,0 +1,113 @@
+namespace Coordination.Client;
+
+/// <summary>
+/// The leases without keys that a client keeps for its next locks, which saves them the grant and the revocation. A lease has one borrower
+/// at a time, so revoking it affects one lock, and removes everything that this lock may have left. All scopes of a client share the spare
+/// leases; a borrowed one belongs to the scope of its borrower. Thread-safe.
+/// </summary>
+/// <param name="time">The clock of the leases.</param>
+internal sealed class SpareLeases(TimeProvider time) : IAsyncDisposable
+{
+    private const int CountMax = 1024;
+
+    /// <summary>The time between two checks. A lease is revoked when it was not used between them.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(15);
+
+    /// <summary>The wait for the revocations when the client is disposed. Leases that remain expire, and block nothing.</summary>
+    private static readonly TimeSpan DisposalMax = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+
+    /// <summary>The last lease is borrowed first, so those that are not needed stay at the beginning.</summary>
+    private readonly List<LeaseSession> _sessions = [];
+
+    /// <summary>The number of leases at the beginning of the list that were not used since the last check.</summary>
+    private int _unused;
+    private ITimer? _timer;
+    private bool _isDisposed;
+
+    /// <summary>Removes and returns a lease with a time to live; null if there is none.</summary>
+    public LeaseSession? TryTake(TimeSpan timeToLive)
+    {
+        LeaseSession session;
+        lock (_lock)
+        {
+            var index = _sessions.FindLastIndex(spare => spare.RequestedTimeToLive == timeToLive);
+            if (index < 0)
+            {
+                return null;
+            }
+
+            session = _sessions[index];
+            _sessions.RemoveAt(index);
+            _unused -= index < _unused ? 1 : 0;
+        }
+
+        // With less, a renewal is overdue, and the lock would be lost soon.
+        if (session.Remaining > session.TimeToLive / 2)
+        {
+            return session;
+        }
+
+        _ = RevokeAsync([session]);
+        return null;
+    }
+
+    /// <summary>Keeps a lease that has no keys. Returns false if the caller must revoke it.</summary>
+    public bool TryAdd(LeaseSession session)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed || _sessions.Count == CountMax)
+            {
+                return false;
+            }
+
+            _sessions.Add(session);
+            _timer ??= time.CreateTimer(_ => RevokeUnused(), null, CheckInterval, Timeout.InfiniteTimeSpan);
+            return true;
+        }
+    }
+
+    /// <summary>Revokes the spare leases.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        LeaseSession[] all;
+        lock (_lock)
+        {
+            _isDisposed = true;
+            all = [.. _sessions];
+            _sessions.Clear();
+            _unused = 0;
+            _timer?.Dispose();
+        }
+
+        // The real clock, because that of a test may stand still.
+        await RevokeAsync(all).WaitAsync(DisposalMax, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private static Task RevokeAsync(IEnumerable<LeaseSession> sessions) =>
+        Task.WhenAll(sessions.Select(static session => session.DisposeAsync().AsTask()));
+
+    private void RevokeUnused()
+    {
+        List<LeaseSession> unused;
+        lock (_lock)
+        {
+            unused = _sessions.GetRange(0, _unused);
+            _sessions.RemoveRange(0, _unused);
+            _unused = _sessions.Count;
+            if (_unused > 0)
+            {
+                _timer!.Change(CheckInterval, Timeout.InfiniteTimeSpan);
+            }
+            else
+            {
+                _timer?.Dispose();
+                _timer = null;
+            }
+        }
+
+        _ = RevokeAsync(unused);
+    }
+}
