@@ -4,6 +4,7 @@ using Coordination.Benchmarks.Discovery;
 using Coordination.Benchmarks.History;
 using Coordination.Benchmarks.Light;
 using Coordination.Benchmarks.Load;
+using Coordination.Benchmarks.Locks;
 using Coordination.Benchmarks.Outage;
 using Coordination.Benchmarks.Partitions;
 using Coordination.Benchmarks.Profile;
@@ -31,6 +32,8 @@ return args switch
     ["copies", .. var rest] => await CopiesCommand.RunAsync(rest),
     ["partitions", .. var rest] => await PartitionsCommand.RunAsync(rest),
     ["recipes", .. var rest] => await RecipesCommand.RunAsync(rest),
+    ["locks", .. var rest] => await LocksCommand.RunAsync(rest),
+    [LockCallers.Role, var store, var address] => await LockCallers.ServeAsync(store, address),
     ["proxies", .. var rest] => await ProxiesCommand.RunAsync(rest),
     [PlainYarp.Role, var services, .. var settings] => await PlainYarp.RunAsync(services, settings),
     ["silos", .. var rest] => await SilosCommand.RunAsync(rest),
@@ -53,7 +56,8 @@ static int Usage()
         + "raft | wal [directory] | state [directory] | authority | load [options] | load --help | light COORDINATOR [seconds] | "
         + "history COORDINATOR [seconds] | outage COORDINATOR [options] | copies COORDINATOR [megabytes [copy]] | "
         + "backup COORDINATOR COORDCTL MEGABYTES | "
-        + "partitions COORDINATOR | recipes COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | grains COORDINATOR | "
-        + "web COORDINATOR | shop | site COORDINATOR | discovery COORDINATOR | console COORDINATOR | allocations PID SECONDS");
+        + "partitions COORDINATOR | recipes COORDINATOR | locks COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
+        + "grains COORDINATOR | web COORDINATOR | shop | site COORDINATOR | discovery COORDINATOR | console COORDINATOR | "
+        + "allocations PID SECONDS");
     return 2;
 }

@@ -389,7 +389,7 @@ internal static class ReferenceTable
             [.. Product.Keys, .. TestLibraries, "Coordination.Orleans.SiloHost"],
             [
                 "BenchmarkDotNet", "Microsoft.Orleans.", "Microsoft.CodeAnalysis.Common", "Microsoft.CodeAnalysis.CSharp", "Yarp.",
-                "PuppeteerSharp", "WebDriverBiDi", "Microsoft.AspNetCore.", "RedisRateLimiting", .. Grpc, .. Hosting,
+                "PuppeteerSharp", "WebDriverBiDi", "Microsoft.AspNetCore.", "RedisRateLimiting", "DistributedLock.", .. Grpc, .. Hosting,
             ]),
     };
 

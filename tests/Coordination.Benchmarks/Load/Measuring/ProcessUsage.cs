@@ -29,6 +29,9 @@ internal readonly record struct ProcessUsage(double CpuSeconds, long PrivateByte
         return total;
     }
 
+    /// <summary>Reads only the processor time, which also needs no permission for the processes of other users.</summary>
+    public static double ReadCpuSeconds(IEnumerable<int> pids) => pids.Sum(static pid => Parse(ReadFile(pid, "stat"), "", "").CpuSeconds);
+
     /// <summary>Reads the contents of the files of these names in the process's folder of the proc file system.</summary>
     public static ProcessUsage Parse(string stat, string status, string io)
     {
