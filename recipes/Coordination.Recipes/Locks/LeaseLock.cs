@@ -157,8 +157,9 @@ internal sealed class LeaseLock(
             var canWait = wait is not { HasPassed: true };
             if (await entry.TryEnterAsync(KeyOf(session.Id), HolderDocument.Describe(joined), canWait, limit.Token).ConfigureAwait(false)
                     is var (waiter, status)
-                && await IsAvailableAsync(waiter, status, wait, limit.Token).ConfigureAwait(false))
+                && await IsAvailableAsync(waiter, status, wait, limit.Token, entry).ConfigureAwait(false))
             {
+                entry.BeginHolding();
                 handle = await HoldAsync(session, waiter, joined, () => ReleaseWithSessionAsync(session, waiter, entry), limit.Token)
                     .ConfigureAwait(false);
             }
@@ -221,7 +222,8 @@ internal sealed class LeaseLock(
     }
 
     /// <summary>Returns true when the lock can be acquired, false when a server confirms after the wait that it cannot.</summary>
-    private async Task<bool> IsAvailableAsync(OwnedKey waiter, WaiterStatus status, Deadline? wait, CancellationToken cancellationToken)
+    private async Task<bool> IsAvailableAsync(
+        OwnedKey waiter, WaiterStatus status, Deadline? wait, CancellationToken cancellationToken, QueueEntry? entry = null)
     {
         if (status.IsUnknown)
         {
@@ -238,6 +240,7 @@ internal sealed class LeaseLock(
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, wait?.Token ?? CancellationToken.None);
             try
             {
+                status = (entry is null ? null : await entry.WaitForPredecessorAsync(status, limit.Token).ConfigureAwait(false)) ?? status;
                 await AwaitAvailableAsync(waiter, status, limit.Token).ConfigureAwait(false);
                 return true;
             }

@@ -13,9 +13,13 @@ namespace Coordination.Recipes;
 internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, int permits = 1, Key delayMarker = default)
 {
     private static readonly ReadOptions WithoutValues = new() { KeysOnly = true };
+    private static readonly ReadOptions FromMember = WithoutValues with { AllowStale = true };
 
     /// <inheritdoc cref="LockOptions.CountsAllKeys"/>
     public bool CountsAllKeys { get; init; }
+
+    private (Key Namespace, KeyRange Ahead, int Permits, Key DelayMarker, bool CountsAllKeys) Rules =>
+        (store.Prefix, ahead, permits, delayMarker, CountsAllKeys);
 
     /// <summary>
     /// Adds a waiter to the end of the queue. If its key already exists, nothing is written and the waiter keeps its position. Idempotent.
@@ -92,7 +96,8 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
             var before = ((RangeResult)entered.Results[1]).KeyValues.Where(other => other.Key != key).ToList();
             var isKnown = before.TrueForAll(IsWaiter);
             var status = new WaiterStatus(isKnown && before.Count < permits, FindDelayMarker(entered), entered.Revision, !isKnown);
-            return (new OwnedKey(key, entered.Revision), status);
+            var predecessor = isKnown && permits == 1 ? before.FirstOrDefault() : null;
+            return (new OwnedKey(key, entered.Revision), status with { Predecessor = predecessor });
         }
 
         if (((GetResult)entered.Results[0]).KeyValue is { } existing)
@@ -144,6 +149,50 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         }
     }
 
+    /// <summary>
+    /// Waits until a waiter's predecessor has left. Returns the status if the waiter is then at the head. Otherwise, or if that is not
+    /// known, it returns null, and the caller continues with <see cref="WaitForHeadAsync"/>.
+    /// </summary>
+    /// <param name="waiter">The waiter.</param>
+    /// <param name="predecessor">The last waiter ahead.</param>
+    /// <param name="revision">The revision at which the predecessor existed.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<WaiterStatus?> WaitForPredecessorAsync(
+        OwnedKey waiter, KeyValue predecessor, long revision, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await AwaitDeletionsAsync([predecessor], revision + 1, cancellationToken).ConfigureAwait(false);
+
+            // The read needs no majority: a waiter that was at the head at any revision stays there until its key is deleted.
+            var read = store.KeyValues.When().Then(CreateStatusReads(waiter, limit: 1, FromMember));
+            return FindHead(waiter, await read.CommitAsync(cancellationToken).ConfigureAwait(false));
+        }
+        catch (Exception failure) when (failure is CompactedException or UnavailableException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Removes a waiter from the queue, and reads the status of the next one in the same transaction. Returns that status if the next
+    /// waiter is at the head. An attempt that arrives late has no effect, even if the key was created again.
+    /// </summary>
+    /// <param name="waiter">The waiter or holder.</param>
+    /// <param name="successor">The next waiter; null to read nothing.</param>
+    /// <param name="cancellationToken">Cancels the wait for a response.</param>
+    /// <exception cref="UnavailableException">No server responded in time.</exception>
+    public async Task<WaiterStatus?> HandOverAsync(OwnedKey waiter, OwnedKey? successor, CancellationToken cancellationToken)
+    {
+        var leave = store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key));
+        leave = successor is null ? leave : leave.Then(CreateStatusReads(successor.Value, limit: 1, WithoutValues));
+        var left = await leave.CommitRepeatablyAsync(onRetry: null, cancellationToken).ConfigureAwait(false);
+        return successor is { } next && left.Succeeded ? FindHead(next, left with { Results = [.. left.Results.Skip(1)] }) : null;
+    }
+
+    /// <summary>Returns whether the waiters of another queue wait for the same keys as those of this one.</summary>
+    public bool IsLike(WaiterQueue other) => Rules == other.Rules;
+
     /// <summary>Removes a waiter from the queue. Does nothing if its key does not exist any more.</summary>
     public Task LeaveAsync(OwnedKey waiter, CancellationToken cancellationToken) => Retry.UntilAnsweredAsync(
         store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key)).CommitAsync, cancellationToken);
@@ -169,22 +218,33 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     private async Task<(IReadOnlyList<KeyValue> Before, long Revision, KeyValue? DelayMarker)> ReadKeysAsync(
         OwnedKey waiter, int limit, bool retriesOutages, CancellationToken cancellationToken)
     {
-        var read = store.KeyValues.When().Then(
-            Operation.Get(waiter.Key, WithoutValues),
-            Operation.GetRange(ahead, new RangeOptions
-            {
-                Read = WithoutValues,
-                MaxCreateRevision = waiter.Revision - 1,
-                SortBy = SortBy.CreateRevision,
-                Descending = true,
-                Limit = limit,
-            }));
-        read = delayMarker.IsEmpty ? read : read.Then(Operation.Get(delayMarker));
+        var read = store.KeyValues.When().Then(CreateStatusReads(waiter, limit, WithoutValues));
         var answer = await Retry.SendAsync(retriesOutages, read.CommitAsync, cancellationToken).ConfigureAwait(false);
         return ((GetResult)answer.Results[0]).KeyValue is { } own && own.CreateRevision == waiter.Revision
             ? (((RangeResult)answer.Results[1]).KeyValues, answer.Revision, FindDelayMarker(answer))
             : throw new LockLostException("The waiter's key does not exist any more: its lease ended, or it was deleted.");
     }
+
+    /// <summary>Returns the reads of a waiter's own key, of the keys ahead with the last one first, and of the delay marker.</summary>
+    private Operation[] CreateStatusReads(OwnedKey waiter, int limit, ReadOptions options)
+    {
+        var own = Operation.Get(waiter.Key, options);
+        var before = Operation.GetRange(ahead, new RangeOptions
+        {
+            Read = options,
+            MaxCreateRevision = waiter.Revision - 1,
+            SortBy = SortBy.CreateRevision,
+            Descending = true,
+            Limit = limit,
+        });
+        return delayMarker.IsEmpty ? [own, before] : [own, before, Operation.Get(delayMarker, options with { KeysOnly = false })];
+    }
+
+    /// <summary>Returns the status if the results of <see cref="CreateStatusReads"/> have the waiter's key, and no key ahead.</summary>
+    private WaiterStatus? FindHead(OwnedKey waiter, TransactionResult answer) =>
+        ((GetResult)answer.Results[0]).KeyValue?.CreateRevision == waiter.Revision && ((RangeResult)answer.Results[1]).KeyValues.Count == 0
+            ? new WaiterStatus(true, FindDelayMarker(answer), answer.Revision)
+            : null;
 
     private async Task AwaitDeletionsAsync(IReadOnlyList<KeyValue> before, long from, CancellationToken cancellationToken)
     {
