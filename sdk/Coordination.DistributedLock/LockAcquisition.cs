@@ -2,29 +2,56 @@ using Medallion.Threading;
 
 namespace Coordination.DistributedLock;
 
-/// <summary>Translates the calls of Medallion.Threading to those of a lock. Thread-safe.</summary>
+/// <summary>
+/// Translates the calls of Medallion.Threading to those of a lock. The lock is called in the caller's flow, and not in an async method, so
+/// that it can warn of a flow that waits for itself. Thread-safe.
+/// </summary>
 /// <param name="name">The name of the lock, for messages.</param>
 /// <param name="acquire">Waits until the lock is acquired.</param>
 /// <param name="tryAcquire">Waits for a limited time; null if the lock is still held by others.</param>
 internal sealed class LockAcquisition(
     string name, Func<CancellationToken, Task<LockHandle>> acquire, Func<TimeSpan, CancellationToken, Task<LockHandle?>> tryAcquire)
 {
-    public async ValueTask<IDistributedSynchronizationHandle?> TryAcquireAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public ValueTask<IDistributedSynchronizationHandle?> TryAcquireAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var handle = timeout == Timeout.InfiniteTimeSpan
-            ? await acquire(cancellationToken).ConfigureAwait(false)
-            : await tryAcquire(timeout, cancellationToken).ConfigureAwait(false);
-        return handle is null ? null : new CoordinationSynchronizationHandle(handle);
+        return timeout == Timeout.InfiniteTimeSpan
+            ? WrapAsync(acquire(cancellationToken)!)
+            : WrapAsync(tryAcquire(timeout, cancellationToken));
+
+        static async ValueTask<IDistributedSynchronizationHandle?> WrapAsync(Task<LockHandle?> acquired) =>
+            await acquired.ConfigureAwait(false) is { } handle ? new CoordinationSynchronizationHandle(handle) : null;
     }
 
     /// <exception cref="TimeoutException">Others have held the lock for all the time.</exception>
-    public async ValueTask<IDistributedSynchronizationHandle> AcquireAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
-        await TryAcquireAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false)
-        ?? throw new TimeoutException($"Timeout exceeded when trying to acquire '{name}'.");
+    public ValueTask<IDistributedSynchronizationHandle> AcquireAsync(TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        return RequireAsync(TryAcquireAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken));
+
+        async ValueTask<IDistributedSynchronizationHandle> RequireAsync(ValueTask<IDistributedSynchronizationHandle?> acquired) =>
+            await acquired.ConfigureAwait(false) ?? throw new TimeoutException($"Timeout exceeded when trying to acquire '{name}'.");
+    }
 
     public IDistributedSynchronizationHandle? TryAcquire(TimeSpan timeout, CancellationToken cancellationToken) =>
-        Blocking.Wait(() => TryAcquireAsync(timeout, cancellationToken).AsTask());
+        Wait(() => TryAcquireAsync(timeout, cancellationToken).AsTask());
 
     public IDistributedSynchronizationHandle Acquire(TimeSpan? timeout, CancellationToken cancellationToken) =>
-        Blocking.Wait(() => AcquireAsync(timeout, cancellationToken).AsTask());
+        Wait(() => AcquireAsync(timeout, cancellationToken).AsTask());
+
+    /// <summary>Runs an acquisition on another thread, and continues with the flow in which the lock has noted it.</summary>
+    private static T Wait<T>(Func<Task<T>> start)
+    {
+        ExecutionContext? flow = null;
+        var handle = Blocking.Wait(() =>
+        {
+            var acquired = start();
+            flow = ExecutionContext.Capture();
+            return acquired;
+        });
+        if (flow is not null && !ExecutionContext.IsFlowSuppressed())
+        {
+            ExecutionContext.Restore(flow);
+        }
+
+        return handle;
+    }
 }

@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Extensions.ServiceDiscovery;
 
@@ -47,6 +48,29 @@ public sealed class IntegrationTests(Store store) : IClassFixture<Store>
         await using var reader = await both.AcquireReadLockAsync(cancellationToken: Token);
         await using var other = await both.AcquireReadLockAsync(cancellationToken: Token);
         Assert.Null(await both.TryAcquireWriteLockAsync(cancellationToken: Token));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_flow_that_waits_for_its_own_lock_gets_a_warning(bool isSynchronous)
+    {
+        var warnings = 0;
+        using var loggers = LoggerFactory.Create(logging => logging.AddConsole().AddFilter((category, _) =>
+        {
+            // The client's own messages have another category.
+            warnings += category == typeof(Recipes.DistributedMutex).FullName ? 1 : 0;
+            return false;
+        }));
+        var options = new CoordinationClientOptions { Endpoints = { store.Url }, LoggerFactory = loggers };
+        await using var client = new CoordinationClient(options);
+        var mutex = new CoordinationDistributedLock(client.Root, $"self-{isSynchronous}");
+        await using var held = isSynchronous ? mutex.Acquire(cancellationToken: Token) : await mutex.AcquireAsync(cancellationToken: Token);
+        Assert.Equal(0, warnings);
+
+        Assert.Null(await mutex.TryAcquireAsync(TimeSpan.FromMilliseconds(1), Token));
+
+        Assert.Equal(1, warnings);
     }
 
     [Fact]

@@ -14,6 +14,7 @@ namespace Coordination.Recipes;
 public sealed class DistributedMutex
 {
     private readonly LeaseLock _lock;
+    private readonly SelfWaitCheck _selfWait;
     private readonly TimeProvider _time;
 
     /// <summary>Initializes a lock. Sends no request.</summary>
@@ -26,6 +27,7 @@ public sealed class DistributedMutex
         ArgumentNullException.ThrowIfNull(store);
         options = (options ?? LockOptions.Default).Check();
         _time = options.TimeProvider;
+        _selfWait = new SelfWaitCheck(store, name);
         var prefix = RecipeName.Prefix(name);
         var delayMarker = name.Append(WaiterKeys.DelaySuffix);
         _lock = new LeaseLock(
@@ -45,7 +47,8 @@ public sealed class DistributedMutex
     /// The server rejected the lease or the keys, because the store is full or the user has no permission.
     /// </exception>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
-    public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) => _lock.AcquireAsync(default, cancellationToken);
+    public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) =>
+        _selfWait.Track(_lock.AcquireAsync(default, cancellationToken));
 
     /// <summary>Acquires the lock if it becomes available in time.</summary>
     /// <param name="timeout">
@@ -57,7 +60,7 @@ public sealed class DistributedMutex
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether the lock is available.</exception>
     /// <exception cref="OutcomeUnknownException">The same, after the connection broke during a request. Nothing is held.</exception>
     public Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        _lock.TryAcquireAsync(timeout, cancellationToken);
+        _selfWait.Track(_lock.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
 
     /// <summary>
     /// Waits for the lock and acquires it with an existing session. That saves renewals if many locks are held, but all locks of the
@@ -68,7 +71,8 @@ public sealed class DistributedMutex
     /// <exception cref="LockLostException">The session was lost during the wait.</exception>
     /// <exception cref="InvalidOperationException">The session already holds this lock or waits for it.</exception>
     public Task<LockHandle> AcquireInSessionAsync(LeaseSession session, CancellationToken cancellationToken = default) =>
-        _lock.AcquireInSessionAsync(session, HolderDocument.Describe(_time, Guid.NewGuid().ToString("n")), cancellationToken);
+        _selfWait.Track(
+            _lock.AcquireInSessionAsync(session, HolderDocument.Describe(_time, Guid.NewGuid().ToString("n")), cancellationToken));
 
     /// <summary>
     /// Waits for the lock and acquires it for a lease that another process renews. Servers use this for their clients. A repeated call with

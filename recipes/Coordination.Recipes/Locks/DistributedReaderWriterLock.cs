@@ -11,6 +11,7 @@ public sealed class DistributedReaderWriterLock
 {
     private readonly LeaseLock _readers;
     private readonly LeaseLock _writers;
+    private readonly SelfWaitCheck _selfWait;
 
     /// <summary>Initializes a lock. Sends no request.</summary>
     /// <param name="store">The namespace of the lock.</param>
@@ -23,6 +24,7 @@ public sealed class DistributedReaderWriterLock
         options = (options ?? LockOptions.Default).Check();
         var prefix = RecipeName.Prefix(name);
         var write = prefix.Append("write/");
+        _selfWait = new SelfWaitCheck(store, name);
         _readers = new LeaseLock(store, prefix.Append("read/"), new WaiterQueue(store, KeyRange.Prefix(write)), options);
         _writers = new LeaseLock(store, write, new WaiterQueue(store, KeyRange.Prefix(prefix)), options);
     }
@@ -31,13 +33,13 @@ public sealed class DistributedReaderWriterLock
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireReadAsync(CancellationToken cancellationToken = default) =>
-        _readers.AcquireAsync(default, cancellationToken);
+        _selfWait.Track(_readers.AcquireAsync(default, cancellationToken), isReader: true);
 
     /// <summary>Acquires the lock for writing, after all earlier readers and writers.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireWriteAsync(CancellationToken cancellationToken = default) =>
-        _writers.AcquireAsync(default, cancellationToken);
+        _selfWait.Track(_writers.AcquireAsync(default, cancellationToken));
 
     /// <summary>Acquires the lock for reading if it becomes available in time.</summary>
     /// <param name="timeout">
@@ -49,7 +51,7 @@ public sealed class DistributedReaderWriterLock
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether the lock is available.</exception>
     /// <exception cref="OutcomeUnknownException">The same, after the connection broke during a request. Nothing is held.</exception>
     public Task<LockHandle?> TryAcquireReadAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        _readers.TryAcquireAsync(timeout, cancellationToken);
+        _selfWait.Track(_readers.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero, isReader: true);
 
     /// <summary>Acquires the lock for writing if it becomes available in time.</summary>
     /// <param name="timeout">
@@ -61,5 +63,5 @@ public sealed class DistributedReaderWriterLock
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether the lock is available.</exception>
     /// <exception cref="OutcomeUnknownException">The same, after the connection broke during a request. Nothing is held.</exception>
     public Task<LockHandle?> TryAcquireWriteAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        _writers.TryAcquireAsync(timeout, cancellationToken);
+        _selfWait.Track(_writers.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
 }

@@ -9,6 +9,7 @@ namespace Coordination.Recipes;
 public sealed class DistributedSemaphore
 {
     private readonly LeaseLock _lock;
+    private readonly SelfWaitCheck _selfWait;
 
     /// <summary>Initializes a semaphore. Sends no request.</summary>
     /// <param name="store">The namespace of the keys.</param>
@@ -21,6 +22,7 @@ public sealed class DistributedSemaphore
         ArgumentNullException.ThrowIfNull(store);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(permits);
         var prefix = RecipeName.Prefix(name);
+        _selfWait = new SelfWaitCheck(store, name, permits);
         _lock = new LeaseLock(
             store, prefix, new WaiterQueue(store, KeyRange.Prefix(prefix), permits), (options ?? LockOptions.Default).Check());
     }
@@ -28,7 +30,8 @@ public sealed class DistributedSemaphore
     /// <summary>Waits in the queue until a permit is acquired.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
-    public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) => _lock.AcquireAsync(default, cancellationToken);
+    public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) =>
+        _selfWait.Track(_lock.AcquireAsync(default, cancellationToken));
 
     /// <summary>Acquires a permit if one becomes available in time.</summary>
     /// <param name="timeout">
@@ -40,5 +43,5 @@ public sealed class DistributedSemaphore
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether a permit is available.</exception>
     /// <exception cref="OutcomeUnknownException">The same, after the connection broke during a request. Nothing is held.</exception>
     public Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        _lock.TryAcquireAsync(timeout, cancellationToken);
+        _selfWait.Track(_lock.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
 }

@@ -1,6 +1,4 @@
 using Coordination.Recipes.Tests.Servers;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coordination.Recipes.Tests.Services;
 
@@ -31,7 +29,7 @@ public sealed class ReplacementTests(SharedServers servers)
     [Theory, EveryServer]
     public async Task A_replaced_registration_is_notified_and_does_not_change_the_new_one(ServerKind kind)
     {
-        var log = new ListLogger();
+        var log = new CategoryLog<ServiceRegistration>();
         await using var client = new CoordinationClient(new CoordinationClientOptions
         {
             Endpoints = { new Uri(servers[kind].Urls[0]) },
@@ -95,30 +93,5 @@ public sealed class ReplacementTests(SharedServers servers)
         var cancelled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var registration = token.Register(cancelled.SetResult);
         await cancelled.Task.WaitAsync(Cancelled);
-    }
-
-    /// <summary>Records the log messages of registrations.</summary>
-    private sealed class ListLogger : ILoggerFactory, ILogger
-    {
-        public Channel<string> Messages { get; } = Channel.CreateUnbounded<string>();
-
-        public ILogger CreateLogger(string categoryName) =>
-            categoryName == typeof(ServiceRegistration).FullName ? this : NullLogger.Instance;
-
-        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Messages.Writer.TryWrite(formatter(state, exception));
-
-        public void Dispose()
-        {
-            // Nothing to dispose.
-        }
     }
 }

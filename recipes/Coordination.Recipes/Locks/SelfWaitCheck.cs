@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Logging;
+
+namespace Coordination.Recipes;
+
+/// <summary>
+/// Logs a warning when an asynchronous flow waits for a lock that it holds. A flow is the method that acquired the lock, and everything
+/// that this method calls or starts afterwards. Thread-safe.
+/// </summary>
+/// <param name="store">The namespace of the lock.</param>
+/// <param name="name">The name of the lock.</param>
+/// <param name="permits">The number of holders that make a further one wait.</param>
+internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key name, int permits = 1)
+{
+    /// <summary>A flow remembers only its last acquisitions, so that thousands of locks do not slow it down.</summary>
+    private const int AcquisitionsMax = 16;
+
+    private static readonly AsyncLocal<Acquisition[]> Flow = new();
+
+    private CoordinationNamespace Store => store;
+
+    private Key Name => name;
+
+    /// <summary>
+    /// Checks an acquisition, adds it to the flow and returns it. The caller must not be an async method, whose changes of the flow end
+    /// when it returns.
+    /// </summary>
+    /// <param name="acquired">The result of the acquisition.</param>
+    /// <param name="canWait">False if it returns immediately when the lock is held.</param>
+    /// <param name="isReader">Whether it shares the lock with other readers.</param>
+    public Task<T> Track<T>(Task<T> acquired, bool canWait = true, bool isReader = false)
+        where T : class?
+    {
+        var open = Array.FindAll(Flow.Value ?? [], static earlier => !earlier.Result.IsCompleted || earlier.IsHeld);
+        if (canWait && open.Length >= permits
+            && open.Count(earlier => earlier.IsHeld && !(isReader && earlier.IsReader) && IsSameLock(earlier.Check)) >= permits)
+        {
+            LogSelfWait(store.LoggerFactory.CreateLogger<DistributedMutex>(), store.Prefix.Append(name));
+        }
+
+        Flow.Value = [.. open.AsSpan(open.Length < AcquisitionsMax ? 0 : 1), new Acquisition(this, acquired, isReader)];
+        return acquired;
+    }
+
+    [LoggerMessage(
+        7021, LogLevel.Warning,
+        "this flow waits for the lock {Lock}, which it already holds, and so can wait forever; release the lock first, or use a "
+        + "ReentrantMutex")]
+    private static partial void LogSelfWait(ILogger logger, Key @lock);
+
+    private bool IsSameLock(SelfWaitCheck other) =>
+        other.Store.ClientIdentity == store.ClientIdentity && other.Store.Prefix.Append(other.Name) == store.Prefix.Append(name);
+
+    private sealed record Acquisition(SelfWaitCheck Check, Task Result, bool IsReader)
+    {
+        public bool IsHeld => Result is Task<LockHandle?> { IsCompletedSuccessfully: true, Result.IsLost: false };
+    }
+}
