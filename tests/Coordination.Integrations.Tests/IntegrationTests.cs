@@ -65,12 +65,14 @@ public sealed class IntegrationTests(Store store) : IClassFixture<Store>
         var options = new CoordinationClientOptions { Endpoints = { store.Url }, LoggerFactory = loggers };
         await using var client = new CoordinationClient(options);
         var mutex = new CoordinationDistributedLock(client.Root, $"self-{isSynchronous}");
-        await using var held = isSynchronous ? mutex.Acquire(cancellationToken: Token) : await mutex.AcquireAsync(cancellationToken: Token);
+        await using var held = isSynchronous ? Acquire() : await mutex.AcquireAsync(cancellationToken: Token);
         Assert.Equal(0, warnings);
 
         Assert.Null(await mutex.TryAcquireAsync(TimeSpan.FromMilliseconds(1), Token));
 
         Assert.Equal(1, warnings);
+
+        IDistributedSynchronizationHandle Acquire() => mutex.Acquire(cancellationToken: Token);
     }
 
     [Fact]

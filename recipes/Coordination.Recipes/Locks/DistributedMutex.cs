@@ -48,7 +48,7 @@ public sealed class DistributedMutex
     /// </exception>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.Track(_lock.AcquireAsync(default, cancellationToken));
+        _selfWait.TrackAsync(_lock.AcquireAsync(default, cancellationToken));
 
     /// <summary>Acquires the lock if it becomes available in time.</summary>
     /// <param name="timeout">
@@ -58,9 +58,8 @@ public sealed class DistributedMutex
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <returns>The lock, or null if another holder has it when the time is up.</returns>
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether the lock is available.</exception>
-    /// <exception cref="OutcomeUnknownException">The same, after the connection broke during a request. Nothing is held.</exception>
     public Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        _selfWait.Track(_lock.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
+        _selfWait.TrackAsync(_lock.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
 
     /// <summary>
     /// Waits for the lock and acquires it with an existing session. That saves renewals if many locks are held, but all locks of the
@@ -71,7 +70,7 @@ public sealed class DistributedMutex
     /// <exception cref="LockLostException">The session was lost during the wait.</exception>
     /// <exception cref="InvalidOperationException">The session already holds this lock or waits for it.</exception>
     public Task<LockHandle> AcquireInSessionAsync(LeaseSession session, CancellationToken cancellationToken = default) =>
-        _selfWait.Track(
+        _selfWait.TrackAsync(
             _lock.AcquireInSessionAsync(session, HolderDocument.Describe(_time, Guid.NewGuid().ToString("n")), cancellationToken));
 
     /// <summary>

@@ -33,13 +33,13 @@ public sealed class DistributedReaderWriterLock
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireReadAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.Track(_readers.AcquireAsync(default, cancellationToken), isReader: true);
+        _selfWait.TrackAsync(_readers.AcquireAsync(default, cancellationToken), isReader: true);
 
     /// <summary>Acquires the lock for writing, after all earlier readers and writers.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireWriteAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.Track(_writers.AcquireAsync(default, cancellationToken));
+        _selfWait.TrackAsync(_writers.AcquireAsync(default, cancellationToken));
 
     /// <summary>Acquires the lock for reading if it becomes available in time.</summary>
     /// <param name="timeout">
@@ -49,9 +49,8 @@ public sealed class DistributedReaderWriterLock
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <returns>The lock, or null if a writer has it or waits for it when the time is up.</returns>
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether the lock is available.</exception>
-    /// <exception cref="OutcomeUnknownException">The same, after the connection broke during a request. Nothing is held.</exception>
     public Task<LockHandle?> TryAcquireReadAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        _selfWait.Track(_readers.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero, isReader: true);
+        _selfWait.TrackAsync(_readers.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero, isReader: true);
 
     /// <summary>Acquires the lock for writing if it becomes available in time.</summary>
     /// <param name="timeout">
@@ -61,7 +60,6 @@ public sealed class DistributedReaderWriterLock
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <returns>The lock, or null if other holders have it when the time is up.</returns>
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether the lock is available.</exception>
-    /// <exception cref="OutcomeUnknownException">The same, after the connection broke during a request. Nothing is held.</exception>
     public Task<LockHandle?> TryAcquireWriteAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        _selfWait.Track(_writers.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
+        _selfWait.TrackAsync(_writers.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
 }

@@ -31,7 +31,7 @@ public sealed class DistributedSemaphore
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.Track(_lock.AcquireAsync(default, cancellationToken));
+        _selfWait.TrackAsync(_lock.AcquireAsync(default, cancellationToken));
 
     /// <summary>Acquires a permit if one becomes available in time.</summary>
     /// <param name="timeout">
@@ -41,7 +41,6 @@ public sealed class DistributedSemaphore
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <returns>The permit, or null if other holders have all permits when the time is up.</returns>
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether a permit is available.</exception>
-    /// <exception cref="OutcomeUnknownException">The same, after the connection broke during a request. Nothing is held.</exception>
     public Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        _selfWait.Track(_lock.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
+        _selfWait.TrackAsync(_lock.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
 }

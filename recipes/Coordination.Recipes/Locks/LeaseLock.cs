@@ -16,8 +16,7 @@ internal sealed class LeaseLock(
     CoordinationNamespace store, Key prefix, WaiterQueue queue, LockOptions options, LockDelay? delay = null, Key holders = default)
 {
     /// <summary>
-    /// The number of times that <see cref="TryAcquireAsync"/> starts over after its timeout, if its lease was lost or the outcome of its
-    /// request is unknown.
+    /// The number of times that <see cref="TryAcquireAsync"/> starts over after its timeout, if its lease was lost.
     /// </summary>
     private const int LateRestartsMax = 2;
 
@@ -353,7 +352,7 @@ internal sealed class LeaseLock(
             await ReleaseAsync(session, holder).ConfigureAwait(false);
         }
 
-        await (entry?.DisposeAsync() ?? session.DisposeAsync()).ConfigureAwait(false);
+        await ((IAsyncDisposable?)entry ?? session).DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>

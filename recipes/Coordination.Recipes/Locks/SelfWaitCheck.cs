@@ -27,7 +27,7 @@ internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key nam
     /// <param name="acquired">The result of the acquisition.</param>
     /// <param name="canWait">False if it returns immediately when the lock is held.</param>
     /// <param name="isReader">Whether it shares the lock with other readers.</param>
-    public Task<T> Track<T>(Task<T> acquired, bool canWait = true, bool isReader = false)
+    public Task<T> TrackAsync<T>(Task<T> acquired, bool canWait = true, bool isReader = false)
         where T : class?
     {
         var open = Array.FindAll(Flow.Value ?? [], static earlier => !earlier.Result.IsCompleted || earlier.IsHeld);
@@ -42,7 +42,7 @@ internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key nam
     }
 
     [LoggerMessage(
-        7021, LogLevel.Warning,
+        7651, LogLevel.Warning,
         "this flow waits for the lock {Lock}, which it already holds, and so can wait forever; release the lock first, or use a "
         + "ReentrantMutex")]
     private static partial void LogSelfWait(ILogger logger, Key @lock);

@@ -90,7 +90,15 @@ internal sealed class QueueEntry : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _waited.TrySetResult();
-        await (_isSettled ? _session.ReturnAsync(_waiter is null ? null : HandOverAsync) : _session.DisposeAsync()).ConfigureAwait(false);
+        if (_isSettled)
+        {
+            await _session.ReturnAsync(_waiter is null ? null : HandOverAsync).ConfigureAwait(false);
+        }
+        else
+        {
+            await _session.DisposeAsync().ConfigureAwait(false);
+        }
+
         _left.TrySetResult(null);
 
         // The lease may have its next borrower already.

@@ -115,7 +115,11 @@ public sealed class LeaseSession : IAsyncDisposable
     {
         if (_lender is not null)
         {
-            await (TryEndLoan() ? _lender.DisposeAsync() : ValueTask.CompletedTask).ConfigureAwait(false);
+            if (TryEndLoan())
+            {
+                await _lender.DisposeAsync().ConfigureAwait(false);
+            }
+
             return;
         }
 
