@@ -52,13 +52,14 @@ internal sealed partial class CallBoundary(
             Admit(headers);
             var caller = binding.SignsIn ? callers.Describe(features) : await callers.IdentifyAsync(features).ConfigureAwait(false);
             record?.Caller = caller;
-            if (limits.IsOn)
+            var isLimited = limits.IsOn && !binding.IsCarrier;
+            if (isLimited)
             {
                 limits.Admit(caller, request);
             }
 
             var response = await method(request, caller).ConfigureAwait(false);
-            if (limits.IsOn)
+            if (isLimited)
             {
                 limits.OnMessage(caller, response);
             }

@@ -5,6 +5,7 @@ using Coordination.Api.Unary;
 using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Calls;
 
@@ -36,7 +37,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
             route);
 
     /// <summary>Binds a unary method that checks its caller itself.</summary>
-    public void Unary<TRequest, TResponse>(
+    public BoundMethod<TRequest, TResponse> Unary<TRequest, TResponse>(
         string name,
         MessageParser<TRequest> request,
         MessageParser<TResponse> response,
@@ -45,6 +46,28 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         where TRequest : class, IMessage<TRequest>, IBufferMessage
         where TResponse : class, IMessage<TResponse>, IBufferMessage =>
         Unary(name, request, response, method, route, signsIn: false);
+
+    /// <summary>Binds a unary gRPC method for every user that only carries calls of other methods. These check their caller.</summary>
+    public void Carrier<TRequest, TResponse>(
+        string name, MessageParser<TRequest> request, MessageParser<TResponse> response, BoundMethod<TRequest, TResponse> method)
+        where TRequest : class, IMessage<TRequest>, IBufferMessage
+        where TResponse : class, IMessage<TResponse>, IBufferMessage
+    {
+        var (definition, binding) = Define(MethodType.Unary, name, request, response);
+        binding = binding with { IsCarrier = true };
+        calls.Catalog.Add(new MessageMethod<TRequest, TResponse>(binding, request, ServeAsync, _boundary, calls.Options.MessageBytesMax));
+        context.AddUnaryMethod(
+            definition, [], (_, message, call) => _boundary.UnaryAsync(binding, With(call.GetHttpContext().Features), message, call));
+
+        ValueTask<TResponse> ServeAsync(TRequest message, IFeatureCollection features) =>
+            _boundary.UnaryAsync(binding, With(features), message, features);
+
+        Func<TRequest, Caller, ValueTask<TResponse>> With(IFeatureCollection features) => (message, caller) =>
+        {
+            MethodAccess.User.Check(caller);
+            return method(message, features);
+        };
+    }
 
     /// <summary>Binds the method that signs users in. Its callers have no user yet.</summary>
     public void SignIn<TRequest, TResponse>(
@@ -145,7 +168,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         }
     }
 
-    private void Unary<TRequest, TResponse>(
+    private BoundMethod<TRequest, TResponse> Unary<TRequest, TResponse>(
         string name,
         MessageParser<TRequest> request,
         MessageParser<TResponse> response,
@@ -156,12 +179,14 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         where TResponse : class, IMessage<TResponse>, IBufferMessage
     {
         var (definition, binding) = Define(MethodType.Unary, name, request, response, signsIn);
-        calls.Catalog.Add(new MessageMethod<TRequest, TResponse>(binding, request, method, _boundary, calls.Options.MessageBytesMax));
+        BoundMethod<TRequest, TResponse> bound = (message, features) => _boundary.UnaryAsync(binding, method, message, features);
+        calls.Catalog.Add(new MessageMethod<TRequest, TResponse>(binding, request, bound, _boundary, calls.Options.MessageBytesMax));
         calls.Local.Add(definition.FullName, method);
-        calls.Grains.Add(binding, request, (message, features) => _boundary.UnaryAsync(binding, method, message, features));
+        calls.Grains.Add(binding, request, bound.Invoke);
         context.AddUnaryMethod(definition, [], (_, message, call) => _boundary.UnaryAsync(binding, method, message, call));
         calls.Routes.Add(definition.FullName, route, (http, dialect) => JsonCall.AnswerAsync(
-            http, dialect, request, message => _boundary.UnaryAsync(binding, method, message, http.Features).AsTask()));
+            http, dialect, request, message => bound(message, http.Features).AsTask()));
+        return bound;
     }
 
     private (Method<TRequest, TResponse> Definition, MethodBinding Binding) Define<TRequest, TResponse>(

@@ -7,4 +7,6 @@ namespace Coordination.Api.Calls;
 /// Whether the method signs users in. It is called without a user, and ignores tokens: old clients send their expired one.
 /// </param>
 /// <param name="IsWatch">Whether each call is a watch for the limits of its user.</param>
-internal sealed record MethodBinding(string FullName, MethodCounters Counters, bool SignsIn = false, bool IsWatch = false);
+/// <param name="IsCarrier">Whether it only carries calls of other methods. Then only these count for the limits of its user.</param>
+internal sealed record MethodBinding(
+    string FullName, MethodCounters Counters, bool SignsIn = false, bool IsWatch = false, bool IsCarrier = false);

@@ -20,6 +20,7 @@ internal static class ServiceNames
     public const string Configuration = "coordination.v1.Configuration";
     public const string Audit = "coordination.v1.Audit";
     public const string Folders = "coordination.v1.Folders";
+    public const string Batches = "coordination.v1.Batches";
     public const string Health = "grpc.health.v1.Health";
     public const string Reflection = "grpc.reflection.v1alpha.ServerReflection";
 
@@ -27,6 +28,6 @@ internal static class ServiceNames
     public static IReadOnlyCollection<string> All { get; } =
     [
         KeyValues, Watches, Leases, Cluster, Maintenance, Auth, Locks, Elections, Partitions, Registry, Queues, Configuration, Audit,
-        Folders, Health, Reflection,
+        Folders, Batches, Health, Reflection,
     ];
 }

@@ -1,21 +1,25 @@
 using Coordination.Api.Calls;
+using Coordination.Partitioning.Maps;
 using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
 using Grpc.AspNetCore.Server.Model;
 
 namespace Coordination.Api.Etcd;
 
-/// <summary>Binds etcd's KV service to the protocol's names.</summary>
-internal sealed class KeyValueMethods(KeyValueService keys, RangeStreamService ranges, CompactionService service, CallSetup calls)
-    : IServiceMethods
+/// <summary>Binds etcd's KV service, and the batches of its writes, to the protocol's names.</summary>
+internal sealed class KeyValueMethods(
+    KeyValueService keys, RangeStreamService ranges, CompactionService service, PartitionMaps maps, CallSetup calls) : IServiceMethods
 {
     public void Bind(ServiceMethodProviderContext<ApiService> context)
     {
         var methods = new MethodBinder(ServiceNames.KeyValues, context, calls);
         methods.Unary("Range", RangeRequest.Parser, RangeResponse.Parser, keys.RangeAsync);
         methods.ServerStream("RangeStream", RangeRequest.Parser, RangeStreamResponse.Parser, ranges.StreamAsync);
-        methods.Unary("Put", PutRequest.Parser, PutResponse.Parser, keys.PutAsync);
+        var put = methods.Unary("Put", PutRequest.Parser, PutResponse.Parser, keys.PutAsync);
         methods.Unary("DeleteRange", DeleteRangeRequest.Parser, DeleteRangeResponse.Parser, keys.DeleteRangeAsync);
-        methods.Unary("Txn", TxnRequest.Parser, TxnResponse.Parser, keys.TxnAsync);
+        var txn = methods.Unary("Txn", TxnRequest.Parser, TxnResponse.Parser, keys.TxnAsync);
         methods.Unary("Compact", CompactionRequest.Parser, CompactionResponse.Parser, service.CompactAsync);
+        new MethodBinder(ServiceNames.Batches, context, calls)
+            .Carrier("Write", WriteBatchRequest.Parser, WriteBatchResponse.Parser, new BatchService(maps, put, txn).WriteAsync);
     }
 }

@@ -1,4 +1,3 @@
-using Coordination.Api.Access;
 using Coordination.Api.Calls;
 using Google.Protobuf;
 using Grpc.Core;
@@ -10,7 +9,7 @@ namespace Coordination.Api.Unary;
 internal sealed class MessageMethod<TRequest, TResponse>(
     MethodBinding binding,
     MessageParser<TRequest> parser,
-    Func<TRequest, Caller, ValueTask<TResponse>> method,
+    BoundMethod<TRequest, TResponse> method,
     CallBoundary boundary,
     int requestBytesMax)
     : UnaryMethod(binding.FullName)
@@ -24,7 +23,7 @@ internal sealed class MessageMethod<TRequest, TResponse>(
             var body = features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader;
             var request = await UnaryCall.ReadAsync(body, parser, requestBytesMax, boundary.Arriving, binding.Counters)
                 .ConfigureAwait(false);
-            var response = await boundary.UnaryAsync(binding, method, request, features).ConfigureAwait(false);
+            var response = await method(request, features).ConfigureAwait(false);
             UnaryCall.Write(features, response, binding.Counters);
         }
         catch (RpcException refusal)

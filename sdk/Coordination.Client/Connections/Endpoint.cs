@@ -33,6 +33,9 @@ internal sealed class Endpoint : IDisposable
         Maintenance = new Etcd.Maintenance.MaintenanceClient(calls);
         Leases = new Etcd.Lease.LeaseClient(calls);
         Watches = new Etcd.Watch.WatchClient(calls);
+
+        // Grains and calls within a server have no batches.
+        Writes = new WriteBatcher(calls, isEnabled: _channel is not null);
     }
 
     public Uri Address { get; }
@@ -51,6 +54,9 @@ internal sealed class Endpoint : IDisposable
     public Etcd.Maintenance.MaintenanceClient Maintenance { get; }
 
     public Etcd.Watch.WatchClient Watches { get; }
+
+    /// <summary>Gets the sender of writes that may share a call.</summary>
+    public WriteBatcher Writes { get; }
 
     public void Dispose() => _channel?.Dispose();
 

@@ -58,7 +58,7 @@ public sealed class Transaction
     public Task<TransactionResult> CommitAsync(CancellationToken cancellationToken = default) =>
         _client.CommitAsync(this, cancellationToken);
 
-    /// <summary>Commits a transaction that can safely be applied twice. It is retried like a read.</summary>
+    /// <summary>Commits a transaction that has a small response, and can safely be applied twice. It is retried like a read.</summary>
     /// <param name="onRetry">Called before each further attempt. The earlier one may still be applied, at any later time.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="UnavailableException">No server responded in time; the transaction may still be applied.</exception>

@@ -43,6 +43,7 @@ internal static class MethodTable
         Row(KV.Descriptor, "Range", new RangeRequest { Key = Key }),
         Row(KV.Descriptor, "RangeStream", new RangeRequest { Key = Key }),
         Row(KV.Descriptor, "Put", new PutRequest { Key = Key }),
+        Row(Batches.Descriptor, "Write", new WriteBatchRequest(), MethodNeed.User),
         Row(KV.Descriptor, "DeleteRange", new DeleteRangeRequest { Key = Key }),
         Row(KV.Descriptor, "Txn", new TxnRequest { Success = { new RequestOp { RequestPut = new PutRequest { Key = Key } } } }),
         Row(KV.Descriptor, "Compact", new CompactionRequest { Revision = 1 }),

@@ -41,6 +41,11 @@ public sealed class EtcdProxyProcessTests(TestStore store) : IClassFixture<TestS
         Assert.Equal("1", (await store.Client.KeyValues.GetAsync("ns/a", cancellationToken: Token)).KeyValue?.Value.ToString());
         Assert.Equal("1\na\n1", await Etcdctl(ports, "del", "--prev-kv", "a"));
         Assert.EndsWith($"127.0.0.1:{ports.Client}, false", await Etcdctl(ports, "member", "list"), StringComparison.Ordinal);
+
+        // The .NET client would send these in a batch, whose keys the proxy does not know.
+        await using var client = new CoordinationClient(ports.ClientUrl.ToString());
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(i => client.KeyValues.PutAsync($"many/{i}", "", cancellationToken: Token)));
+        Assert.Equal(50, (await store.Client.KeyValues.GetRangeAsync(KeyRange.Prefix("ns/many/"), cancellationToken: Token)).Count);
     }
 
     [Fact]
