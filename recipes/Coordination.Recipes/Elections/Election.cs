@@ -56,7 +56,7 @@ public sealed class Election
     /// <param name="cancellationToken">Cancels the campaign and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
     public async Task<Leadership> CampaignAsync(Value proposal, CancellationToken cancellationToken = default) =>
-        new(_store, await _lock.AcquireAsync(proposal, cancellationToken).ConfigureAwait(false));
+        new(_store, Name, await _lock.AcquireAsync(proposal, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Campaigns with an existing session. Resigning keeps the session.</summary>
     /// <param name="session">The session. It can take part in each election only once.</param>
@@ -66,7 +66,7 @@ public sealed class Election
     /// <exception cref="InvalidOperationException">The session already takes part, with another proposal.</exception>
     public async Task<Leadership> CampaignInSessionAsync(
         LeaseSession session, Value proposal, CancellationToken cancellationToken = default) =>
-        new(_store, await _lock.AcquireInSessionAsync(session, proposal, cancellationToken).ConfigureAwait(false));
+        new(_store, Name, await _lock.AcquireInSessionAsync(session, proposal, cancellationToken).ConfigureAwait(false));
 
     /// <summary>
     /// Campaigns with a lease that another process renews. Servers use this for their clients. A repeated call with the same lease keeps

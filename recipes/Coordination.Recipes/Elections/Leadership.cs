@@ -15,10 +15,15 @@ public sealed class Leadership : IAsyncDisposable
 {
     private readonly CoordinationNamespace _store;
     private readonly LockHandle _handle;
+    private readonly CancellationTokenSource _ended;
+    private int _isDisposed;
 
-    internal Leadership(CoordinationNamespace store, LockHandle handle)
+    internal Leadership(CoordinationNamespace store, Key election, LockHandle handle)
     {
         _store = store;
+        Election = election;
+        _ended = CancellationTokenSource.CreateLinkedTokenSource(handle.LostToken);
+        EndedToken = _ended.Token;
         _handle = handle;
     }
 
@@ -51,6 +56,12 @@ public sealed class Leadership : IAsyncDisposable
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Condition IsLeader => LeaderCondition;
 
+    /// <summary>Gets the name of the election.</summary>
+    internal Key Election { get; }
+
+    /// <summary>Gets a token that is cancelled when the leadership is lost or disposed, also if it uses the caller's session.</summary>
+    internal CancellationToken EndedToken { get; }
+
     /// <summary>Changes the proposal without a new election.</summary>
     /// <param name="proposal">The new proposal.</param>
     /// <param name="cancellationToken">Cancels the wait; the operation may still take effect.</param>
@@ -81,5 +92,14 @@ public sealed class Leadership : IAsyncDisposable
     /// Resigns, so that the next candidate can lead. If no server responds, the resignation is repeated in the background until one does
     /// or the client is disposed. Does not throw in that case, and does nothing when called again.
     /// </summary>
-    public ValueTask DisposeAsync() => _handle.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
+        {
+            await _ended.CancelAsync().ConfigureAwait(false);
+            _ended.Dispose();
+        }
+
+        await _handle.DisposeAsync().ConfigureAwait(false);
+    }
 }

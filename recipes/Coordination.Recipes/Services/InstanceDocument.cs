@@ -33,6 +33,10 @@ internal sealed record InstanceDocument
 
     public bool? Draining { get; init; }
 
+    public string? Election { get; init; }
+
+    public long? LeaderToken { get; init; }
+
     /// <summary>Unknown fields. They are kept when the instance is changed.</summary>
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Others { get; set; }
@@ -61,6 +65,8 @@ internal sealed record InstanceDocument
             },
             Note = instance.Note,
             Draining = instance.IsDraining ? true : null,
+            Election = instance.Election,
+            LeaderToken = instance.LeaderToken?.Value,
         },
         RecipesJson.Default.InstanceDocument);
 
@@ -101,6 +107,8 @@ internal sealed record InstanceDocument
         },
         Note = Note,
         IsDraining = Draining ?? false,
+        Election = Election is "" ? null : Election,
+        LeaderToken = LeaderToken > 0 ? new FencingToken(LeaderToken.Value) : null,
         Lease = key.Lease,
         Revision = key.ModRevision,
     };

@@ -58,6 +58,15 @@ public sealed record ServiceInstance
     /// <summary>Gets a value that indicates whether the instance is about to stop and should get no new requests.</summary>
     public bool IsDraining { get; init; }
 
+    /// <summary>Gets the name of the election that chooses the leader of the service; null if the instance takes part in none.</summary>
+    public string? Election { get; init; }
+
+    /// <summary>
+    /// Gets the fencing token of the leadership that the instance has announced; null if it does not lead. A leader that crashed keeps it
+    /// until its registration expires, so the leader is the instance with the greatest token.
+    /// </summary>
+    public FencingToken? LeaderToken { get; init; }
+
     /// <summary>Gets the lease of the registration; <see cref="LeaseId.None"/> if it stays until it is deleted.</summary>
     public LeaseId Lease { get; init; }
 

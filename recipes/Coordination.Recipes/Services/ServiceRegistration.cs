@@ -36,7 +36,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
         _options = options;
         _reported = new HealthReport(instance.Health, instance.Note);
         _results = [.. options.Checks.Select(_ => new HealthReport(InstanceHealth.Passing))];
-        _instance = instance with { Health = InstanceHealth.Passing, Note = null, Lease = LeaseId.None, Revision = 0 };
+        _instance = instance with { Health = InstanceHealth.Passing, Note = null, LeaderToken = null, Lease = LeaseId.None, Revision = 0 };
         _timer = options.TimeProvider.CreateTimer(_ => OnCriticalTooLong(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
         // Starts the time of DeregisterCriticalAfter if the instance is critical from the start.
@@ -83,7 +83,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
 #pragma warning restore RS0026
         ReportAsync((InstanceHealth)status, note, cancellationToken);
 
-    /// <summary>Changes the registered data, such as weight, tags or metadata. Service, id and health cannot be changed.</summary>
+    /// <summary>Changes the registered data, such as weight, tags or metadata. Service, id, health and leadership stay.</summary>
     /// <param name="change">Returns the changed instance. Called once, under a lock.</param>
     /// <param name="cancellationToken">Cancels the wait; the change is still written.</param>
     /// <returns>A task that completes when the change is in the registry.</returns>
@@ -92,8 +92,45 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(change);
         return ChangeAsync(
-            () => _instance = change(_instance) with { Service = _instance.Service, Id = _instance.Id }, cancellationToken);
+            () => _instance = change(_instance) with
+            {
+                Service = _instance.Service,
+                Id = _instance.Id,
+                LeaderToken = _instance.LeaderToken,
+            },
+            cancellationToken);
     }
+
+    /// <summary>
+    /// Announces that this instance leads its service, so that it gets the traffic for the leader. The announcement is withdrawn when the
+    /// leadership is lost or disposed.
+    /// </summary>
+    /// <param name="leadership">The leadership of this process. All instances of the service must use the same election.</param>
+    /// <param name="cancellationToken">Cancels the wait; the change is still written.</param>
+    /// <returns>A task that completes when the change is in the registry.</returns>
+    /// <exception cref="LockLostException">The leadership has ended. Nothing was changed.</exception>
+    /// <exception cref="ObjectDisposedException">The registration has ended.</exception>
+    public Task AnnounceLeadershipAsync(Leadership leadership, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(leadership);
+        var written = ChangeAsync(
+            () => _instance = leadership.IsLost
+                ? throw new LockLostException($"The leadership with the epoch {leadership.Epoch} has ended, and was not announced.")
+                : _instance with { Election = leadership.Election.ToString(), LeaderToken = leadership.Epoch },
+            cancellationToken);
+        leadership.EndedToken.Register(() => Withdraw(leadership.Epoch));
+        return written;
+    }
+
+    /// <summary>
+    /// Withdraws the announcement of a leadership. Before a planned resignation, call it and let running requests finish: proxies hold new
+    /// requests until the next leader announces itself.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait; the change is still written.</param>
+    /// <returns>A task that completes when the change is in the registry.</returns>
+    /// <exception cref="ObjectDisposedException">The registration has ended.</exception>
+    public Task WithdrawLeadershipAsync(CancellationToken cancellationToken = default) =>
+        ChangeAsync(() => _instance = _instance with { LeaderToken = null }, cancellationToken);
 
     /// <summary>
     /// Drains the instance: marks it as draining, waits, and deregisters it. Dispose the registration to deregister immediately.
@@ -178,6 +215,19 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
             change();
             UpdateHealthLocked();
             return _key.WriteAsync(ContentLocked(), cancellationToken);
+        }
+    }
+
+    /// <summary>Withdraws an announcement, unless a later one has replaced it.</summary>
+    private void Withdraw(FencingToken epoch)
+    {
+        lock (_lock)
+        {
+            if (_instance.LeaderToken == epoch)
+            {
+                _instance = _instance with { LeaderToken = null };
+                _key.Set(ContentLocked());
+            }
         }
     }
 
