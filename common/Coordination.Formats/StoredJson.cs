@@ -7,6 +7,7 @@ namespace Coordination.Formats;
 /// <summary>Reads and writes the descriptions of processes and their work without reflection.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(HolderDocument))]
+[JsonSerializable(typeof(HandoverDocument))]
 [JsonSerializable(typeof(JobRunDocument))]
 internal sealed partial class StoredJson : JsonSerializerContext
 {

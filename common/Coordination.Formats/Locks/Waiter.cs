@@ -18,6 +18,12 @@ internal sealed record Waiter(string Queue, int Position, StoredKey Key, StoredK
     /// <summary>Gets the description. It is read when it is needed, since that takes most of the time for hundreds of waiters.</summary>
     public HolderDocument? Description => _description.Value;
 
+    /// <summary>Gets the priority of a candidate of an election.</summary>
+    public int Priority { get; init; }
+
+    /// <summary>Gets a value that indicates whether a handover of the leadership to this candidate was requested.</summary>
+    public bool IsSuccessor { get; init; }
+
     /// <summary>Finds the queues in some keys, each in its order.</summary>
     /// <param name="keys">The keys.</param>
     /// <param name="hasProposals">Whether the values are proposals, so that the descriptions are in keys of their own.</param>
@@ -31,9 +37,15 @@ internal sealed record Waiter(string Queue, int Position, StoredKey Key, StoredK
                 .Select(queue => (IReadOnlyList<Waiter>)
                 [
                     .. queue.OrderBy(static key => key.CreateRevision).Select((key, position) => new Waiter(
-                        queue.Key, position, key, hasProposals ? all[$"{queue.Key}{Holders}/{key.Lease:x}"].FirstOrDefault() : key)),
+                        queue.Key, position, key, hasProposals ? all[$"{queue.Key}{Holders}/{key.Lease:x}"].FirstOrDefault() : key)
+                    {
+                        Priority = SuccessionKeys.ReadPriority(FindValue(queue.Key + SuccessionKeys.PriorityOf(key.Lease))),
+                        IsSuccessor = HandoverDocument.Find(FindValue(queue.Key + SuccessionKeys.Handover))?.IsFor(key.Lease) == true,
+                    }),
                 ]),
         ];
+
+        byte[]? FindValue(string name) => all[name].FirstOrDefault()?.Value;
     }
 
     /// <summary>A key is that of a waiter if its last part is the id of its lease.</summary>

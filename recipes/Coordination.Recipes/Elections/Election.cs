@@ -3,10 +3,10 @@ using System.Runtime.CompilerServices;
 namespace Coordination.Recipes;
 
 /// <summary>
-/// Elects one leader at a time among the processes that campaign, in FIFO order. See <see cref="Leadership"/> for the guarantees when
-/// processes pause, connections break and leases end. The keys are those of etcd's concurrency package (<c>NAME/LEASE</c>, with the lease
-/// in hexadecimal digits and the proposal as value), so <c>etcdctl elect NAME</c>, etcd's Election service and Go programs can take part.
-/// Thread-safe.
+/// Elects one leader at a time among the processes that campaign, by priority and then in FIFO order. See <see cref="Leadership"/> for the
+/// guarantees when processes pause, connections break and leases end. The keys are those of etcd's concurrency package (<c>NAME/LEASE</c>,
+/// with the lease in hexadecimal digits and the proposal as value), so <c>etcdctl elect NAME</c>, etcd's Election service and Go programs
+/// can take part. Thread-safe.
 /// </summary>
 /// <example><code>
 /// var election = new Election(client.Root, "elections/report");
@@ -19,6 +19,7 @@ public sealed class Election
     private readonly Key _prefix;
     private readonly LeaseLock _lock;
     private readonly bool _countsAllKeys;
+    private readonly int _priority;
 
     /// <summary>Initializes an election. Sends no request.</summary>
     /// <param name="store">The namespace of the keys.</param>
@@ -34,6 +35,7 @@ public sealed class Election
         _prefix = RecipeName.Prefix(name);
         TimeToLive = options.TimeToLive;
         _countsAllKeys = options.CountsAllKeys;
+        _priority = options.Priority;
         _lock = new LeaseLock(
             store,
             _prefix,
@@ -43,6 +45,8 @@ public sealed class Election
     }
 
     internal Key Name { get; }
+
+    internal Key Prefix => _prefix;
 
     internal TimeSpan TimeToLive { get; }
 
@@ -55,10 +59,44 @@ public sealed class Election
     /// <param name="proposal">The value that observers see while this process leads, for example its address.</param>
     /// <param name="cancellationToken">Cancels the campaign and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server granted a lease in time. This process is not in the queue.</exception>
-    public async Task<Leadership> CampaignAsync(Value proposal, CancellationToken cancellationToken = default) =>
-        new(_store, Name, await _lock.AcquireAsync(proposal, cancellationToken).ConfigureAwait(false));
+    public async Task<Leadership> CampaignAsync(Value proposal, CancellationToken cancellationToken = default)
+    {
+        while (true)
+        {
+            var session = await _store.Leases.OpenSessionAsync(TimeToLive, cancellationToken).ConfigureAwait(false);
+            var candidacy = new Candidacy(_store, this, session, _priority);
+            try
+            {
+                var handle = await candidacy.CampaignAsync(
+                    token => _lock.AcquireInSessionAsync(session, proposal, token), cancellationToken).ConfigureAwait(false);
+                return new Leadership(_store, Name, handle, candidacy);
+            }
+            catch (LockLostException)
+            {
+                // The next attempt opens another session, which throws the reason if no server responds.
+            }
+        }
+    }
 
-    /// <summary>Campaigns with an existing session. Resigning keeps the session.</summary>
+    /// <summary>
+    /// Hands the leadership over to a candidate, and waits until it leads. The leader is asked to resign (see
+    /// <see cref="Leadership.HandoverToken"/>) only when the candidate has accepted and is the next one in the queue.
+    /// </summary>
+    /// <param name="candidate">The proposal of the candidate, or its lease in hexadecimal digits.</param>
+    /// <param name="timeout">The time for the handover, including the time in which the leader stops its work.</param>
+    /// <param name="cancellationToken">Cancels the wait and the request. A leader that has begun to resign continues.</param>
+    /// <returns>The new leader.</returns>
+    /// <exception cref="InvalidOperationException">No candidate has this name, or several have.</exception>
+    /// <exception cref="TimeoutException">The candidate does not lead. The message names the process that prevents it.</exception>
+    /// <exception cref="UnavailableException">No server responded in time.</exception>
+    public Task<Leader> HandOverAsync(string candidate, TimeSpan timeout, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(candidate);
+        DurationLimits.Check(timeout, TimeSpan.Zero, DurationLimits.TimerMax);
+        return new Handover(_store, this).RunAsync(candidate, timeout, cancellationToken);
+    }
+
+    /// <summary>Campaigns with an existing session, without priorities and handovers. Resigning keeps the session.</summary>
     /// <param name="session">The session. It can take part in each election only once.</param>
     /// <param name="proposal">The value that observers see while this process leads, for example its address.</param>
     /// <param name="cancellationToken">Cancels the campaign and leaves the queue, as soon as a server responds.</param>
@@ -200,6 +238,9 @@ public sealed class Election
             }
         }
     }
+
+    /// <summary>Returns the candidates among the keys below the name, beginning with the leader.</summary>
+    internal List<KeyValue> Order(IEnumerable<KeyValue> keys) => [.. keys.Where(IsCandidate).OrderBy(static key => key.CreateRevision)];
 
     private bool IsCandidate(KeyValue key) => _countsAllKeys || WaiterKeys.IsWaiter(_prefix, key);
 

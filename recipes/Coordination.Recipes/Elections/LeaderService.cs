@@ -5,9 +5,9 @@ namespace Coordination.Recipes;
 
 /// <summary>
 /// A hosted service whose work runs only while this process leads an election. It campaigns when the host starts. The work's token is
-/// cancelled <see cref="LeaderServiceOptions.StopMargin"/> before the leadership is lost, and when the host stops. When the work has ended,
-/// the service resigns. Work that was cancelled or failed starts again when this process leads again. Work that returns without being
-/// cancelled is done, and the service ends. Add one service for each job with <c>services.AddLeaderService</c>.
+/// cancelled <see cref="LeaderServiceOptions.StopMargin"/> before the leadership is lost, for a handover, and when the host stops. When the
+/// work has ended, the service resigns. Work that was cancelled or failed starts again when this process leads again. Work that returns
+/// without being cancelled is done, and the service ends. Add one service for each job with <c>services.AddLeaderService</c>.
 /// <para>
 /// The work of two processes does not overlap if it stops as soon as its token is cancelled. Work that continues, or a process that is
 /// paused, can overlap with the next leader. Use <see cref="Leadership.WriteAsync"/> for writes that must not.
@@ -95,7 +95,7 @@ public sealed partial class LeaderService : BackgroundService
         var leadership = await CampaignAsync(stoppingToken).ConfigureAwait(false);
         await using var disposal = leadership.ConfigureAwait(false);
         Log.Leads(_logger, _election.Name, leadership.Epoch.Value);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.LostToken);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.LostToken, leadership.HandoverToken);
         var cancelling = CancelBeforeLossAsync(leadership, end);
         try
         {

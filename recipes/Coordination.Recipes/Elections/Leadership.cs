@@ -15,11 +15,13 @@ public sealed class Leadership : IAsyncDisposable
 {
     private readonly CoordinationNamespace _store;
     private readonly LockHandle _handle;
+    private readonly Candidacy? _candidacy;
     private readonly CancellationTokenSource _ended;
     private int _isDisposed;
 
-    internal Leadership(CoordinationNamespace store, Key election, LockHandle handle)
+    internal Leadership(CoordinationNamespace store, Key election, LockHandle handle, Candidacy? candidacy = null)
     {
+        _candidacy = candidacy;
         _store = store;
         Election = election;
         _ended = CancellationTokenSource.CreateLinkedTokenSource(handle.LostToken);
@@ -38,6 +40,12 @@ public sealed class Leadership : IAsyncDisposable
     /// soon as it runs again. Resigning also cancels it, unless the leadership uses the caller's session.
     /// </summary>
     public CancellationToken LostToken => _handle.LostToken;
+
+    /// <summary>
+    /// Gets a token that is cancelled when an operator hands the leadership over to another candidate. Finish the work and dispose the
+    /// leadership then; it stays valid until that. It is never cancelled if the leadership uses the caller's session.
+    /// </summary>
+    public CancellationToken HandoverToken => _candidacy?.HandoverToken ?? CancellationToken.None;
 
     /// <summary>Gets a value that indicates whether this process has resigned or may have lost the leadership.</summary>
     public bool IsLost => _handle.IsLost;
@@ -98,6 +106,12 @@ public sealed class Leadership : IAsyncDisposable
         {
             await _ended.CancelAsync().ConfigureAwait(false);
             _ended.Dispose();
+        }
+
+        if (_candidacy is not null)
+        {
+            // Revoking the lease deletes the leader's key, so the handle sends no request.
+            await _candidacy.Session.DisposeAsync().ConfigureAwait(false);
         }
 
         await _handle.DisposeAsync().ConfigureAwait(false);

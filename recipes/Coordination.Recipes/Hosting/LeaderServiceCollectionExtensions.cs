@@ -35,7 +35,7 @@ public static class LeaderServiceCollectionExtensions
             new Election(
                 HostedRecipes.StoreOf(provider),
                 settings.Election ?? $"elections/{name}",
-                new ElectionOptions { TimeToLive = settings.TimeToLive }),
+                new ElectionOptions { TimeToLive = settings.TimeToLive, Priority = settings.Priority }),
             settings.Proposal,
             async (leadership, token) =>
             {

@@ -14,6 +14,9 @@ public sealed class LeaderServiceSettings
     /// <inheritdoc cref="ElectionOptions.TimeToLive"/>
     public TimeSpan TimeToLive { get; set; } = ElectionOptions.Default.TimeToLive;
 
+    /// <inheritdoc cref="ElectionOptions.Priority"/>
+    public int Priority { get; set; }
+
     /// <inheritdoc cref="LeaderServiceOptions.StopMargin"/>
     public TimeSpan StopMargin { get; set; } = LeaderServiceOptions.Default.StopMargin;
 
