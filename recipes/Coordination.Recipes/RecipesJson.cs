@@ -9,6 +9,7 @@ namespace Coordination.Recipes;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(LockDelayMarker))]
 [JsonSerializable(typeof(InstanceDocument))]
+[JsonSerializable(typeof(IReadOnlyDictionary<string, int>))]
 [JsonSerializable(typeof(ConfigurationState))]
 [JsonSerializable(typeof(QueueClockStart))]
 internal sealed partial class RecipesJson : JsonSerializerContext

@@ -29,6 +29,14 @@ internal static class InstanceTranslation
         Version = NullIfEmpty(request.Version),
         Health = FindStatus(request.Status) ?? InstanceHealth.Passing,
         Note = NullIfEmpty(request.Note),
+        Ports = ReadPorts(request),
+        Election = NullIfEmpty(request.Election),
+        LeaderToken = request.LeaderToken switch
+        {
+            0 => null,
+            > 0 => new FencingToken(request.LeaderToken),
+            _ => throw RequestField.Refuse("leader_token", "is negative"),
+        },
     };
 
     /// <summary>Returns the health status that a word names, or null for an empty word.</summary>
@@ -89,6 +97,9 @@ internal static class InstanceTranslation
         Draining = instance.IsDraining,
         LeaseId = instance.Lease.Value,
         Revision = instance.Revision,
+        Ports = { instance.Ports.ToDictionary(static port => port.Key, static port => (uint)port.Value) },
+        Election = instance.Election ?? string.Empty,
+        LeaderToken = instance.LeaderToken?.Value ?? 0,
     };
 
     /// <summary>The changes of one revision; several messages when there are so many that clients would not take them in one.</summary>
@@ -134,6 +145,12 @@ internal static class InstanceTranslation
         Name = change.Instance.Service,
         Instance = ToMessage(change.Instance),
     };
+
+    private static Dictionary<string, int> ReadPorts(RegisterRequest request)
+    {
+        var ports = request.Ports.ToDictionary(static port => port.Key, static port => (int)Math.Min(port.Value, int.MaxValue));
+        return NamedPorts.FindError(ports) is { } error ? throw RequestField.Refuse("ports", $"are invalid. {error.TrimEnd('.')}") : ports;
+    }
 
     private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
 }

@@ -24,6 +24,9 @@ public sealed class ServiceRegistrationSettings
     /// <value>Without an <see cref="Address"/>, the default is the port that the host's web server listens on.</value>
     public int Port { get; set; }
 
+    /// <inheritdoc cref="ServiceInstance.Ports"/>
+    public IDictionary<string, int> Ports { get; } = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
+
     /// <summary>Gets the tags that callers can filter by.</summary>
     public IList<string> Tags { get; } = [];
 
@@ -67,6 +70,7 @@ public sealed class ServiceRegistrationSettings
             Service = Service ?? name,
             Address = Address,
             Port = Port,
+            Ports = new Dictionary<string, int>(Ports, StringComparer.OrdinalIgnoreCase),
             Tags = [.. Tags],
             Metadata = new Dictionary<string, string>(Metadata),
             Zone = Zone,

@@ -28,6 +28,11 @@ internal sealed class ServiceRegistrationSettingsValidator(IServiceProvider serv
             errors.Add($"{nameof(options.Port)} is {options.Port}, which is not between 0 and {PortMax}.");
         }
 
+        if (NamedPorts.FindError(options.Ports) is { } error)
+        {
+            errors.Add(error);
+        }
+
         if (options.Weight < 0)
         {
             errors.Add($"{nameof(options.Weight)} is {options.Weight}, which is below 0.");

@@ -17,6 +17,8 @@ internal sealed record InstanceDocument
 
     public int? Port { get; init; }
 
+    public JsonElement? Ports { get; init; }
+
     public IReadOnlyList<string>? Tags { get; init; }
 
     public IReadOnlyDictionary<string, string>? Metadata { get; init; }
@@ -44,14 +46,37 @@ internal sealed record InstanceDocument
     /// <summary>Returns the value of an instance.</summary>
     /// <param name="instance">The instance.</param>
     /// <param name="before">The value to replace, whose unknown fields are kept.</param>
-    public static Value Write(ServiceInstance instance, Value before = default) => JsonSerializer.SerializeToUtf8Bytes(
+    public static Value Write(ServiceInstance instance, Value before = default) =>
+        Serialize(instance, before.Bytes.IsEmpty ? null : RecipesJson.Reader.Read<InstanceDocument>(before.Bytes));
+
+    /// <summary>Returns the service and the id from a key; null for keys that belong to no instance.</summary>
+    public static (string Service, string Id)? FindName(Key prefix, Key key) =>
+        Encoding.UTF8.GetString(key.Bytes.Span[prefix.Bytes.Length..]).Split('/') is [{ Length: > 0 } service, { Length: > 0 } id]
+            ? (service, id)
+            : null;
+
+    /// <summary>Reads the instance of a key.</summary>
+    /// <exception cref="JsonException">The value cannot be read. The message has the reason, and what to write.</exception>
+    public static ServiceInstance Read(string service, string id, KeyValue key) => Read(service, id, key, out _);
+
+    /// <summary>Reads the instance of a key, and returns why some of its named ports are left out.</summary>
+    /// <exception cref="JsonException">The value cannot be read. The message has the reason, and what to write.</exception>
+    public static ServiceInstance Read(string service, string id, KeyValue key, out string? portsError)
+    {
+        var document = RecipesJson.Reader.Read<InstanceDocument>(key.Value.Bytes);
+        var ports = NamedPorts.Read(document.Ports, out portsError);
+        return document.Address?.Trim() is { Length: > 0 } address
+            ? document.ToInstance(service, id, address, key) with { Ports = ports }
+            : throw new JsonException("it has no address; write the host, such as \"address\": \"10.0.0.9\".");
+    }
+
+    private static Value Serialize(ServiceInstance instance, InstanceDocument? before) => JsonSerializer.SerializeToUtf8Bytes(
         new InstanceDocument
         {
-            Others = before.Bytes.IsEmpty
-                ? null
-                : RecipesJson.Reader.Read<InstanceDocument>(before.Bytes).Others,
+            Others = before?.Others,
             Address = instance.Address,
             Port = instance.Port,
+            Ports = NamedPorts.Write(instance.Ports, before?.Ports),
             Tags = instance.Tags.Count == 0 ? null : instance.Tags,
             Metadata = instance.Metadata.Count == 0 ? null : new Dictionary<string, string>(instance.Metadata),
             Zone = instance.Zone,
@@ -69,22 +94,6 @@ internal sealed record InstanceDocument
             LeaderToken = instance.LeaderToken?.Value,
         },
         RecipesJson.Default.InstanceDocument);
-
-    /// <summary>Returns the service and the id from a key; null for keys that belong to no instance.</summary>
-    public static (string Service, string Id)? FindName(Key prefix, Key key) =>
-        Encoding.UTF8.GetString(key.Bytes.Span[prefix.Bytes.Length..]).Split('/') is [{ Length: > 0 } service, { Length: > 0 } id]
-            ? (service, id)
-            : null;
-
-    /// <summary>Reads the instance of a key.</summary>
-    /// <exception cref="JsonException">The value cannot be read. The message has the reason, and what to write.</exception>
-    public static ServiceInstance Read(string service, string id, KeyValue key)
-    {
-        var document = RecipesJson.Reader.Read<InstanceDocument>(key.Value.Bytes);
-        return document.Address?.Trim() is { Length: > 0 } address
-            ? document.ToInstance(service, id, address, key)
-            : throw new JsonException("it has no address; write the host, such as \"address\": \"10.0.0.9\".");
-    }
 
     private ServiceInstance ToInstance(string service, string id, string address, KeyValue key) => new()
     {

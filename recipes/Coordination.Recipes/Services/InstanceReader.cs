@@ -26,23 +26,34 @@ internal sealed partial class InstanceReader(Key prefix, ILogger logger)
 
         try
         {
-            var instance = InstanceDocument.Read(service, id, key);
-            return (ChecksAddresses ? HostAddress.Check(instance) : instance, null);
+            var instance = InstanceDocument.Read(service, id, key, out var portsError);
+            instance = ChecksAddresses ? HostAddress.Check(instance) : instance;
+            if (portsError is not null && TryRemember(key))
+            {
+                Log.InvalidPorts(logger, service, id, key.Key, portsError);
+            }
+
+            return (instance, null);
         }
         catch (JsonException failure)
         {
-            WarnOnce(key, service, id, failure.Message);
+            if (TryRemember(key))
+            {
+                Log.Unreadable(logger, service, id, key.Key, failure.Message);
+            }
+
             return (null, new UnreadableInstance(service, id, key.Key, failure.Message, key.ModRevision));
         }
     }
 
     public ServiceInstance? Find(KeyValue? key) => key is null ? null : Read(key).Instance;
 
-    private void WarnOnce(KeyValue key, string service, string id, string reason)
+    /// <summary>Returns false if the value has had a warning already.</summary>
+    private bool TryRemember(KeyValue key)
     {
         if (_warnings.TryGetValue(key.Key, out var revision) && revision >= key.ModRevision)
         {
-            return;
+            return false;
         }
 
         if (_warnings.Count >= WarningsMax)
@@ -51,7 +62,7 @@ internal sealed partial class InstanceReader(Key prefix, ILogger logger)
         }
 
         _warnings[key.Key] = key.ModRevision;
-        Log.Unreadable(logger, service, id, key.Key, reason);
+        return true;
     }
 
     private static partial class Log
@@ -61,5 +72,10 @@ internal sealed partial class InstanceReader(Key prefix, ILogger logger)
             Message = "Instance {Id} of service {Service} gets no requests because its value cannot be read: {Reason} "
                 + "Correct the key {Key}.")]
         public static partial void Unreadable(ILogger logger, string service, string id, Key key, string reason);
+
+        [LoggerMessage(
+            EventId = 7460, Level = LogLevel.Warning,
+            Message = "Instance {Id} of service {Service} has invalid named ports, which are ignored. {Reason} Correct the key {Key}.")]
+        public static partial void InvalidPorts(ILogger logger, string service, string id, Key key, string reason);
     }
 }

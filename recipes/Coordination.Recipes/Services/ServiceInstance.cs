@@ -21,6 +21,13 @@ public sealed record ServiceInstance
     /// <summary>Gets the port of the instance; 0 if it has none.</summary>
     public int Port { get; init; }
 
+    /// <summary>
+    /// Gets further ports by name, such as <c>grpc</c> and <c>metrics</c>. A name has up to 62 letters, digits and hyphens, and its case
+    /// does not matter. Callers that name no port, and earlier releases, use <see cref="Port"/>.
+    /// </summary>
+    /// <value>The default is empty.</value>
+    public IReadOnlyDictionary<string, int> Ports { get; init; } = NamedPorts.None;
+
     /// <summary>Gets the tags that callers can filter by.</summary>
     /// <value>The default is empty.</value>
     public IReadOnlyList<string> Tags { get; init; } = [];

@@ -49,7 +49,7 @@ public sealed class ServiceRegistry
     /// <param name="instance">The instance.</param>
     /// <param name="options">The options; null for the default.</param>
     /// <param name="cancellationToken">Cancels the wait. An instance that was registered anyway is removed with its lease.</param>
-    /// <exception cref="ArgumentException">A name is empty or has a slash, a number is negative.</exception>
+    /// <exception cref="ArgumentException">A name is empty or has a slash, a number is negative, a named port is invalid.</exception>
     /// <exception cref="UnavailableException">No server responded in time.</exception>
     /// <exception cref="OutcomeUnknownException">The instance may have been registered; it is removed with its lease.</exception>
     public async Task<ServiceRegistration> RegisterAsync(
@@ -69,7 +69,7 @@ public sealed class ServiceRegistry
     /// <param name="lease">The lease; <see cref="LeaseId.None"/> for an instance that stays until it is deregistered.</param>
     /// <param name="cancellationToken">Cancels the wait; the instance may still be registered.</param>
     /// <returns>The revision of the registration.</returns>
-    /// <exception cref="ArgumentException">A name is empty or has a slash, a number is negative.</exception>
+    /// <exception cref="ArgumentException">A name is empty or has a slash, a number is negative, a named port is invalid.</exception>
     /// <exception cref="LeaseNotFoundException">The lease does not exist.</exception>
     /// <exception cref="UnavailableException">No server responded in time.</exception>
     /// <exception cref="OutcomeUnknownException">The operation may have taken effect; retrying is safe.</exception>
@@ -149,6 +149,19 @@ public sealed class ServiceRegistry
     {
         var read = await _store.KeyValues.GetAsync(KeyOf(service, id), cancellationToken: cancellationToken).ConfigureAwait(false);
         return _reader.Find(read.KeyValue);
+    }
+
+    /// <summary>
+    /// Returns the leader of a service, of any health: the instance with the greatest <see cref="ServiceInstance.LeaderToken"/>. Null if
+    /// none has announced a leadership.
+    /// </summary>
+    /// <param name="service">The name of the service.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="UnavailableException">No server responded in time.</exception>
+    public async Task<ServiceInstance?> FindLeaderAsync(string service, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(service);
+        return ServiceLeader.Find((await ReadAllAsync(service, cancellationToken).ConfigureAwait(false)).Instances);
     }
 
     /// <summary>Returns why an instance cannot be read; null if it can be read or does not exist.</summary>
@@ -316,7 +329,9 @@ public sealed class ServiceRegistry
         ArgumentException.ThrowIfNullOrEmpty(instance.Address);
         ArgumentOutOfRangeException.ThrowIfNegative(instance.Port);
         ArgumentOutOfRangeException.ThrowIfNegative(instance.Weight);
-        return KeyOf(instance.Service, instance.Id);
+        return NamedPorts.FindError(instance.Ports) is { } error
+            ? throw new ArgumentException(error, nameof(instance))
+            : KeyOf(instance.Service, instance.Id);
     }
 
     private Key KeyOf(string service, string id)

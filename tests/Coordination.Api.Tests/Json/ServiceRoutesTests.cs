@@ -35,6 +35,19 @@ public sealed class ServiceRoutesTests
     }
 
     [Fact]
+    public async Task An_instance_registers_named_ports_and_a_leadership()
+    {
+        await using var api = await HttpApi.StartAsync();
+
+        await api.DoAsync("PUT", Instance, """{"address":"10.0.0.1","ports":{"grpc":5001},"election":"orders","leader_token":7}""");
+
+        var leader = (await new ServiceRegistry(api.Client.Root).FindLeaderAsync("orders", Cancelled))!;
+        Assert.Equal((5001, "orders", new FencingToken(7)), (leader.Ports["grpc"], leader.Election, leader.LeaderToken));
+        var shown = (await api.DoAsync("GET", "/v1/services/orders"))["instances"]![0]!;
+        Assert.Equal((5001, "7"), ((int)shown["ports"]!["grpc"]!, $"{shown["leader_token"]}"));
+    }
+
+    [Fact]
     public async Task A_query_returns_a_part_of_the_instances_and_their_number()
     {
         await using var api = await HttpApi.StartAsync();

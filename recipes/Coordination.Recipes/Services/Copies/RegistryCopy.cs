@@ -147,7 +147,10 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
     /// <summary>Returns the state to which a complete read is applied: all instances are kept ones, or are gone.</summary>
     private RegistryState Forget(RegistryState state)
     {
-        var services = IsKeeping ? state.Services : RegistryState.NoServices;
+        // The store has lost the elections, too.
+        var leaders = state.Services.Values.SelectMany(static service => service.Values).Where(static one => one.LeaderToken is not null);
+        var deposed = leaders.Select(static one => (one.Service, one.Id, (ServiceInstance?)(one with { LeaderToken = null })));
+        var services = IsKeeping ? state.With([.. deposed]).Services : RegistryState.NoServices;
         return state with
         {
             Services = services,
@@ -159,7 +162,9 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
     private bool Lose(StoreIdentity? store, Func<RegistryState, bool> isNews)
     {
         var end = keep > TimeSpan.Zero ? time.GetUtcNow() + keep : (DateTimeOffset?)null;
-        var isLost = Publish(state => isNews(state) ? new(state with { Store = store, KeepsUntil = end, Keys = null }, [], []) : null);
+        var isLost = Publish(state => isNews(state)
+            ? new(state with { Store = store, KeepsUntil = end, Keys = null, Tokens = NewestTokens.None }, [], [])
+            : null);
         if (isLost)
         {
             Interlocked.Exchange(ref _dataLoss, new CancellationTokenSource()).Cancel();

@@ -43,13 +43,16 @@ internal sealed record RegistryState(string Name)
     /// <summary>Gets the instances that the store has lost, and that have not registered again.</summary>
     public ImmutableHashSet<(string Service, string Id)> Kept { get; init; } = [];
 
+    /// <summary>Gets the newest leaderships. Instances in <see cref="Services"/> have no token of an earlier one.</summary>
+    public NewestTokens Tokens { get; init; } = NewestTokens.None;
+
     /// <summary>Returns the name that a service has among those of several registries.</summary>
     public static string Qualify(string service, string registry) => registry.Length == 0 ? service : $"{service}{Separator}{registry}";
 
     /// <summary>Returns the state with instances set, or removed where they are null. None of them is a kept one afterwards.</summary>
     public RegistryState With(IReadOnlyCollection<(string Service, string Id, ServiceInstance? Instance)> changes)
     {
-        var services = Services;
+        var (services, tokens) = (Services, Tokens);
         foreach (var service in changes.GroupBy(static change => change.Service, StringComparer.Ordinal))
         {
             var instances = services.GetValueOrDefault(service.Key, NoInstances).ToBuilder();
@@ -65,9 +68,16 @@ internal sealed record RegistryState(string Name)
                 }
             }
 
+            // After a data loss, tokens can begin anew. A leader of the lost store must not supersede those of the new one for ever.
+            if (KeepsUntil is null && service.Any(static change => change.Instance?.LeaderToken is not null))
+            {
+                tokens = tokens.Supersede(instances, services);
+            }
+
             services = instances.Count == 0 ? services.Remove(service.Key) : services.SetItem(service.Key, instances.ToImmutable());
         }
 
-        return this with { Services = services, Kept = Kept.Except(changes.Select(static change => (change.Service, change.Id))) };
+        var kept = Kept.Except(changes.Select(static change => (change.Service, change.Id)));
+        return this with { Services = services, Tokens = tokens, Kept = kept };
     }
 }

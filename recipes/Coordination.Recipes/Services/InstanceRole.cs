@@ -1,0 +1,14 @@
+namespace Coordination.Recipes;
+
+/// <summary>Which instances of a service with an election a caller wants.</summary>
+internal enum InstanceRole
+{
+    /// <summary>All instances.</summary>
+    Any = 0,
+
+    /// <summary>The instance with the newest leadership.</summary>
+    Leader = 1,
+
+    /// <summary>All instances but the leader.</summary>
+    Follower = 2,
+}
