@@ -11,6 +11,8 @@ internal sealed record ListFilter
     private const string Tag = "tag";
     private const string Zone = "zone";
     private const string All = "all";
+    private const string Role = "role";
+    private const string Port = "port";
 
     /// <summary>Gets the services; empty for all.</summary>
     public ImmutableArray<string> Services { get; private init; } = [];
@@ -23,6 +25,12 @@ internal sealed record ListFilter
 
     /// <summary>Gets a value that indicates whether critical and draining instances match; null for the default of the list.</summary>
     public bool? IncludesAll { get; private init; }
+
+    /// <summary>Gets the role of the instances.</summary>
+    public InstanceRole WantedRole { get; private init; }
+
+    /// <summary>Gets the name of the port to list; null for the main one.</summary>
+    public string? PortName { get; private init; }
 
     /// <summary>Reads the parameters of a URL. An unknown one is a mistake: without it, the list would have too many instances.</summary>
     /// <param name="query">The parameters.</param>
@@ -53,10 +61,20 @@ internal sealed record ListFilter
                 case All when values is [var text] && bool.TryParse(text, out var includesAll):
                     filter = filter with { IncludesAll = includesAll };
                     break;
+                case Role when values is [var text] && ServiceLeader.FindRole(text) is { } role:
+                    filter = filter with { WantedRole = role };
+                    break;
+                case Port when values is [var text] && NamedPorts.IsName(text):
+                    filter = filter with { PortName = text };
+                    break;
                 default:
-                    problem = name == All
-                        ? $"'{All}' must be true or false."
-                        : $"'{name}' is not a filter; use {Service}, {Tag}, {Zone} or {All}.";
+                    problem = name switch
+                    {
+                        All => $"'{All}' must be true or false.",
+                        Role => $"'{Role}' must be leader, follower or any.",
+                        Port => $"'{Port}' must be the name of one port: {NamedPorts.NameRule}.",
+                        _ => $"'{name}' is not a filter; use {Service}, {Tag}, {Zone}, {Role}, {Port} or {All}.",
+                    };
                     return null;
             }
         }
@@ -81,9 +99,15 @@ internal sealed record ListFilter
         List<ListedInstance> selected = [];
         foreach (var instances in services)
         {
+            var (hasElection, leader) = (ServiceLeader.HasElection(instances.Values), ServiceLeader.Find(instances.Values));
+            InstanceRole RoleOf(ServiceInstance instance) =>
+                !hasElection ? InstanceRole.Any : instance.Id == leader?.Id ? InstanceRole.Leader : InstanceRole.Follower;
+
             // Prometheus would try to scrape the nodes of Consul's API.
             var matching = instances.Values.Where(instance => Matches(instance) && (!Services.IsEmpty || ConsulNode.Find(instance) is null))
-                .Select(ListedInstance.Of).ToList();
+                .Where(instance => WantedRole == InstanceRole.Any || RoleOf(instance) == WantedRole)
+                .Select(instance => PortName is null ? instance : NamedPorts.FindAt(instance, PortName)).OfType<ServiceInstance>()
+                .Select(instance => ListedInstance.Of(instance) with { Role = RoleOf(instance) }).ToList();
             selected.AddRange(includesAll ? matching : FindUsable(matching));
         }
 

@@ -12,6 +12,7 @@ internal sealed class ListResponder(RegistrySource source)
 
         Filters: ?service=NAME&tag=TAG&zone=ZONE. All tags must match, and one of the services and zones.
         all=true or all=false includes or leaves out critical and draining instances.
+        role=leader or role=follower selects by the election of a service. port=NAME lists a named port.
 
         """;
 

@@ -8,6 +8,9 @@ namespace Coordination.Discovery;
 /// <param name="Target"><c>HOST:PORT</c>, or <c>HOST</c> for an instance without a port.</param>
 internal sealed record ListedInstance(ServiceInstance Instance, string Target)
 {
+    /// <summary>Gets the role of the instance; <see cref="InstanceRole.Any"/> if its service has no election.</summary>
+    public InstanceRole Role { get; init; }
+
     public static ListedInstance Of(ServiceInstance instance)
     {
         var host = AddressNames.FindAddress(instance.Address) switch

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 
 namespace Coordination.Discovery;
@@ -20,7 +21,7 @@ internal static class TargetList
                 json.WriteStringValue(listed.Target);
                 json.WriteEndArray();
                 json.WriteStartObject("labels");
-                foreach (var (name, value) in GetLabels(listed.Instance))
+                foreach (var (name, value) in GetLabels(listed.Instance, listed.Role))
                 {
                     json.WriteString(name, value);
                 }
@@ -39,7 +40,7 @@ internal static class TargetList
     /// Returns the labels of an instance. Metrics get only <c>service</c>: instances of two services at one address need different labels,
     /// and Prometheus removes those that begin with underscores after its relabelling.
     /// </summary>
-    private static Dictionary<string, string> GetLabels(ServiceInstance instance)
+    private static Dictionary<string, string> GetLabels(ServiceInstance instance, InstanceRole role)
     {
         var labels = new Dictionary<string, string>(StringComparer.Ordinal)
         {
@@ -58,6 +59,16 @@ internal static class TargetList
             // With separators at both ends, so that a pattern can find a complete tag.
             [Prefix + "tags"] = instance.Tags.Count == 0 ? string.Empty : $",{string.Join(',', instance.Tags)},",
         };
+        if (role != InstanceRole.Any)
+        {
+            labels[Prefix + "role"] = role == InstanceRole.Leader ? ServiceLeader.LeaderName : ServiceLeader.FollowerName;
+        }
+
+        foreach (var (name, port) in instance.Ports)
+        {
+            labels[$"{Prefix}port_{ToLabelName(name).ToLowerInvariant()}"] = port.ToString(CultureInfo.InvariantCulture);
+        }
+
         foreach (var (key, value) in instance.Metadata.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
         {
             labels.TryAdd($"{Prefix}metadata_{ToLabelName(key)}", value);

@@ -47,6 +47,24 @@ public sealed class ListTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Roles_and_named_ports_are_filters_and_labels()
+    {
+        var metrics = new Dictionary<string, int> { ["Node-Metrics"] = 9100 };
+        _registry.Add(
+            Instance("cart", "10.0.0.1"),
+            Instance("orders", "10.0.0.2") with { LeaderToken = new FencingToken(5) },
+            Instance("orders", "10.0.0.3") with { LeaderToken = new FencingToken(8), Ports = metrics });
+
+        await ExpectTextAsync("/text?role=leader", "10.0.0.3:80");
+        await ExpectTextAsync("/text?role=follower", "10.0.0.2:80");
+        await ExpectTextAsync("/text?port=node-metrics", "10.0.0.3:9100");
+        using var list = JsonDocument.Parse(await _client.GetStringAsync("/prometheus?role=leader", Cancelled));
+        var labels = list.RootElement[0].GetProperty("labels");
+        Assert.Equal("leader", labels.GetProperty("__meta_coordination_role").GetString());
+        Assert.Equal("9100", labels.GetProperty("__meta_coordination_port_node_metrics").GetString());
+    }
+
+    [Fact]
     public async Task Text_has_only_instances_that_accept_requests_unless_all_are_wanted()
     {
         var a = Instance("orders", "10.0.0.1", 81);
@@ -135,6 +153,8 @@ public sealed class ListTests : IAsyncLifetime
     [InlineData("/text?all=1", HttpStatusCode.BadRequest)]
     [InlineData("/text?all=true&all=false", HttpStatusCode.BadRequest)]
     [InlineData("/", HttpStatusCode.OK)]
+    [InlineData("/text?role=primary", HttpStatusCode.BadRequest)]
+    [InlineData("/text?port=a&port=b", HttpStatusCode.BadRequest)]
     [InlineData("/orders", HttpStatusCode.NotFound)]
     public async Task Wrong_urls_are_explained(string url, HttpStatusCode status)
     {

@@ -16,6 +16,7 @@ internal sealed class ServiceAnswers(byte[]? ownZone, uint timeToLiveDefault, Ra
     /// <summary>Writes the records of a type. Returns false if the name does not exist.</summary>
     public bool TryAnswer(DnsReply reply, DnsRecordType type, scoped ServiceName name, ServiceRecords service)
     {
+        service = name.HasPortName ? service.AtPort(name.PortName) : service;
         using var draw = new InstanceDraw(service, name, ownZone, type == DnsRecordType.Service, random);
         if (draw.IsEmpty)
         {

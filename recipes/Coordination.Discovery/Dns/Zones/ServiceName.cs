@@ -30,17 +30,18 @@ internal readonly ref struct ServiceName
         Service = labels.Last;
         _tags = labels.Slice(protocols, labels.Count - protocols - 1);
         HasPortName = protocols == 2;
+        PortName = HasPortName ? labels[0][1..] : default;
         IsIncomplete = protocols == 1;
     }
 
     /// <summary>Gets the name of the service.</summary>
     public ReadOnlySpan<byte> Service { get; }
 
-    /// <summary>
-    /// Gets a value that indicates whether the name starts with that of a port. It has only SRV records. An instance has one port, so the
-    /// port's name is not compared.
-    /// </summary>
+    /// <summary>Gets a value that indicates whether the name starts with that of a port. It has only SRV records.</summary>
     public bool HasPortName { get; }
+
+    /// <summary>Gets the name of the port, without its underscore.</summary>
+    public ReadOnlySpan<byte> PortName { get; }
 
     /// <summary>Gets a value that indicates whether the name is the end of one with a port, and has no records itself.</summary>
     public bool IsIncomplete { get; }

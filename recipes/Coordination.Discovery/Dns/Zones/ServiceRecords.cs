@@ -11,6 +11,7 @@ internal sealed class ServiceRecords
     private const double WeightFactor = 256;
 
     private readonly double _weightFactor;
+    private Dictionary<byte[], ServiceRecords>? _ports;
 
     public ServiceRecords(InstanceRecords[] instances)
     {
@@ -18,7 +19,7 @@ internal sealed class ServiceRecords
         AddressIds = Identify(AddressOf);
         EndPointIds = Identify(static instance => (AddressOf(instance), instance.Port));
         TimeToLive = instances.Min(instance => instance.TimeToLive);
-        _weightFactor = Math.Min(WeightFactor, ushort.MaxValue / (double)instances.Max(instance => instance.Weight));
+        _weightFactor = Math.Min(WeightFactor, ushort.MaxValue / (double)(instances.Max(instance => (int?)instance.Weight) ?? 0));
     }
 
     public InstanceRecords[] Instances { get; }
@@ -35,9 +36,51 @@ internal sealed class ServiceRecords
     /// <summary>Gets the shortest time to live that an instance wants, in seconds; null for the default.</summary>
     public uint? TimeToLive { get; }
 
+    /// <summary>Returns the records of a service; null if it has no instance that clients may use.</summary>
+    /// <param name="instances">All its instances.</param>
+    /// <param name="domain">The encoded domain of the server.</param>
+    public static ServiceRecords? Find(ServiceInstance[] instances, byte[] domain)
+    {
+        instances = ServiceLeader.HasElection(instances) ? WithRoles(instances) : instances;
+        InstanceRecords[] Convert(IEnumerable<ServiceInstance?> some) =>
+            [.. some.OfType<ServiceInstance>().Select(instance => InstanceRecords.Find(instance, domain)).OfType<InstanceRecords>()];
+
+        if (Convert(instances) is not { Length: > 0 } usable)
+        {
+            return null;
+        }
+
+        var service = new ServiceRecords(usable);
+        foreach (var name in instances.SelectMany(static instance => instance.Ports.Keys).Distinct(StringComparer.OrdinalIgnoreCase))
+        {
+            service._ports ??= new(DnsLabelComparer.Instance);
+            service._ports[Encoding.UTF8.GetBytes(name)] = new(Convert(instances.Select(instance => NamedPorts.FindAt(instance, name))));
+        }
+
+        return service;
+    }
+
+    /// <summary>Returns the instances that have a named port; all with their main ports if none has it, as clients use any name.</summary>
+    public ServiceRecords AtPort(ReadOnlySpan<byte> name) =>
+        _ports is not null && _ports.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out var records) ? records : this;
+
     /// <summary>Returns the weight of an instance in SRV records.</summary>
     public ushort WeightOf(InstanceRecords instance) =>
         instance.Weight == 0 ? (ushort)0 : (ushort)Math.Max(instance.Weight * _weightFactor, 1);
+
+    /// <summary>Gives each instance its role as a tag. Registered tags with the names of roles would be a second leader.</summary>
+    private static ServiceInstance[] WithRoles(ServiceInstance[] instances)
+    {
+        var leader = ServiceLeader.Find(instances);
+        return Array.ConvertAll(instances, instance => instance with
+        {
+            Tags =
+            [
+                .. instance.Tags.Where(static tag => ServiceLeader.FindRole(tag) is null or InstanceRole.Any),
+                ReferenceEquals(instance, leader) ? ServiceLeader.LeaderName : ServiceLeader.FollowerName,
+            ],
+        });
+    }
 
     private static object AddressOf(InstanceRecords instance) =>
         (object?)instance.Address ?? Encoding.Latin1.GetString(instance.Target).ToUpperInvariant();

@@ -54,19 +54,27 @@ internal sealed class ServiceTables(
     private ServiceTable Create(RegistryContent content)
     {
         var prepared = new Dictionary<string, PreparedService>(content.Services.Count);
-        var table = new Dictionary<byte[], ServiceRecords>(content.Services.Count, DnsLabelComparer.Instance);
+        var byLabel = new Dictionary<byte[], PreparedService>(content.Services.Count, DnsLabelComparer.Instance);
         foreach (var (name, instances) in content.Services)
         {
             var service = _prepared.TryGetValue(name, out var before) && ReferenceEquals(before.Source, instances)
                 ? before
                 : Prepare(name, instances);
             prepared.Add(name, service);
-            if (service is { Records: { } records, Label.Length: > 0 and <= DnsName.LabelMax } && !table.TryAdd(service.Label, records))
+        }
+
+        foreach (var service in prepared.Values.Where(static service => service.Label.Length is > 0 and <= DnsName.LabelMax))
+        {
+            if (!byLabel.TryAdd(service.Label, service))
             {
-                // Names that differ only in upper and lower case are one name in DNS.
-                table[service.Label] = new ServiceRecords([.. table[service.Label].Instances, .. records.Instances]);
+                // Names that differ only in upper and lower case are one name in DNS, with one leader.
+                var instances = byLabel[service.Label].Instances.Concat(service.Instances);
+                byLabel[service.Label] = service with { Instances = instances, Records = ServiceRecords.Find([.. instances], domain) };
             }
         }
+
+        var table = byLabel.Values.Where(static service => service.Records is not null)
+            .ToDictionary(static service => service.Label, static service => service.Records!, DnsLabelComparer.Instance);
 
         _prepared = prepared;
         return new ServiceTable(table, content.IsComplete, () => ListNodes(content));
@@ -90,15 +98,11 @@ internal sealed class ServiceTables(
         return nodes;
     }
 
-    private PreparedService Prepare(string name, ImmutableSortedDictionary<string, ServiceInstance> instances)
-    {
-        InstanceRecords[] usable =
-            [.. instances.Values.Select(instance => InstanceRecords.Find(instance, domain)).OfType<InstanceRecords>()];
-        return new PreparedService(instances, Encoding.UTF8.GetBytes(name), usable.Length == 0 ? null : new ServiceRecords(usable));
-    }
+    private PreparedService Prepare(string name, ImmutableSortedDictionary<string, ServiceInstance> instances) =>
+        new(instances, instances.Values, Encoding.UTF8.GetBytes(name), ServiceRecords.Find([.. instances.Values], domain));
 
     /// <summary>The records of a service; null if it has no instance that clients may use.</summary>
-    private sealed record PreparedService(object Source, byte[] Label, ServiceRecords? Records);
+    private sealed record PreparedService(object Source, IEnumerable<ServiceInstance> Instances, byte[] Label, ServiceRecords? Records);
 
     private sealed record KnownTable(RegistryContent Content, ServiceTable Table, long CreatedAt)
     {
