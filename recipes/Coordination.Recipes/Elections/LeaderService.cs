@@ -26,6 +26,7 @@ public sealed partial class LeaderService : BackgroundService
     private readonly Func<Leadership, CancellationToken, Task> _work;
     private readonly LeaderServiceOptions _options;
     private readonly ILogger<LeaderService> _logger;
+    private bool _isWorkDone;
 
     /// <summary>Initializes a service.</summary>
     /// <param name="election">The election to take part in.</param>
@@ -55,6 +56,12 @@ public sealed partial class LeaderService : BackgroundService
 
         DurationLimits.Check(_options.RetryDelay, TimeSpan.Zero, DurationLimits.TimerMax, nameof(LeaderServiceOptions.RetryDelay));
     }
+
+    /// <summary>Gets the instances that get the traffic for the leader; null if the election is connected with no registration.</summary>
+    internal LeaderTraffic? Traffic { get; init; }
+
+    /// <summary>Gets a value that indicates whether the id of the instance replaces the proposal.</summary>
+    internal bool ProposesId { get; init; }
 
     /// <summary>Returns a message if a margin is invalid, otherwise null.</summary>
     internal static string? FindMarginError(TimeSpan margin, TimeSpan timeToLive) =>
@@ -95,11 +102,21 @@ public sealed partial class LeaderService : BackgroundService
         var leadership = await CampaignAsync(stoppingToken).ConfigureAwait(false);
         await using var disposal = leadership.ConfigureAwait(false);
         Log.Leads(_logger, _election.Name, leadership.Epoch.Value);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.LostToken, leadership.HandoverToken);
+        using var end = Traffic is null
+            ? CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.LostToken, leadership.HandoverToken)
+            : CancellationTokenSource.CreateLinkedTokenSource(leadership.LostToken);
         var cancelling = CancelBeforeLossAsync(leadership, end);
+        var serving = Traffic?.ServeAsync(leadership, end, stoppingToken) ?? Task.CompletedTask;
         try
         {
-            return await _election.Scope.RunAsync(WorkAsync, end.Token).ConfigureAwait(false);
+            // An instance continues to serve as the leader when the work is done.
+            _isWorkDone = _isWorkDone || await _election.Scope.RunAsync(WorkAsync, end.Token).ConfigureAwait(false);
+            if (_isWorkDone)
+            {
+                await serving.ConfigureAwait(false);
+            }
+
+            return _isWorkDone && Traffic is null;
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
@@ -108,7 +125,7 @@ public sealed partial class LeaderService : BackgroundService
         finally
         {
             await end.CancelAsync().ConfigureAwait(false);
-            await cancelling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(cancelling, serving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Log.LeadsNoMore(_logger, _election.Name, leadership.Epoch.Value);
         }
 
@@ -124,7 +141,10 @@ public sealed partial class LeaderService : BackgroundService
     {
         CoordinationError? logged = null;
         return new Backoff(_options.RetryDelay, TimeProvider.System)
-            .RetryAsync(token => _election.CampaignAsync(_proposal, token), Retries, stoppingToken);
+            .RetryAsync(token => Traffic?.CampaignAsync(AttemptAsync, token) ?? AttemptAsync(null, token), Retries, stoppingToken);
+
+        Task<Leadership> AttemptAsync(string? id, CancellationToken token) =>
+            _election.CampaignAsync(ProposesId && id is not null ? id : _proposal, token);
 
         bool Retries(Exception failure)
         {

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using Coordination.Recipes;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -30,21 +29,14 @@ public static class LeaderServiceCollectionExtensions
         this IServiceCollection services, string name, Func<IServiceProvider, Leadership, CancellationToken, Task> work)
     {
         ArgumentNullException.ThrowIfNull(work);
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<LeaderServiceSettings>, LeaderServiceSettingsValidator>());
-        return HostedRecipes.Add<LeaderService, LeaderServiceSettings>(services, name, (provider, settings) => new LeaderService(
-            new Election(
-                HostedRecipes.StoreOf(provider),
-                settings.Election ?? $"elections/{name}",
-                new ElectionOptions { TimeToLive = settings.TimeToLive, Priority = settings.Priority }),
-            settings.Proposal,
-            async (leadership, token) =>
-            {
-                var scope = provider.CreateAsyncScope();
-                await using var disposal = scope.ConfigureAwait(false);
-                await work(scope.ServiceProvider, leadership, token).ConfigureAwait(false);
-            },
-            provider.GetRequiredService<ILogger<LeaderService>>(),
-            new LeaderServiceOptions { StopMargin = settings.StopMargin, RetryDelay = settings.RetryDelay }));
+        var election = HostedElection.Of(services, name);
+        if (election.Work is not null)
+        {
+            HostedRecipes.RequireNew<LeaderService>(services, name);
+        }
+
+        election.Work = work;
+        return services.AddOptions<LeaderServiceSettings>(name);
     }
 
     /// <summary>Adds a <see cref="LeaderService"/> whose work is a class. The class is registered as a scoped service.</summary>
@@ -74,6 +66,32 @@ public static class LeaderServiceCollectionExtensions
     /// builder.Services.AddLeaderElection("reports").AddHostedService&lt;ReportWorker&gt;();
     /// </code></example>
     public static LeaderElectionBuilder AddLeaderElection(this IServiceCollection services, string name) => new(services, name);
+
+    /// <summary>
+    /// Lets the instance take part in the election of its service. The proxy then sends requests to the leader, and DNS, the lists and
+    /// <c>HttpClient</c> find it. The instance is a candidate while it is neither critical nor draining. If the host has a leader service
+    /// or election with the same name, they share the leadership.
+    /// </summary>
+    /// <param name="registration">The result of <c>AddServiceRegistration</c>.</param>
+    /// <param name="configure">Fills the settings of the election; null for the default.</param>
+    /// <param name="name">The name of the election, as for <c>AddLeaderService</c>; null for that of the registration.</param>
+    /// <example><code>
+    /// builder.Services.AddServiceRegistration("orders").WithLeaderElection();
+    /// </code></example>
+    public static OptionsBuilder<ServiceRegistrationSettings> WithLeaderElection(
+        this OptionsBuilder<ServiceRegistrationSettings> registration, Action<LeaderServiceSettings>? configure = null, string? name = null)
+    {
+        ArgumentNullException.ThrowIfNull(registration);
+        var election = HostedElection.Of(registration.Services, name ?? registration.Name);
+        election.Registrations.Add(registration.Name);
+        if (configure is not null)
+        {
+            registration.Services.Configure(election.Name, configure);
+        }
+
+        return registration.Configure<IOptionsMonitor<LeaderServiceSettings>>(
+            (settings, elections) => settings.Election = election.GetKey(elections.Get(election.Name)));
+    }
 
     /// <summary>
     /// Adds a <see cref="LeaderService"/> that the program creates. .NET's generic method with this name would ignore all services of a

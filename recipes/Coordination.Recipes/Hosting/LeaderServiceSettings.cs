@@ -8,7 +8,7 @@ public sealed class LeaderServiceSettings
     public string? Election { get; set; }
 
     /// <summary>Gets or sets the text by which observers of the election recognise this candidate.</summary>
-    /// <value>The default is the machine's name.</value>
+    /// <value>The default is the machine's name. With <c>WithLeaderElection</c>, the id of the instance takes its place.</value>
     public string Proposal { get; set; } = Environment.MachineName;
 
     /// <inheritdoc cref="ElectionOptions.TimeToLive"/>
@@ -22,4 +22,11 @@ public sealed class LeaderServiceSettings
 
     /// <inheritdoc cref="LeaderServiceOptions.RetryDelay"/>
     public TimeSpan RetryDelay { get; set; } = LeaderServiceOptions.Default.RetryDelay;
+
+    /// <summary>
+    /// Gets or sets how long a leader that resigns waits for its running requests, with <c>WithLeaderElection</c>. New requests wait in
+    /// this time, so keep it below the 5 seconds after which they fail.
+    /// </summary>
+    /// <value>The default is 2 seconds.</value>
+    public TimeSpan HandoverTimeout { get; set; } = TimeSpan.FromSeconds(2);
 }

@@ -18,6 +18,7 @@ internal sealed class LeaderServiceSettingsValidator : IValidateOptions<LeaderSe
             SettingErrors.OfTimeToLive(nameof(options.TimeToLive), options.TimeToLive)
                 ?? LeaderService.FindMarginError(options.StopMargin, options.TimeToLive),
             SettingErrors.OfDelay(nameof(options.RetryDelay), options.RetryDelay),
+            SettingErrors.OfDelay(nameof(options.HandoverTimeout), options.HandoverTimeout),
         ];
         errors.AddRange(durations.OfType<string>());
         return errors.Count == 0

@@ -63,6 +63,9 @@ public sealed class ServiceRegistrationSettings
     /// <summary>Gets the health checks of the instance; the worst result counts.</summary>
     public IList<HealthCheck> Checks { get; } = [];
 
+    /// <inheritdoc cref="ServiceInstance.Election"/>
+    internal string? Election { get; set; }
+
     internal ServiceInstance ToInstance(string name)
     {
         var instance = new ServiceInstance
@@ -76,6 +79,7 @@ public sealed class ServiceRegistrationSettings
             Zone = Zone,
             Weight = Weight,
             Version = Version,
+            Election = Election,
         };
         return Id is null ? instance : instance with { Id = Id };
     }

@@ -26,6 +26,7 @@ public sealed partial class RegistrationService : IHostedLifecycleService, IDisp
     private readonly ILogger<RegistrationService> _logger;
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _replaced = new();
+    private readonly TaskCompletionSource<ServiceRegistration?> _registered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Func<ServiceInstance, CancellationToken, Task<ServiceInstance?>>? _complete;
     private ServiceInstance _instance;
     private Task<ServiceRegistration?> _registering = Task.FromResult<ServiceRegistration?>(null);
@@ -72,6 +73,9 @@ public sealed partial class RegistrationService : IHostedLifecycleService, IDisp
     /// <see cref="ServiceRegistration.ReplacedToken"/>.
     /// </summary>
     public CancellationToken ReplacedToken => _replaced.Token;
+
+    /// <summary>Gets a task that completes when the instance is registered; with null if it has no address.</summary>
+    internal Task<ServiceRegistration?> Registered => _registered.Task;
 
     /// <inheritdoc/>
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -136,6 +140,7 @@ public sealed partial class RegistrationService : IHostedLifecycleService, IDisp
                     if (await _complete(_instance, _stop.Token).ConfigureAwait(false) is not { } complete)
                     {
                         Log.NotListening(_logger, _instance.Service, _instance.Id);
+                        _registered.TrySetResult(null);
                         return null;
                     }
 
@@ -145,6 +150,7 @@ public sealed partial class RegistrationService : IHostedLifecycleService, IDisp
                 var registration = await _registry.RegisterAsync(_instance, _options, _stop.Token).ConfigureAwait(false);
                 registration.ReplacedToken.Register(_replaced.Cancel);
                 Log.Registered(_logger, _instance.Service, _instance.Id, _instance.Address, _instance.Port);
+                _registered.TrySetResult(registration);
                 return registration;
             }
             catch (CoordinationException failure)

@@ -15,6 +15,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
     private readonly ClientScope _scope;
     private readonly RegistrationOptions _options;
     private readonly CancellationTokenSource _stop = new();
+    private readonly ChangeSignal _changed = new();
     private readonly ITimer _timer;
     private readonly HealthReport[] _results;
     private ServiceInstance _instance;
@@ -43,6 +44,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
         UpdateHealthLocked();
         var logger = store.LoggerFactory.CreateLogger<ServiceRegistration>();
         _key.ReplacedToken.Register(() => Log.Replaced(logger, instance.Service, instance.Id, key));
+        _key.ReplacedToken.Register(_changed.Raise);
     }
 
     /// <summary>Gets the instance with the latest changes of this process. They can still be on their way to the registry.</summary>
@@ -184,6 +186,10 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
         _scope.Add(this);
     }
 
+    /// <summary>Waits until the instance accepts requests, or until it does not.</summary>
+    internal Task WaitUntilUsableAsync(bool isUsable, CancellationToken cancellationToken) => _changed.WaitUntilAsync(
+        () => isUsable == (InstanceFilter.Usable.Matches(Instance) && !ReplacedToken.IsCancellationRequested), cancellationToken);
+
     private async Task RunPeriodicallyAsync(HealthCheck check, int index)
     {
         using var timer = new PeriodicTimer(check.Interval, _options.TimeProvider);
@@ -214,6 +220,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
         {
             change();
             UpdateHealthLocked();
+            _changed.Raise();
             return _key.WriteAsync(ContentLocked(), cancellationToken);
         }
     }
@@ -251,6 +258,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
     {
         lock (_lock)
         {
+            _changed.Raise();
             _key.Set(ContentLocked());
         }
     }
