@@ -16,7 +16,8 @@ public static class CoordinationServiceDiscoveryExtensions
     /// registered <see cref="CoordinationClient"/>. Call <c>AddServiceDiscovery()</c> for each HTTP client, or for all by
     /// <c>ConfigureHttpClientDefaults</c>. While the registry does not respond, the last known instances stay in use. Requests for a
     /// service without known instances then fail with an <see cref="HttpRequestException"/>, and other hosts are not affected. Requests to
-    /// an instance that accepts no connection are retried on another instance.
+    /// an instance that accepts no connection are retried on another instance. <c>http://leader.orders</c> and
+    /// <c>http://follower.orders</c> select instances by their election, and <c>http://_grpc.orders</c> selects a named port.
     /// </summary>
     /// <param name="services">The services.</param>
     /// <param name="prefix">The prefix of the registry's keys.</param>

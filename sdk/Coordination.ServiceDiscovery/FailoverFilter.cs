@@ -3,7 +3,7 @@ using Microsoft.Extensions.ServiceDiscovery;
 
 namespace Coordination.ServiceDiscovery;
 
-/// <summary>Adds the failover between instances to each HTTP client that has .NET's service discovery.</summary>
+/// <summary>Adds the failover between instances and leaders to each HTTP client that has .NET's service discovery.</summary>
 internal sealed class FailoverFilter(IEnumerable<IServiceEndpointProviderFactory> factories) : IHttpMessageHandlerBuilderFilter
 {
     /// <inheritdoc/>
@@ -17,8 +17,12 @@ internal sealed class FailoverFilter(IEnumerable<IServiceEndpointProviderFactory
             if (handlers[index].GetType().Assembly == typeof(ServiceEndpointResolver).Assembly)
             {
                 handlers.Insert(index + 1, new FailoverHandler.AddressHandler());
+                var resolving = handlers[index];
                 foreach (var registry in factories.OfType<RegistryEndpointProviderFactory>())
                 {
+                    var leader = new LeaderHandler(registry.Registry);
+                    handlers.Insert(handlers.IndexOf(resolving) + 1, leader.CreateTokenHandler());
+                    handlers.Insert(index, leader);
                     handlers.Insert(index, new FailoverHandler(registry));
                 }
             }

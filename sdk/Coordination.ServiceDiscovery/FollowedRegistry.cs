@@ -26,6 +26,8 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
     /// <summary>Gets the function that returns how long the process has compiled code.</summary>
     public Func<TimeSpan> GetCompilationTime { get; init; } = static () => JitInfo.GetCompilationTime();
 
+    public TimeProvider Time => time;
+
     private string Description => $"The registry '{prefix}' at {string.Join(", ", client.Endpoints)}";
 
     /// <summary>Returns the service, and begins to follow it if necessary. The caller must close it.</summary>
@@ -85,8 +87,22 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
     {
         lock (_lock)
         {
+            var hint = FindByRoleLocked(name)?.State is { HasElection: false, Instances.Count: > 0 }
+                ? " The instances of the service take part in no election."
+                : null;
             return _services.GetValueOrDefault(name)?.State.Instances is { Count: 0 }
-                ? $"{Description} has no usable instance of '{name}', and DNS does not know the name."
+                ? $"{Description} has no usable instance of '{name}', and DNS does not know the name.{hint}"
+                : null;
+        }
+    }
+
+    /// <summary>Returns the state of a service with an election if a name stands for its leader; otherwise null.</summary>
+    public ServiceState? FindElected(string name)
+    {
+        lock (_lock)
+        {
+            return RoleName.Find(name)?.Role == InstanceRole.Leader && FindByRoleLocked(name)?.State is { HasElection: true } state
+                ? state
                 : null;
         }
     }
@@ -97,7 +113,9 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
         FollowedService? service;
         lock (_lock)
         {
-            service = _services.GetValueOrDefault(name);
+            // A leader has no substitute.
+            service = RoleName.Find(name)?.Role == InstanceRole.Follower ? FindByRoleLocked(name) : null;
+            service ??= _services.GetValueOrDefault(name);
         }
 
         return service?.TryAvoid(address) ?? false;
@@ -116,6 +134,12 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
             _services.Clear();
         }
     }
+
+    /// <summary>Returns the service whose leader or followers a name stands for, if a provider has resolved the name that way.</summary>
+    private FollowedService? FindByRoleLocked(string name) =>
+        RoleName.Find(name) is { } role && _services.GetValueOrDefault(name) is { State.Instances: null or [] }
+            ? _services.GetValueOrDefault(role.Service)
+            : null;
 
     /// <summary>Returns the rest of a time that began with the oldest request that the registry has not answered.</summary>
     private TimeSpan FindWait(TimeSpan max)

@@ -33,6 +33,7 @@ internal sealed class FollowedService : IDisposable
     private readonly HashSet<ServiceInstance> _failed = [];
     private IReadOnlyList<ServiceInstance> _instances = [];
     private int _updates;
+    private (bool HasElection, ServiceInstance? Leader) _election;
     private volatile string _spelling;
     private volatile CancellationTokenSource? _following;
     private volatile ServiceState _state = ServiceState.Of(instances: null);
@@ -142,7 +143,7 @@ internal sealed class FollowedService : IDisposable
                     continue;
                 }
 
-                Set([.. registry.Services.Values.SelectMany(static service => service.Values).Where(InstanceFilter.Usable.Matches)]);
+                Set([.. registry.Services.Values.SelectMany(static service => service.Values)]);
             }
             else if (!registry.IsLive && registry.Failure is { } failure)
             {
@@ -151,12 +152,21 @@ internal sealed class FollowedService : IDisposable
         }
     }
 
-    private void Set(IReadOnlyList<ServiceInstance> instances)
+    private void Set(IReadOnlyList<ServiceInstance> all)
     {
+        IReadOnlyList<ServiceInstance> instances = [.. all.Where(InstanceFilter.Usable.Matches)];
+        var leader = ServiceLeader.Find(all) is { Health: < InstanceHealth.Critical } usable ? usable : null;
+        var election = (_election.HasElection || ServiceLeader.HasElection(all), leader);
         if (instances.Count > 0 || _state.Instances is not { Count: > 0 })
         {
-            Update(() => (_instances, _updates) = (instances, _updates + 1));
+            Update(() => (_instances, _updates, _election) = (instances, _updates + 1, election));
             return;
+        }
+
+        if (election != _election)
+        {
+            // The last instances stay in use, but a former leader does not.
+            Update(() => _election = election);
         }
 
         var last = _updates;
@@ -177,7 +187,8 @@ internal sealed class FollowedService : IDisposable
         // A registration that has changed is another value, and gets requests again.
         _failed.IntersectWith(_instances);
         IReadOnlyList<ServiceInstance> usable = [.. _instances.Where(instance => !_failed.Contains(instance))];
-        return ServiceState.Of(usable.Count > 0 ? usable : _instances);
+        var state = ServiceState.Of(usable.Count > 0 ? usable : _instances);
+        return state with { HasElection = _election.HasElection, Leader = _election.Leader };
     });
 
     private void Publish(Func<ServiceState> next)

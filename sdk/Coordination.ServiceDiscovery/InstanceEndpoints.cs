@@ -22,6 +22,13 @@ internal static class InstanceEndpoints
     public static IEnumerable<ServiceEndpoint> Create(
         IReadOnlyList<ServiceInstance> instances, ServiceEndpointQuery query, IReadOnlyList<string> allowed)
     {
+        // Any name stands for the main port while no instance has a port with that name.
+        if (query.EndpointName is { } port && instances.Select(instance => NamedPorts.FindAt(instance, port)).OfType<ServiceInstance>()
+            .ToList() is { Count: > 0 } atPort)
+        {
+            instances = atPort;
+        }
+
         if (query.IncludedSchemes.Count < 2)
         {
             return Order(instances).Select(static instance => ServiceEndpoint.Create(AddressOf(instance)));
@@ -35,7 +42,7 @@ internal static class InstanceEndpoints
 
     /// <summary>Returns whether an instance has the address of a URL.</summary>
     public static bool IsAt(ServiceInstance instance, Uri address) =>
-        (instance.Port == 0 || instance.Port == address.Port)
+        (instance.Port == 0 || instance.Port == address.Port || instance.Ports.Any(port => port.Value == address.Port))
         && (IPAddress.TryParse(instance.Address, out var ip)
             ? IPAddress.TryParse(address.DnsSafeHost, out var other) && ip.Equals(other)
             : instance.Address.Equals(address.DnsSafeHost, StringComparison.OrdinalIgnoreCase));

@@ -13,6 +13,9 @@ internal sealed class RegistryEndpointProvider(FollowedRegistry registry, Servic
 {
     private FollowedService? _followed;
 
+    /// <summary>The service whose leader or followers the host names.</summary>
+    private FollowedService? _elected;
+
     /// <inheritdoc/>
     public async ValueTask PopulateAsync(IServiceEndpointBuilder endpoints, CancellationToken cancellationToken)
     {
@@ -23,8 +26,18 @@ internal sealed class RegistryEndpointProvider(FollowedRegistry registry, Servic
         }
 
         _followed ??= registry.Open(query.ServiceName);
+        IReadOnlyList<ServiceInstance> ofRole = [];
+        if (RoleName.Find(query.ServiceName) is { } name)
+        {
+            _elected ??= registry.Open(name.Service);
+            var elected = await registry.GetStateAsync(_elected, cancellationToken).ConfigureAwait(false);
+            endpoints.AddChangeToken(new CancellationChangeToken(elected.Replaced.Token));
+            ofRole = name.Select(elected);
+        }
+
+        // A service with the whole name has precedence.
         var state = await registry.GetStateAsync(_followed, cancellationToken).ConfigureAwait(false);
-        foreach (var endpoint in InstanceEndpoints.Create(state.Instances ?? [], query, schemes))
+        foreach (var endpoint in InstanceEndpoints.Create(state.Instances is { Count: > 0 } named ? named : ofRole, query, schemes))
         {
             endpoints.Endpoints.Add(endpoint);
         }
@@ -35,12 +48,12 @@ internal sealed class RegistryEndpointProvider(FollowedRegistry registry, Servic
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
-        if (_followed is not null)
+        foreach (var service in new[] { _followed, _elected }.OfType<FollowedService>())
         {
-            registry.Close(_followed);
-            _followed = null;
+            registry.Close(service);
         }
 
+        (_followed, _elected) = (null, null);
         return ValueTask.CompletedTask;
     }
 

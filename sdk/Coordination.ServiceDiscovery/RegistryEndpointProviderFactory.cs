@@ -10,6 +10,8 @@ internal sealed class RegistryEndpointProviderFactory(FollowedRegistry registry,
 {
     private const string Localhost = "localhost";
 
+    public FollowedRegistry Registry => registry;
+
     /// <inheritdoc/>
     public bool TryCreateProvider(ServiceEndpointQuery query, [NotNullWhen(true)] out IServiceEndpointProvider? provider)
     {

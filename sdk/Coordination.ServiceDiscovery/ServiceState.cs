@@ -9,6 +9,12 @@ internal sealed record ServiceState(IReadOnlyList<ServiceInstance>? Instances, E
     /// <summary>Gets a value that indicates whether the registry has answered.</summary>
     public bool IsAnswered => Instances is not null || Refusal is not null;
 
+    /// <summary>Gets a value that indicates whether the instances have named an election, now or earlier.</summary>
+    public bool HasElection { get; init; }
+
+    /// <summary>Gets the leader; null if there is none, or if it is critical.</summary>
+    public ServiceInstance? Leader { get; init; }
+
     public static ServiceState Of(IReadOnlyList<ServiceInstance>? instances, Exception? refusal = null) =>
         new(instances, refusal, new CancellationTokenSource());
 }
