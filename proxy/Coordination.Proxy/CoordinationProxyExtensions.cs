@@ -60,6 +60,8 @@ public static class CoordinationProxyExtensions
         services.AddSingleton<IAvailableDestinationsPolicy, UsableDestinations>();
         services.AddSingleton<RetryBudgets>();
         services.AddSingleton<RetryMiddleware>();
+        services.AddSingleton<ServiceLeaders>();
+        services.AddSingleton<RoleMiddleware>();
         services.AddResilience();
         services.AddSingleton<ProxyMetrics>();
         services.AddSingleton<RequestObserver>();

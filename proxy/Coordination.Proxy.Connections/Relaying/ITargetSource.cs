@@ -9,4 +9,8 @@ internal interface ITargetSource
     /// <param name="client">The client's address.</param>
     /// <param name="tried">The targets that did not accept the connection.</param>
     IRelayTarget? Choose(IPAddress client, IReadOnlyList<IRelayTarget> tried);
+
+    /// <summary>Like <see cref="Choose"/>, but can wait for a target.</summary>
+    ValueTask<IRelayTarget?> ChooseAsync(IPAddress client, IReadOnlyList<IRelayTarget> tried, CancellationToken cancellationToken) =>
+        new(Choose(client, tried));
 }

@@ -17,7 +17,7 @@ internal sealed partial class TargetConnector(RelayListener listener, ITargetSou
     {
         List<IRelayTarget> tried = [];
         var begin = time.GetTimestamp();
-        while (time.GetElapsedTime(begin) < TotalMax && targets.Choose(client, tried) is { } target)
+        while (time.GetElapsedTime(begin) < TotalMax && await targets.ChooseAsync(client, tried, cancellationToken) is { } target)
         {
             var (socket, failure) = await TryAsync(target, cancellationToken);
             if (cancellationToken.IsCancellationRequested)

@@ -5,6 +5,8 @@ namespace Coordination.Proxy;
 /// <summary>Converts the declared settings of a service to its policy. Invalid settings are rejected one by one.</summary>
 internal static class PolicyReader
 {
+    public const string RoleProblem = "is not 'leader', 'follower' or 'any'";
+
     private const int WeightMax = 1_000_000;
     private const int EjectAfterMax = 1_000;
     private const int RetriesMax = 10;
@@ -42,6 +44,11 @@ internal static class PolicyReader
             Rate = ResilienceReader.ReadRate(entry.Rate, fields),
             Mirror = ResilienceReader.ReadMirror(entry.Mirror, fields),
             TlsName = ReadHost("tlsName", entry.TlsName, fields),
+            Role = fields.Read("role", entry.Role, RoleProblem, ServiceLeader.FindRole),
+            Reads = fields.Read("reads", entry.Reads, RoleProblem, ServiceLeader.FindRole),
+            LeaderWait = fields.Read("leaderWait", entry.LeaderWait, Durations.Problem, Durations.Find),
+            CloseFormerLeader = entry.CloseFormerLeader,
+            CloseCritical = entry.CloseCritical,
         };
     }
 

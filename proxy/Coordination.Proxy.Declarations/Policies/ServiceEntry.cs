@@ -42,6 +42,16 @@ internal sealed record ServiceEntry
     public MirrorEntry? Mirror { get; init; }
 
     public string? TlsName { get; init; }
+
+    public string? Role { get; init; }
+
+    public string? Reads { get; init; }
+
+    public string? LeaderWait { get; init; }
+
+    public bool? CloseFormerLeader { get; init; }
+
+    public bool? CloseCritical { get; init; }
 }
 
 /// <summary>A declared share of a traffic split.</summary>

@@ -71,6 +71,21 @@ internal sealed record ServicePolicy
     /// <summary>Gets the name that the certificates of its instances must match.</summary>
     public string? TlsName { get; init; }
 
+    /// <summary>Gets the instances that get requests and connections, unless their route names others.</summary>
+    public InstanceRole? Role { get; init; }
+
+    /// <summary>Gets the instances that get GET and HEAD requests instead.</summary>
+    public InstanceRole? Reads { get; init; }
+
+    /// <summary>Gets how long a request or connection waits for a leader.</summary>
+    public TimeSpan? LeaderWait { get; init; }
+
+    /// <summary>Gets a value that indicates whether TCP connections for the leader are closed when another instance leads.</summary>
+    public bool? CloseFormerLeader { get; init; }
+
+    /// <summary>Gets a value that indicates whether TCP connections to an instance are closed when it becomes critical.</summary>
+    public bool? CloseCritical { get; init; }
+
     /// <summary>Returns a copy in which the settings of another policy replace these.</summary>
     public ServicePolicy OverriddenBy(ServicePolicy other) => new()
     {
@@ -96,5 +111,10 @@ internal sealed record ServicePolicy
         Rate = other.Rate ?? Rate,
         Mirror = other.Mirror ?? Mirror,
         TlsName = other.TlsName ?? TlsName,
+        Role = other.Role ?? Role,
+        Reads = other.Reads ?? Reads,
+        LeaderWait = other.LeaderWait ?? LeaderWait,
+        CloseFormerLeader = other.CloseFormerLeader ?? CloseFormerLeader,
+        CloseCritical = other.CloseCritical ?? CloseCritical,
     };
 }

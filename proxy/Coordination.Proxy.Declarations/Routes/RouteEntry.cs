@@ -21,6 +21,12 @@ internal sealed record RouteEntry
 
     public int? Order { get; init; }
 
+    public string? Role { get; init; }
+
+    public string? Port { get; init; }
+
+    public string? GrpcPort { get; init; }
+
     public RateEntry? Rate { get; init; }
 
     public MirrorEntry? Mirror { get; init; }

@@ -38,6 +38,8 @@ internal static class RouteReader
             {
                 Rate = ResilienceReader.ReadRate(entry.Rate, fields),
                 Mirror = ResilienceReader.ReadMirror(entry.Mirror, fields),
+                Role = entry.Role is null ? null : ServiceLeader.FindRole(entry.Role),
+                Port = entry.Port,
             },
             KeepsHost = entry.KeepHost ?? false,
             RewritesResponses = entry.Rewrite ?? true,
@@ -46,7 +48,8 @@ internal static class RouteReader
             Source = source,
         };
         var services = entry.Grpc ?? [];
-        var grpc = services.Select(type => common with { Name = $"{name}/{type}", Path = $"/{type}", IsStripped = false });
+        var rules = common.Rules with { Port = entry.GrpcPort ?? entry.Port };
+        var grpc = services.Select(type => common with { Name = $"{name}/{type}", Path = $"/{type}", IsStripped = false, Rules = rules });
 
         // An entry with gRPC services and without a path only routes these services.
         return services.Count > 0 && entry.Path is null ? [.. grpc] : [common, .. grpc];
@@ -93,6 +96,16 @@ internal static class RouteReader
         foreach (var service in (entry.Grpc ?? []).Where(service => !DeclarationCheck.IsGrpcService(service)))
         {
             yield return $"'{service}' is not the name of a gRPC service.";
+        }
+
+        if (entry.Role is { } role && ServiceLeader.FindRole(role) is null)
+        {
+            yield return $"the role '{role}' {PolicyReader.RoleProblem}.";
+        }
+
+        foreach (var port in new[] { entry.Port, entry.GrpcPort }.Where(static port => port is not null && !NamedPorts.IsName(port)))
+        {
+            yield return $"'{port}' is not the name of a port, which has {NamedPorts.NameRule}.";
         }
 
         if (entry.Order is < -DeclarationCheck.OrderMax or > DeclarationCheck.OrderMax)

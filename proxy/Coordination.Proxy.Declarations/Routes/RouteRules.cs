@@ -1,6 +1,6 @@
 namespace Coordination.Proxy;
 
-/// <summary>The rate limit and mirroring of one route. Immutable.</summary>
+/// <summary>The rate limit, mirroring and instances of one route. Immutable.</summary>
 internal sealed record RouteRules
 {
     public static RouteRules Default { get; } = new();
@@ -10,4 +10,10 @@ internal sealed record RouteRules
 
     /// <summary>Gets the mirroring. It replaces the service's mirroring.</summary>
     public MirrorRule? Mirror { get; init; }
+
+    /// <summary>Gets the instances that get its requests. It replaces the service's role, also for reads.</summary>
+    public InstanceRole? Role { get; init; }
+
+    /// <summary>Gets the named port of the instances; null for the main one.</summary>
+    public string? Port { get; init; }
 }

@@ -36,7 +36,11 @@ internal sealed record AdminRoute(
 /// <param name="Name">Its name in the proxy.</param>
 /// <param name="Policy">The settings that its instances or the document declare.</param>
 /// <param name="Instances">Its instances.</param>
-internal sealed record AdminService(string Name, ServicePolicy Policy, IReadOnlyList<AdminInstance> Instances);
+internal sealed record AdminService(string Name, ServicePolicy Policy, IReadOnlyList<AdminInstance> Instances)
+{
+    /// <summary>Gets the id of its leader; null for none.</summary>
+    public string? Leader { get; init; }
+}
 
 /// <summary>An instance.</summary>
 /// <param name="Id">Its id.</param>

@@ -29,7 +29,7 @@ internal sealed class AdminServer(
         }
 
         exporter.KeepOnly(ProxyMetrics.Service, service => service.Length == 0 || view.HasService(service)
-            || settings.Proxy.TcpRoutes.Any(route => route.Service == service));
+            || settings.Proxy.TcpRoutes.Any(route => TcpSelection.Find(route.Service)?.Service == service));
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddRouting();
 

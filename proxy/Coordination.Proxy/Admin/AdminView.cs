@@ -63,7 +63,10 @@ internal sealed class AdminView(
         return new AdminService(
             cluster.ClusterId,
             ClusterPolicy.Of(cluster),
-            [.. instances.Select(instance => Describe(instance, removed, cluster, destinations, rotation)), .. unreadable]);
+            [.. instances.Select(instance => Describe(instance, removed, cluster, destinations, rotation)), .. unreadable])
+        {
+            Leader = removed is null ? ServiceLeader.Find(instances)?.Id : null,
+        };
     }
 
     private AdminInstance Describe(

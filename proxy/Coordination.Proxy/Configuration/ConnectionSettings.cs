@@ -29,7 +29,9 @@ internal static class ConnectionSettings
             "is not a list of networks such as 10.0.0.0/8", text => FindNetwork(text) is { } network ? new Boxed(network) : null,
             (settings, networks) => ProxySetting.Replace(settings.Proxy.TrustedProxies, networks.Select(boxed => boxed.Network))),
         ProxySetting.List(
-            "tcp", "HOST:PORT=SERVICE", "Ports whose TCP connections are forwarded to the instances of a service.",
+            "tcp", "HOST:PORT=SERVICE",
+            "Ports whose TCP connections are forwarded to the instances of a service. SERVICE/role=follower selects a role, and "
+                + "SERVICE/port=NAME a named port.",
             "is not a list of addresses with services, such as 127.0.0.1:5432=postgres, [::1]:5432=postgres or *:5432=postgres",
             FindRoute, (settings, routes) => ProxySetting.Replace(settings.Proxy.TcpRoutes, routes)),
         ProxySetting.Duration(

@@ -19,6 +19,7 @@ internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEje
             proxyRequest.RequestUri ?? RequestUtilities.MakeDestinationAddress(destinationPrefix, request.Path, request.QueryString),
             request);
         OtherUpgrades.Offer(httpContext, proxyRequest);
+        LeaderHeader.Set(proxyRequest, InstanceSelection.Find(httpContext)?.LeaderToken);
     }
 
     /// <inheritdoc/>
@@ -32,6 +33,13 @@ internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEje
             httpContext.Features.Get<CircuitAttempt>()?.OnResponse(httpContext, status);
             var proxied = httpContext.GetReverseProxyFeature();
             outliers.Count(proxied.Route.Cluster!, proxied.ProxiedDestination!, isFailed: false);
+            if (status == ServiceLeader.RefusedStatus && InstanceSelection.Find(httpContext) is { LeaderToken: not null } selection)
+            {
+                // The response is discarded, and the request goes to the next leader.
+                selection.IsRefused = true;
+                return false;
+            }
+
             UnusualResponses.Repair(proxyResponse);
         }
 

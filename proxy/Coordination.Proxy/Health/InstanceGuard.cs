@@ -32,7 +32,7 @@ internal sealed class InstanceGuard(TimeProvider time, ProxyMetrics metrics)
         if (open.Count == 0 && proxied.AvailableDestinations.Count > 0)
         {
             // Session affinity and traffic split must not cause a failure while other instances can take the request.
-            open = OpenOf(proxied.Route.Cluster!.DestinationsState.AvailableDestinations, policy);
+            open = OpenOf(InstanceSelection.GetAvailable(context), policy);
         }
 
         if (open.Count == 0 && proxied.AvailableDestinations.Count > 0)

@@ -16,8 +16,10 @@ internal static class ConnectionServices
         services.AddSingleton<ConnectionCounts>();
         services.AddSingleton<OutlierEjection>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ServiceBalancer>(provider, Random.Shared));
-        services.AddSingleton<Func<string, ITargetSource>>(
-            provider => service => ActivatorUtilities.CreateInstance<ServiceTargets>(provider, service));
+        services.AddSingleton<ConnectionCloser>();
+        services.AddHostedService(provider => provider.GetRequiredService<ConnectionCloser>());
+        services.AddSingleton<Func<TcpSelection, ITargetSource>>(
+            provider => selection => ActivatorUtilities.CreateInstance<ServiceTargets>(provider, selection));
 
         services.AddSingleton<StoreMembers>();
         services.AddSingleton<StoreProbe>();

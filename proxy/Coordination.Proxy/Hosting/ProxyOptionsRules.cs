@@ -77,6 +77,8 @@ internal static class ProxyOptionsRules
         errors.AddRange(options.Dns.FindProblems().Select(error => $"{nameof(options.Dns)}.{error.Option} {error.Problem}."));
         errors.AddRange(options.TcpRoutes.Where(route => route.Service.Length == 0)
             .Select(route => $"{nameof(options.TcpRoutes)} has {route.Listen} without a service."));
+        errors.AddRange(options.TcpRoutes.Where(route => route.Service.Length > 0 && TcpSelection.Find(route.Service) is null)
+            .Select(route => $"{nameof(options.TcpRoutes)} has '{route.Service}'. {TcpSelection.Rule}"));
         errors.AddRange(options.TcpRoutes.Select(route => route.Listen).Concat(options.StoreListen)
             .Where(endPoint => endPoint.Port != 0)
             .CountBy(endPoint => endPoint)

@@ -29,6 +29,7 @@ internal static class ProxyPipeline
         });
         proxy.UseSessionAffinity();
         proxy.Use(new SignInAffinity().InvokeAsync);
+        proxy.Use(proxy.ApplicationServices.GetRequiredService<RoleMiddleware>().InvokeAsync);
 
         // Everything below runs once for each attempt.
         proxy.Use(proxy.ApplicationServices.GetRequiredService<RetryMiddleware>().InvokeAsync);

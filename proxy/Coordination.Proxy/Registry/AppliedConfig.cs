@@ -22,6 +22,9 @@ internal sealed partial class AppliedConfig(ILogger<AppliedConfig> logger) : ICo
     /// </summary>
     public Task Complete => _complete.Task;
 
+    /// <summary>Gets the signal that another plan is in use.</summary>
+    public ChangeSignal Changed { get; } = new();
+
     /// <summary>Gets the number of applied plans, including the empty one at the start.</summary>
     public long Count => Interlocked.Read(ref _count);
 
@@ -31,6 +34,7 @@ internal sealed partial class AppliedConfig(ILogger<AppliedConfig> logger) : ICo
         Interlocked.Increment(ref _count);
         var plan = proxyConfigs.Select(ProxyConfigSource.FindPlan).OfType<ProxyPlan>().First();
         _plan = plan;
+        Changed.Raise();
         if (!ReferenceEquals(plan, ProxyPlan.Empty))
         {
             _first.TrySetResult();

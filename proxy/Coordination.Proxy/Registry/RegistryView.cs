@@ -43,6 +43,13 @@ internal sealed class RegistryView
     /// <summary>Gets the signal that something has changed.</summary>
     public ChannelReader<bool> Changed => _changed.Reader;
 
+    /// <summary>Gets the signal that <see cref="Services"/> has changed, for any number of waiters.</summary>
+    public ChangeSignal Updated { get; } = new();
+
+    /// <summary>Gets the newest instances. Unlike a plan, they do not wait for further changes.</summary>
+    public ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, ServiceInstance>> Services =>
+        Volatile.Read(ref _snapshot).Services;
+
     /// <summary>
     /// Gets the known state, and whether any registry has responded since the start. Null if nothing is known, not even from the state
     /// file.
@@ -145,6 +152,7 @@ internal sealed class RegistryView
             if (update.IsReload || update.Services.Count > 0 || state.KeepsUntil != before.KeepsUntil || endsDocument)
             {
                 _changed.Writer.TryWrite(true);
+                Updated.Raise();
             }
 
             return isOwn[false];

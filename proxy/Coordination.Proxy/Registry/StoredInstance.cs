@@ -11,6 +11,8 @@ internal sealed record StoredInstance
 
     public int Port { get; init; }
 
+    public Dictionary<string, int>? Ports { get; init; }
+
     public IReadOnlyList<string> Tags { get; init; } = [];
 
     public Dictionary<string, string> Metadata { get; init; } = [];
@@ -27,12 +29,17 @@ internal sealed record StoredInstance
 
     public bool IsDraining { get; init; }
 
+    public string? Election { get; init; }
+
+    public long? LeaderToken { get; init; }
+
     public static StoredInstance Of(ServiceInstance instance) => new()
     {
         Service = instance.Service,
         Id = instance.Id,
         Address = instance.Address,
         Port = instance.Port,
+        Ports = instance.Ports.Count == 0 ? null : new Dictionary<string, int>(instance.Ports),
         Tags = instance.Tags,
         Metadata = new Dictionary<string, string>(instance.Metadata, StringComparer.Ordinal),
         Zone = instance.Zone,
@@ -41,6 +48,8 @@ internal sealed record StoredInstance
         Status = instance.Health,
         Note = instance.Note,
         IsDraining = instance.IsDraining,
+        Election = instance.Election,
+        LeaderToken = instance.LeaderToken?.Value,
     };
 
     public ServiceInstance ToInstance() => new()
@@ -49,6 +58,7 @@ internal sealed record StoredInstance
         Id = Id,
         Address = Address,
         Port = Port,
+        Ports = Ports ?? NamedPorts.None,
         Tags = Tags,
         Metadata = Metadata,
         Zone = Zone,
@@ -57,5 +67,7 @@ internal sealed record StoredInstance
         Health = Status,
         Note = Note,
         IsDraining = IsDraining,
+        Election = Election,
+        LeaderToken = LeaderToken is { } token ? new FencingToken(token) : null,
     };
 }

@@ -57,7 +57,7 @@ internal sealed class HedgedRequest(
     public async ValueTask SendNextAsync(
         HedgeAttempt attempt, HttpMessageInvoker client, HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var copy = RequestCopy.Of(request, attempt.Destination);
+        var copy = RequestCopy.Of(request, attempt.Destination, InstanceSelection.Find(context)?.Port);
         var isSent = await guard.TryAsync(
             Policy, Cluster, attempt.Destination,
             async token =>

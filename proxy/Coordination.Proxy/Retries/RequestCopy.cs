@@ -8,10 +8,11 @@ internal static class RequestCopy
     /// <summary>Copies a request without its body.</summary>
     /// <param name="request">A request to an instance.</param>
     /// <param name="destination">The other instance. The copy has the same path, query and headers.</param>
-    public static HttpRequestMessage Of(HttpRequestMessage request, DestinationState destination)
+    /// <param name="port">The name of its port; null for the main one.</param>
+    public static HttpRequestMessage Of(HttpRequestMessage request, DestinationState destination, string? port = null)
     {
         // Joined as text: a relative path that begins with two slashes would change the host.
-        var address = destination.Model.Config.Address.TrimEnd('/');
+        var address = (DestinationTraits.FindAddress(destination, port) ?? destination.Model.Config.Address).TrimEnd('/');
         var copy = new HttpRequestMessage(request.Method, RequestTarget.At(address, request.RequestUri!.PathAndQuery))
         {
             Version = request.Version,
@@ -22,6 +23,8 @@ internal static class RequestCopy
             copy.Headers.TryAddWithoutValidation(name, (IEnumerable<string>)values);
         }
 
+        // The other instance is not the leader.
+        LeaderHeader.Set(copy, token: null);
         return copy;
     }
 }

@@ -29,7 +29,7 @@ internal sealed class RetryMiddleware(
         InitialHeaders.Note(context);
         var body = Observe(context);
         List<DestinationState>? tried = null;
-        var begin = policy.Timeout is null ? 0 : time.GetTimestamp();
+        var begin = policy.Timeout is null ? 0 : InstanceSelection.Find(context)?.Began ?? time.GetTimestamp();
         for (var retries = policy.Retries ?? RetriesDefault; ; retries--)
         {
             var left = TimeLeft(policy, begin);
@@ -52,7 +52,7 @@ internal sealed class RetryMiddleware(
                 context.Features.Set<RejectedAttempt>(null);
                 tried ??= [];
                 tried.Add(full);
-                if (tried.Count >= proxied.Route.Cluster!.DestinationsState.AvailableDestinations.Count)
+                if (tried.Count >= InstanceSelection.GetAvailable(context).Count)
                 {
                     return;
                 }
@@ -62,7 +62,8 @@ internal sealed class RetryMiddleware(
                 continue;
             }
 
-            if (!IsRepeatable(context, body))
+            // The next attempt of a request for the leader may have to wait for another one; see RoleMiddleware.
+            if (!IsRepeatable(context, body) || InstanceSelection.Find(context)?.LeaderToken is not null)
             {
                 return;
             }
@@ -73,7 +74,7 @@ internal sealed class RetryMiddleware(
                 tried.Add(failed);
             }
 
-            if (IsUnsent(context) && HasOthers(proxied, tried))
+            if (IsUnsent(context) && HasOthers(context, tried))
             {
                 // No connection was made, so no instance has more load: trying the next one needs no budget.
                 retries++;
@@ -86,6 +87,23 @@ internal sealed class RetryMiddleware(
             metrics.OnRetry(proxied.Cluster.Config.ClusterId);
             await ResetAsync(context, proxied, tried);
         }
+    }
+
+    /// <summary>Returns whether the last attempt has failed, and sending the request again is safe.</summary>
+    public static bool IsRepeatable(HttpContext context) => IsRepeatable(context, context.Request.Body as ObservedBody);
+
+    /// <summary>Returns whether the last attempt has made no connection.</summary>
+    public static bool IsUnsent(HttpContext context) =>
+        context.Features.Get<IForwarderErrorFeature>() is { } failure && RetryRules.IsUnsent(failure.Error, failure.Exception);
+
+    /// <summary>Removes the result of the last attempt.</summary>
+    public static void ClearAttempt(HttpContext context)
+    {
+        InitialHeaders.Restore(context);
+        context.Features.Set<IForwarderErrorFeature>(null);
+        context.Features.Set<ErrorResponse>(null);
+        InstanceResponse.Clear(context);
+        context.GetReverseProxyFeature().ProxiedDestination = null;
     }
 
     private static ObservedBody? Observe(HttpContext context)
@@ -143,11 +161,8 @@ internal sealed class RetryMiddleware(
             || RetryRules.IsSafe(context.Request.Method, body?.IsUnread ?? true, error, failure.Exception);
     }
 
-    private static bool IsUnsent(HttpContext context) =>
-        context.Features.Get<IForwarderErrorFeature>() is { } failure && RetryRules.IsUnsent(failure.Error, failure.Exception);
-
-    private static bool HasOthers(IReverseProxyFeature proxied, List<DestinationState> tried) =>
-        proxied.Route.Cluster!.DestinationsState.AvailableDestinations.Any(destination => !tried.Contains(destination));
+    private static bool HasOthers(HttpContext context, List<DestinationState> tried) =>
+        InstanceSelection.GetAvailable(context).Any(destination => !tried.Contains(destination));
 
     /// <summary>
     /// Resets the request for the next attempt, with the available instances that have not failed it. If there are none, all instances are
@@ -155,12 +170,8 @@ internal sealed class RetryMiddleware(
     /// </summary>
     private async Task ResetAsync(HttpContext context, IReverseProxyFeature proxied, List<DestinationState> tried)
     {
-        InitialHeaders.Restore(context);
-        context.Features.Set<IForwarderErrorFeature>(null);
-        context.Features.Set<ErrorResponse>(null);
-        InstanceResponse.Clear(context);
-        proxied.ProxiedDestination = null;
-        var available = proxied.Route.Cluster!.DestinationsState.AvailableDestinations;
+        ClearAttempt(context);
+        var available = InstanceSelection.GetAvailable(context);
         var others = available.Where(destination => !tried.Contains(destination)).ToArray();
         proxied.AvailableDestinations = others.Length > 0 ? others : available;
         if (others.Length == 0)

@@ -15,6 +15,9 @@ internal sealed class UpstreamCall
     /// <summary>Gets or sets the count of the pending request at its instance; null if pending requests are not limited.</summary>
     public InstanceSlot? Slot { get; set; }
 
+    /// <summary>Gets or sets the instances that the request may use; null for all.</summary>
+    public InstanceSelection? Selection { get; set; }
+
     /// <summary>Returns the feature of a request, and creates it if necessary.</summary>
     public static UpstreamCall Of(HttpContext context)
     {

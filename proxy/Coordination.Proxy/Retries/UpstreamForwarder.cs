@@ -1,10 +1,11 @@
+using System.Net;
 using System.Runtime.CompilerServices;
 using Yarp.ReverseProxy.Forwarder;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
-/// <summary>Wraps YARP's forwarder to add hedging, mirroring, sign-ins and the original spelling of the path. Any thread.</summary>
+/// <summary>Wraps YARP's forwarder for hedging, mirroring, sign-ins, named ports and the spelling of the path. Any thread.</summary>
 internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedging, OutlierEjection outliers) : IHttpForwarder
 {
     private static readonly UnusedHandler Unused = new();
@@ -23,7 +24,17 @@ internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedgin
         HttpTransformer transformer, CancellationToken cancellationToken)
     {
         GrpcReset.Install(context);
-        if (context.Features.Get<UpstreamCall>() is { } call and not { Mirrored: null, Hedged: null, SignIn: null })
+        var call = context.Features.Get<UpstreamCall>();
+        if (call?.Selection?.Port is { } port)
+        {
+            // The protocol of the service is that of its main port.
+            var isGrpc = context.Request.ContentType?.Split('+', ';')[0] == "application/grpc";
+            requestConfig = isGrpc ? requestConfig with { Version = HttpVersion.Version20 } : requestConfig;
+            var destination = context.GetReverseProxyFeature().ProxiedDestination!;
+            destinationPrefix = DestinationTraits.FindAddress(destination, port) ?? destinationPrefix;
+        }
+
+        if (call is not (null or { Mirrored: null, Hedged: null, SignIn: null }))
         {
             httpClient = new Client(httpClient, context, hedging, call);
         }

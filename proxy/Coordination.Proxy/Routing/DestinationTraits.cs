@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coordination.Discovery;
+using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
@@ -17,6 +18,7 @@ internal sealed record DestinationTraits(int Weight, string? Zone, string? Versi
     private const string VersionKey = "version";
     private const string TagsKey = "tags";
     private const string DrainingKey = "draining";
+    private const string PortPrefix = "port.";
 
     public static IReadOnlyDictionary<string, string> Write(ServiceInstance instance)
     {
@@ -44,6 +46,11 @@ internal sealed record DestinationTraits(int Weight, string? Zone, string? Versi
             metadata[DrainingKey] = "true";
         }
 
+        foreach (var (name, port) in instance.Ports)
+        {
+            metadata[PortPrefix + name] = InstanceAddress.Find(instance with { Port = port }, out _)!;
+        }
+
         // For InstanceChecks.
         foreach (var (key, value) in instance.Metadata.Where(static pair => CheckDefinition.IsKey(pair.Key)))
         {
@@ -52,6 +59,10 @@ internal sealed record DestinationTraits(int Weight, string? Zone, string? Versi
 
         return metadata;
     }
+
+    /// <summary>Returns the URL of a named port of a destination, or of its main port; null if it has no such port.</summary>
+    public static string? FindAddress(DestinationState destination, string? port) =>
+        port is null ? destination.Model.Config.Address : destination.Model.Config.Metadata?.GetValueOrDefault(PortPrefix + port);
 
     public bool IsIn(SplitShare share) => share.Takes(Version, Tags);
 

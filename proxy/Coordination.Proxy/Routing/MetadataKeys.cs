@@ -55,6 +55,13 @@ internal static class MetadataKeys
     public const string ResponseSet = "proxy.response.set";
     public const string ResponseAppend = "proxy.response.append";
     public const string ResponseRemove = "proxy.response.remove";
+    public const string Port = "proxy.port";
+    public const string GrpcPort = "proxy.grpc.port";
+    public const string Role = "proxy.role";
+    public const string Reads = "proxy.reads";
+    public const string LeaderWait = "proxy.leader-wait";
+    public const string CloseFormerLeader = "proxy.close.former-leader";
+    public const string CloseCritical = "proxy.close.critical";
 
     /// <summary>Applies to the single instance, so it may differ between the instances of a service.</summary>
     public const string Scheme = "proxy.scheme";
@@ -66,5 +73,6 @@ internal static class MetadataKeys
         BreakerWindow, BreakerRequests, BreakerTime, Concurrency, InstanceConcurrency, Queue, QueueTime, Rate, RateBurst, RateBy, Mirror,
         MirrorVersion, MirrorShare, MirrorBody,
         TlsName, KeepHost, Rewrite, RequestSet, RequestAppend, RequestRemove, ResponseSet, ResponseAppend, ResponseRemove,
+        Port, GrpcPort, Role, Reads, LeaderWait, CloseFormerLeader, CloseCritical,
     };
 }

@@ -25,6 +25,8 @@ internal sealed class MetadataReader
             Headers = reader.Pairs(MetadataKeys.Header, hasParameters: false),
             Grpc = reader.List(MetadataKeys.Grpc),
             Order = reader.Number(MetadataKeys.Order),
+            Port = metadata.GetValueOrDefault(MetadataKeys.Port),
+            GrpcPort = metadata.GetValueOrDefault(MetadataKeys.GrpcPort),
             KeepHost = reader.Boolean(MetadataKeys.KeepHost),
             Rewrite = reader.Boolean(MetadataKeys.Rewrite),
             RequestHeaders = reader.Changes(MetadataKeys.RequestSet, MetadataKeys.RequestAppend, MetadataKeys.RequestRemove),
@@ -89,6 +91,11 @@ internal sealed class MetadataReader
                 BodyMax = reader.Number(MetadataKeys.MirrorBody),
             },
             TlsName = metadata.GetValueOrDefault(MetadataKeys.TlsName),
+            Role = metadata.GetValueOrDefault(MetadataKeys.Role),
+            Reads = metadata.GetValueOrDefault(MetadataKeys.Reads),
+            LeaderWait = metadata.GetValueOrDefault(MetadataKeys.LeaderWait),
+            CloseFormerLeader = reader.Boolean(MetadataKeys.CloseFormerLeader),
+            CloseCritical = reader.Boolean(MetadataKeys.CloseCritical),
         };
         errors = reader._errors;
         return entry;

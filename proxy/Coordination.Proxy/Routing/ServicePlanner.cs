@@ -44,10 +44,15 @@ internal static class ServicePlanner
             ? []
             : FindRoutes(service, origin, metadata, source, majority.Representative is not null && !hasDocumentRoutes, refusals);
 
-        // gRPC needs HTTP/2.
-        var http = policy.Http ?? (metadata.ContainsKey(MetadataKeys.Grpc) ? UpstreamProtocol.Http2 : null);
+        // gRPC needs HTTP/2. If it has a port of its own, the main one can be without.
+        var isGrpc = metadata.ContainsKey(MetadataKeys.Grpc) && !metadata.ContainsKey(MetadataKeys.GrpcPort);
+        policy = policy with
+        {
+            Http = policy.Http ?? (isGrpc ? UpstreamProtocol.Http2 : null),
+            Role = policy.Role ?? (ServiceLeader.HasElection(instances) ? InstanceRole.Leader : null),
+        };
         var destinations = FindDestinations(service, instances, refusals);
-        return new ServicePlan(ClusterFactory.Create(service, policy with { Http = http }, destinations), routes, refusals);
+        return new ServicePlan(ClusterFactory.Create(service, policy, destinations), routes, refusals);
     }
 
     private static IReadOnlyList<RouteDeclaration> FindRoutes(

@@ -5,28 +5,27 @@ namespace Coordination.Proxy;
 
 /// <summary>An instance of a service as a target of forwarded connections.</summary>
 internal sealed class InstanceTarget(
-    ClusterState cluster, DestinationState destination, ConnectionCount connections, OutlierEjection outliers) : IRelayTarget
+    ClusterState cluster, DestinationState destination, string url, ConnectionCount connections, OutlierEjection outliers) : IRelayTarget
 {
     /// <inheritdoc/>
     public string Name => destination.DestinationId;
 
     /// <inheritdoc/>
-    public EndPoint Address { get; } = AddressOf(destination);
+    public EndPoint Address { get; } = AddressOf(new Uri(url));
 
     /// <inheritdoc/>
     public ConnectionCount Connections => connections;
 
     /// <inheritdoc/>
-    public CancellationToken FailureToken => CancellationToken.None;
+    public CancellationToken FailureToken { get; init; }
+
+    /// <summary>Gets the search that has found this leader, for the next attempt of the same connection; null for other roles.</summary>
+    public LeaderSearch? Search { get; init; }
 
     /// <inheritdoc/>
     public void Report(bool isConnected) => outliers.Count(cluster, destination, isFailed: !isConnected);
 
-    private static EndPoint AddressOf(DestinationState destination)
-    {
-        var url = new Uri(destination.Model.Config.Address);
-        return IPAddress.TryParse(url.Host.Trim('[', ']'), out var address)
-            ? new IPEndPoint(address, url.Port)
-            : new DnsEndPoint(url.Host, url.Port);
-    }
+    private static EndPoint AddressOf(Uri url) => IPAddress.TryParse(url.Host.Trim('[', ']'), out var address)
+        ? new IPEndPoint(address, url.Port)
+        : new DnsEndPoint(url.Host, url.Port);
 }

@@ -5,37 +5,66 @@ using Yarp.ReverseProxy.Model;
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Selects an instance of a service for a connection, with the same traffic split, zones, load balancing and health as for requests.
-/// Hashing always uses the client's address. Any thread.
+/// Selects an instance of a service for a connection, with the same roles, traffic split, zones, load balancing and health as for
+/// requests. Hashing always uses the client's address. Any thread.
 /// </summary>
 internal sealed class ServiceTargets(
-    string service,
+    TcpSelection selection,
     IProxyStateLookup state,
     TrafficSplit split,
     ServiceBalancer balancer,
     OutlierEjection outliers,
+    ServiceLeaders leaders,
+    ConnectionCloser closer,
     ConnectionCounts connections) : ITargetSource
 {
     /// <inheritdoc/>
+    public async ValueTask<IRelayTarget?> ChooseAsync(
+        IPAddress client, IReadOnlyList<IRelayTarget> tried, CancellationToken cancellationToken)
+    {
+        var policy = state.TryGetCluster(selection.Service, out var cluster)
+            ? ClusterPolicy.Of(cluster.Model.Config)
+            : ServicePolicy.Default;
+        if (cluster is null || (selection.Role ?? policy.Role) != InstanceRole.Leader)
+        {
+            return Choose(client, tried);
+        }
+
+        var search = (tried is [InstanceTarget first, ..] ? first.Search : null)
+            ?? new LeaderSearch(leaders, cluster, policy.LeaderWait ?? ServiceLeader.WaitDefault);
+        return await search.NextAsync(cancellationToken) is var (leader, _) ? FindTarget(cluster, policy, leader, search) : null;
+    }
+
+    /// <inheritdoc/>
     public IRelayTarget? Choose(IPAddress client, IReadOnlyList<IRelayTarget> tried)
     {
-        if (!state.TryGetCluster(service, out var cluster))
+        if (!state.TryGetCluster(selection.Service, out var cluster))
         {
             return null;
         }
 
         var policy = ClusterPolicy.Of(cluster.Model.Config);
-        var available = Without(cluster.DestinationsState.AvailableDestinations, tried);
+        var leaderId = (selection.Role ?? policy.Role) == InstanceRole.Follower ? leaders.Find(cluster.ClusterId)?.Id : null;
+        var available = Without(InstanceSelection.Select(cluster, leaderId, selection.Port), tried);
         if (policy.Split is { Count: > 0 } shares && available.Count > 1)
         {
             available = split.Choose(shares, available);
         }
 
         var key = policy is { Balancing: BalancingAlgorithm.Hash, Hash: not null } ? TextOf(client) : null;
-        return balancer.Pick(cluster, policy, available, key) is { } destination
-            ? new InstanceTarget(cluster, destination, connections.Of(destination), outliers)
-            : null;
+        return balancer.Pick(cluster, policy, available, key) is { } destination ? FindTarget(cluster, policy, destination, null) : null;
     }
+
+    private InstanceTarget? FindTarget(ClusterState cluster, ServicePolicy policy, DestinationState destination, LeaderSearch? search) =>
+        DestinationTraits.FindAddress(destination, selection.Port) is { } url
+            ? new InstanceTarget(cluster, destination, url, connections.Of(destination), outliers)
+            {
+                Search = search,
+                FailureToken = closer.GetToken(
+                    cluster.ClusterId, destination.DestinationId, untilNextLeader: search is not null && policy.CloseFormerLeader != false,
+                    untilCritical: policy.CloseCritical == true),
+            }
+            : null;
 
     private static string TextOf(IPAddress client) => (client.IsIPv4MappedToIPv6 ? client.MapToIPv4() : client).ToString();
 

@@ -18,7 +18,7 @@ internal sealed class TcpRelays : IHostedService, IDisposable
     public TcpRelays(
         IOptions<CoordinationProxyOptions> options,
         IHostApplicationLifetime lifetime,
-        Func<string, ITargetSource> targetsOf,
+        Func<TcpSelection, ITargetSource> targetsOf,
         StoreMembers store,
         TcpMetrics metrics,
         TimeProvider time,
@@ -32,9 +32,9 @@ internal sealed class TcpRelays : IHostedService, IDisposable
             : Timeout.InfiniteTimeSpan;
         All =
         [
-            .. options.Value.TcpRoutes.Select(route => new TcpRelay(
-                new RelayListener(route.Listen, route.Service, idleMax) { SilenceMax = options.Value.UpstreamSilenceTimeout },
-                targetsOf(route.Service), metrics, time, log, accessLog)),
+            .. options.Value.TcpRoutes.Select(route => (route.Listen, To: TcpSelection.Find(route.Service)!)).Select(route => new TcpRelay(
+                new RelayListener(route.Listen, route.To.Service, idleMax) { SilenceMax = options.Value.UpstreamSilenceTimeout },
+                targetsOf(route.To), metrics, time, log, accessLog)),
 
             // Watches can be idle for any time.
             .. options.Value.StoreListen.Select(endPoint => new TcpRelay(

@@ -308,8 +308,9 @@ internal static class ReferenceTable
             "tests",
             [
                 "Coordination.Proxy", "Coordination.Client", "Coordination.Recipes", "Coordination.Server", "Coordination.Processes",
-                "Coordination.Certificates", "Coordination.Discovery", "Coordination.Programs",
+                "Coordination.Certificates", "Coordination.Discovery", "Coordination.Programs", "Coordination.AspNetCore",
                 "Coordination.Proxy.Connections", "Coordination.Proxy.Declarations", "Coordination.Proxy.Etcd",
+                "Coordination.ServiceDiscovery",
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Yarp.", .. Grpc]),
 

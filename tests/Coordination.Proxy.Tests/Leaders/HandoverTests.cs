@@ -1,0 +1,193 @@
+using System.Diagnostics;
+using System.Net;
+using System.Threading.Channels;
+using Coordination.Proxy.Tests.EndToEnd;
+using Coordination.Proxy.Tests.Protocols;
+using Grpc.Net.Client;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Coordination.Proxy.Tests.Leaders;
+
+/// <summary>Hosts with <c>WithLeaderElection</c> behind the proxy, and called by <c>HttpClient</c>.</summary>
+public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
+{
+    private static readonly TimeSpan Long = TimeSpan.FromMinutes(1);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private ServiceRegistry Registry => new(store.Client.Root);
+
+    [Fact]
+    public Task Handovers_and_the_stop_of_a_leader_fail_no_request() => HandOverUnderLoad("orders", handovers: 3, clientsOfEachKind: 1);
+
+    [Fact(Explicit = true)]
+    public Task Many_handovers_fail_no_request() => HandOverUnderLoad("many", handovers: 100, clientsOfEachKind: 4);
+
+    [Fact(Explicit = true)]
+    public async Task Traffic_reaches_the_new_leader_within_200_ms_of_its_election_after_a_crash()
+    {
+        static void Configure(IServiceCollection services) => services.Configure<LeaderServiceSettings>(
+            "crash", static election => (election.TimeToLive, election.StopMargin) = (TimeSpan.FromSeconds(3), TimeSpan.Zero));
+
+        await using var proxy = await TestProxy.StartAsync(store.Url);
+        var election = new Election(store.Client.Root, "elections/crash");
+        var leader = await LeaderHost.StartAsync(store.Url, "crash", "0", Configure);
+        await AwaitLeader("crash", "0");
+        await proxy.UntilDestinations("crash", 1);
+        List<double> delays = [];
+        await using var load = new WriteLoad([.. Enumerable.Repeat(WriteLoad.Post(proxy.Client, "/crash/write"), 8)]);
+        for (var round = 1; round <= 20; round++)
+        {
+            var id = $"{round}";
+            var next = await LeaderHost.StartAsync(store.Url, "crash", id, Configure);
+            await AwaitCandidates("crash", 2);
+            await leader.KillAsync();
+            await election.ObserveAsync(Token).FirstAsync(elected => elected?.Proposal == id, Token);
+            var electedAt = Stopwatch.GetTimestamp();
+            await AwaitLeader("crash", id);
+            await load.WaitForRequests(3);
+            var first = load.Successes.First(success => success.Response.StartsWith($"{id} ", StringComparison.Ordinal));
+            delays.Add(Math.Round(Stopwatch.GetElapsedTime(electedAt, first.At).TotalMilliseconds));
+            await leader.DisposeAsync();
+            leader = next;
+        }
+
+        await load.DisposeAsync();
+        await leader.DisposeAsync();
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            $"ms from the election to the first response: {string.Join(' ', delays.Order())}; {load.Failures.Count} requests failed");
+        Assert.InRange(delays.Max(), double.MinValue, 200);
+    }
+
+    [Fact]
+    public async Task A_leader_finishes_its_requests_before_it_resigns_and_refuses_others()
+    {
+        static void Configure(IServiceCollection services) =>
+            services.Configure<LeaderServiceSettings>("slow", static election => election.HandoverTimeout = Long);
+
+        await using var first = await LeaderHost.StartAsync(store.Url, "slow", "a", Configure);
+        var token = (await AwaitLeader("slow", "a")).LeaderToken!.Value.Value;
+        await using var second = await LeaderHost.StartAsync(store.Url, "slow", "b", Configure);
+        await AwaitCandidates("slow", 2);
+        Assert.Equal(HttpStatusCode.MisdirectedRequest, await Send(second, HttpMethod.Post, "/write"));
+        Assert.Equal(HttpStatusCode.MisdirectedRequest, await Send(second, HttpMethod.Get, "/read", $"{token}"));
+        Assert.Equal(HttpStatusCode.MisdirectedRequest, await Send(first, HttpMethod.Post, "/write", $"{token - 1}"));
+        Assert.Equal(HttpStatusCode.MisdirectedRequest, await Send(first, HttpMethod.Get, "/read", "no number"));
+        Assert.Equal(HttpStatusCode.OK, await Send(second, HttpMethod.Get, "/read"));
+        TaskCompletionSource entered = new(), released = new();
+        first.Writing = () => entered.TrySetResult() ? released.Task : Task.CompletedTask;
+        var slow = Send(first, HttpMethod.Post, "/write", $"{token}");
+        await entered.Task.WaitAsync(Token);
+
+        var handover = new Election(store.Client.Root, "elections/slow").HandOverAsync("b", Long, Token);
+        await Eventually.Equal(HttpStatusCode.MisdirectedRequest, () => Send(first, HttpMethod.Post, "/write"));
+
+        Assert.Null(await Registry.FindLeaderAsync("slow", Token));
+        Assert.False(handover.IsCompleted);
+        released.SetResult();
+        Assert.Equal(HttpStatusCode.OK, await slow);
+        Assert.Equal((await handover).Epoch, (await AwaitLeader("slow", "b")).LeaderToken);
+    }
+
+    [Fact]
+    public async Task The_work_of_a_leader_service_shares_the_leadership_and_a_critical_instance_is_no_candidate()
+    {
+        var epochs = Channel.CreateUnbounded<FencingToken>();
+        var check = new SwitchedCheck { Interval = TimeSpan.FromMilliseconds(20) };
+        await using var host = await LeaderHost.StartAsync(store.Url, "shared", "a", services =>
+        {
+            services.AddLeaderService("shared", async (_, leadership, token) => await epochs.Writer.WriteAsync(leadership.Epoch, token));
+            services.Configure<ServiceRegistrationSettings>("shared", instance => instance.Checks.Add(check));
+            Assert.Throws<ArgumentException>(() => services.AddLeaderService("shared", static (_, _, _) => Task.CompletedTask));
+        });
+        var first = await AwaitLeader("shared", "a");
+        Assert.Equal(("elections/shared", await epochs.Reader.ReadAsync(Token)), (first.Election, first.LeaderToken));
+
+        check.Health = InstanceHealth.Critical;
+        await AwaitCandidates("shared", 0);
+        Assert.Null(await Registry.FindLeaderAsync("shared", Token));
+        check.Health = InstanceHealth.Passing;
+
+        Assert.True((await AwaitLeader("shared", "a")).LeaderToken > first.LeaderToken);
+        Assert.False(epochs.Reader.TryRead(out _));
+    }
+
+    private async Task HandOverUnderLoad(string service, int handovers, int clientsOfEachKind)
+    {
+        await using var first = await LeaderHost.StartAsync(store.Url, service, "0");
+        await AwaitLeader(service, "0");
+        await using var second = await LeaderHost.StartAsync(store.Url, service, "1");
+        await using var third = await LeaderHost.StartAsync(store.Url, service, "2");
+        LeaderHost[] hosts = [first, second, third];
+        await AwaitCandidates(service, hosts.Length);
+        await new ConfigurationDocument(store.Client.Root, $"config/{service}").PublishAsync(
+            $$"""{"routes":[{"name":"rpc","service":"{{service}}","grpc":["{{GrpcEcho.Service}}"],"port":"grpc","order":-1}]}""", Token);
+        await using var proxy = await TestProxy.StartAsync(store.Url, settings =>
+        {
+            settings.ListenHttp2 = [new Uri("http://127.0.0.1:0")];
+            settings.Proxy.ConfigurationName = service;
+        });
+        await using var application = LeaderClientTests.Build(store.Client);
+        using var direct = application.GetRequiredService<IHttpClientFactory>().CreateClient();
+        using var proxied = GrpcChannel.ForAddress(proxy.Http2Url);
+        using var discovered = GrpcChannel.ForAddress($"http://_grpc.leader.{service}", new GrpcChannelOptions { HttpClient = direct });
+        Func<string, Task<string>>[] kinds =
+        [
+            WriteLoad.Post(proxy.Client, $"/{service}/write"), WriteLoad.Post(direct, $"http://leader.{service}/write"), Call(proxied),
+            Call(discovered),
+        ];
+        await using var load = new WriteLoad([.. kinds.SelectMany(kind => Enumerable.Repeat(kind, clientsOfEachKind))]);
+        await load.WaitForRequests(2);
+        var (warm, leader) = (Stopwatch.GetTimestamp(), 0);
+
+        for (var round = 0; round < handovers; round++)
+        {
+            leader = (leader + 2) % hosts.Length;
+            await new Election(store.Client.Root, $"elections/{service}").HandOverAsync($"{leader}", Long, Token);
+            await AwaitCandidates(service, hosts.Length);
+            await load.WaitForRequests(2);
+        }
+
+        await hosts[leader].StopAsync();
+        await load.WaitForRequests(2);
+        await load.DisposeAsync();
+
+        var longest = load.Successes.Where(success => success.At > warm).Max(static success => success.Duration);
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            $"{load.Successes.Count} requests, {load.Failures.Count} failed, the longest took {longest.TotalMilliseconds:0} ms");
+        Assert.Empty(load.Failures);
+        string[] writers = [.. load.Successes.Select(static success => success.Response.Split(' ')).Where(static words => words.Length > 1)
+            .Select(static words => words[0])];
+        Assert.Equal(["0", "1", "2"], writers.Distinct().Order());
+
+        static Func<string, Task<string>> Call(GrpcChannel channel) =>
+            async text => await channel.CreateCallInvoker().AsyncUnaryCall(GrpcEcho.Unary, null, default, text);
+    }
+
+    private async Task<ServiceInstance> AwaitLeader(string service, string id) =>
+        ServiceLeader.Find(await Registry.WatchAsync(service, InstanceFilter.All, Token)
+            .FirstAsync(instances => ServiceLeader.Find(instances)?.Id == id, Token))!;
+
+    private async Task AwaitCandidates(string service, int count) =>
+        await PrefixFeed.FollowAsync(store.Client.Root, $"elections/{service}/", Token).FirstAsync(all => all.Keys.Count == count, Token);
+
+    private static async Task<HttpStatusCode> Send(LeaderHost host, HttpMethod method, string path, string? token = null)
+    {
+        using var client = new HttpClient();
+        using var request = new HttpRequestMessage(method, new Uri(host.Url, path));
+        if (token is not null)
+        {
+            request.Headers.Add(ServiceLeader.TokenHeader, token);
+        }
+
+        using var response = await client.SendAsync(request, Token);
+        return response.StatusCode;
+    }
+
+    private sealed class SwitchedCheck : HealthCheck
+    {
+        public InstanceHealth Health { get; set; }
+
+        public override Task<HealthReport> CheckAsync(CancellationToken cancellationToken) => Task.FromResult(new HealthReport(Health));
+    }
+}
