@@ -25,6 +25,22 @@ public sealed class RecipeTests(ConsoleServer server)
     }
 
     [Fact]
+    public async Task A_candidate_is_made_the_leader()
+    {
+        await using var old = await new Election(server.Client.Root, "votes/mail").CampaignAsync("old", Cancelled);
+        await using var resignation = old.HandoverToken.Register(() => _ = old.DisposeAsync().AsTask());
+        var next = new Election(server.Client.Root, "votes/mail", new ElectionOptions { Priority = 7 }).CampaignAsync("next", Cancelled);
+        await using var page = await server.OpenAsync("elections?prefix=votes/");
+        await page.WaitForTextAsync("tbody tr:last-child [data-label=Priority]", "7");
+
+        await page.PressAsync("Make leader");
+        await page.PressAsync("Hand over");
+
+        await using var leadership = await next.WaitAsync(Cancelled);
+        await page.WaitForTextAsync("tbody tr:first-child [data-label=Proposal]", "next");
+    }
+
+    [Fact]
     public async Task Any_two_versions_are_compared_and_instances_show_theirs()
     {
         var document = new ConfigurationDocument(server.Client.Root, "config/compared") { InstanceId = "web-1" };

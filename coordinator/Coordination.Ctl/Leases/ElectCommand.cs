@@ -14,7 +14,11 @@ internal static class ElectCommand
     public static readonly Command Command = new("elect", "Observes and participates in leader election", RunAsync)
     {
         Arguments = "<election-name> [proposal]",
-        Flags = [Flag.Switch("listen", "observation mode", shortName: 'l')],
+        Flags =
+        [
+            Flag.Switch("listen", "observation mode", shortName: 'l'),
+            Flag.Number("priority", "of the waiting candidates, the one with the highest priority leads next"),
+        ],
     };
 
     private static async Task<int> RunAsync(Invocation invocation)
@@ -32,8 +36,14 @@ internal static class ElectCommand
                 isListening ? "proposal given but -l is set" : "no proposal argument but -l not set");
         }
 
+        var priority = parsed.Number("priority");
+        if (priority is < int.MinValue or > int.MaxValue)
+        {
+            throw CommandException.BadArguments($"--priority must be between {int.MinValue} and {int.MaxValue}");
+        }
+
         using var signals = new ProcessSignals();
-        var election = new Election(invocation.Client.Root, parsed[0], Options);
+        var election = new Election(invocation.Client.Root, parsed[0], Options with { Priority = (int)priority });
         try
         {
             await (isListening ? ObserveAsync(invocation, election, signals.Stopping)
@@ -62,11 +72,12 @@ internal static class ElectCommand
     {
         await using var leadership = await election.CampaignAsync(proposal, stop);
         await ShowAsync(invocation, leadership.Candidate);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leadership.LostToken);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leadership.LostToken, leadership.HandoverToken);
         await Task.Delay(Timeout.Infinite, end.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
         if (!stop.IsCancellationRequested)
         {
-            throw new CommandException(ExitCode.Error, "elect: session expired");
+            throw new CommandException(
+                ExitCode.Error, leadership.IsLost ? "elect: session expired" : "elect: the leadership was handed over");
         }
     }
 

@@ -1,10 +1,11 @@
 using System.Text;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
+using Coordination.Recipes;
 
 namespace Coordination.Ctl.Overview;
 
-/// <summary>The command <c>elections</c>: shows leaders and candidates.</summary>
+/// <summary>The command <c>elections</c>: shows leaders and candidates, and hands a leadership over.</summary>
 internal static class ElectionsCommand
 {
     public static readonly Command Command = new("elections", "Shows leaders and candidates", RunAsync)
@@ -12,14 +13,25 @@ internal static class ElectionsCommand
         IsAddition = true,
         Arguments = "[prefix]",
         ArgumentsMax = 1,
-        Description = "Without a prefix, it shows the elections whose names begin with elections/.",
+        Description = "Without a prefix, it shows the elections whose names begin with elections/. To change a leader:\n"
+            + "  coordctl elections elections/orders --hand-over orders-2",
+        Flags =
+        [
+            Flag.Text("hand-over", "the proposal or the lease of a candidate that shall become the leader"),
+            Flag.Duration("wait", "with --hand-over: how long to wait until the candidate leads", "30s"),
+        ],
     };
 
     private static async Task<int> RunAsync(Invocation invocation)
     {
+        if (invocation.Parsed.Has("hand-over"))
+        {
+            return await HandOverAsync(invocation);
+        }
+
         var prefix = invocation.Parsed.Count > 0 ? invocation.Parsed[0] : "elections/";
         var keys = await StoredKeys.ReadAsync(invocation, prefix);
-        var listing = new Listing("election", "state", "proposal", "host", "process", "pid", "since", "lease");
+        var listing = new Listing("election", "state", "proposal", "host", "process", "pid", "since", "lease", "priority");
         foreach (var waiter in Waiter.Group(keys, hasProposals: true).SelectMany(static queue => queue))
         {
             listing.Add(
@@ -30,11 +42,45 @@ internal static class ElectionsCommand
                 waiter.Description?.Process,
                 new Cell(waiter.Description?.Pid),
                 Ages.CellSince(waiter),
-                $"{waiter.Key.Lease:x}");
+                $"{waiter.Key.Lease:x}",
+                waiter.Priority);
         }
 
         invocation.Output.Write(listing.ToReply(
             $"No election below '{prefix}' has candidates. For other names, use: coordctl elections PREFIX"));
         return ExitCode.Success;
+    }
+
+    private static async Task<int> HandOverAsync(Invocation invocation)
+    {
+        var parsed = invocation.Parsed;
+        if (parsed.Count == 0 || parsed[0].TrimEnd('/') is not { Length: > 0 } name)
+        {
+            throw CommandException.BadArguments("--hand-over needs the name of an election: coordctl elections elections/orders ...");
+        }
+
+        var wait = parsed.Duration("wait");
+        if (wait <= TimeSpan.Zero || wait > DurationLimits.TimerMax)
+        {
+            throw CommandException.BadArguments("--wait must be above 0 and below 49 days, such as 30s");
+        }
+
+        using var signals = new ProcessSignals();
+        try
+        {
+            var leader = await new Election(invocation.Client.Root, name).HandOverAsync(parsed.Text("hand-over"), wait, signals.Stopping);
+            var listing = new Listing("election", "state", "proposal", "token");
+            listing.Add(name, new Cell("leader", CellColor.Green), leader.Proposal.ToString(), leader.Epoch.Value);
+            invocation.Output.Write(listing.ToReply(string.Empty));
+            return ExitCode.Success;
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or TimeoutException)
+        {
+            throw new CommandException(ExitCode.Error, $"{failure.Message} 'coordctl elections' shows all candidates.");
+        }
+        catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
+        {
+            return ExitCode.Interrupted;
+        }
     }
 }

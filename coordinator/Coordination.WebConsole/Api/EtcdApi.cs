@@ -65,12 +65,13 @@ internal sealed class EtcdApi(HttpApi http)
         return ChangeAsync(values[0].Key, expectedRevision, [.. puts, .. deletes]);
     }
 
-    /// <summary>Writes an empty value that the server deletes after some time.</summary>
-    public async Task PutAsync(byte[] key, TimeSpan time, CancellationToken cancellationToken)
+    /// <summary>Writes a value that the server deletes after some time.</summary>
+    public async Task PutAsync(byte[] key, byte[] value, TimeSpan time, CancellationToken cancellationToken)
     {
         var grant = new JsonObject { ["TTL"] = (long)time.TotalSeconds };
         var lease = await PostAsync("lease/grant", grant, ApiJson.Default.LeaseTimeResponse, cancellationToken);
         var put = Describe(KeyRange.Single(key));
+        put["value"] = Convert.ToBase64String(value);
         put["lease"] = Text(lease.Id);
         await ChangeAsync("kv/put", put);
     }

@@ -133,7 +133,7 @@ internal sealed class ProxyApi(HttpApi http, EtcdApi etcd, Session session)
         {
             try
             {
-                await etcd.PutAsync(viewed.Start, ViewedTime, cancellationToken);
+                await etcd.PutAsync(viewed.Start, [], ViewedTime, cancellationToken);
             }
             catch (ApiException refusal) when (!refusal.IsUnavailable && !refusal.NeedsSignIn)
             {

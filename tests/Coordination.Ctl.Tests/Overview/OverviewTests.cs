@@ -67,6 +67,28 @@ public sealed class OverviewTests(SharedServer server) : IClassFixture<SharedSer
     }
 
     [Fact]
+    public async Task A_leadership_is_handed_over_to_a_named_candidate()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var client = new CoordinationClient(Endpoint);
+        var election = new Election(client.Root, "votes/mail", new ElectionOptions { Priority = 3 });
+        var old = CtlProgram.Try(CtlProgram.Path, Endpoint, ["elect", "votes/mail", "old", "--priority=-2"]);
+        await election.ObserveAsync(token).FirstAsync(static leader => leader is not null, token);
+        var next = election.CampaignAsync("näxt one", token);
+        await CtlProgram.RunUntil("näxt one", Endpoint, "elections", "votes/");
+        var rows = (await CtlProgram.Run(Endpoint, "elections", "votes/")).TrimEnd().Split('\n');
+        var unknown = await CtlProgram.Try(CtlProgram.Path, Endpoint, ["elections", "votes/mail", "--hand-over", "other"]);
+
+        var shown = await CtlProgram.Run(Endpoint, "elections", "votes/mail", "--hand-over", "näxt one");
+
+        await using var leadership = await next;
+        Assert.Equal($"votes/mail\tleader\tnäxt one\t{leadership.Epoch}\n", shown);
+        Assert.Equal(["-2", "3"], rows.Select(static row => row.Split('\t')[^1]));
+        Assert.Equal((1, "Error: elect: the leadership was handed over\n"), ((await old).ExitCode, (await old).Errors));
+        Assert.Contains("has no candidate 'other'. It has 'old', ", unknown.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Jobs_show_their_runs()
     {
         await using var client = new CoordinationClient(Endpoint);

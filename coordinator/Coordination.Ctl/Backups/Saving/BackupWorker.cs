@@ -66,7 +66,7 @@ internal sealed class BackupWorker(
             {
                 invocation.Output.Line($"Waiting to become the worker for {archive.Address}.");
                 await using var leadership = await election.CampaignAsync(archive.Address, stopping);
-                using var end = CancellationTokenSource.CreateLinkedTokenSource(stopping, leadership.LostToken);
+                using var end = CancellationTokenSource.CreateLinkedTokenSource(stopping, leadership.LostToken, leadership.HandoverToken);
                 await LeadAsync(end.Token);
             }
             catch (Exception failure) when (!stopping.IsCancellationRequested && IsExpected(failure))
