@@ -47,8 +47,8 @@ internal sealed class WebServerInstance(IServiceProvider services, string regist
     }
 
     /// <summary>
-    /// Returns the address for callers: the one with the port of the settings, if any, then one that other machines can reach, then one that
-    /// is no named port, then <c>http</c>, unless the metadata say otherwise.
+    /// Returns the address for callers: the one with the port of the settings, if any, then one that other machines can reach, then
+    /// one that is no named port, then <c>http</c>, unless the metadata say otherwise.
     /// </summary>
     private static ListenAddress? Choose(IEnumerable<string> urls, ServiceInstance instance)
     {
