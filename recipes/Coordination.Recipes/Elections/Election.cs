@@ -68,7 +68,8 @@ public sealed class Election
             try
             {
                 var handle = await candidacy.CampaignAsync(
-                    token => _lock.AcquireInSessionAsync(session, proposal, token), cancellationToken).ConfigureAwait(false);
+                    token => _lock.AcquireInSessionAsync(session, proposal, token, endsSession: true), cancellationToken)
+                    .ConfigureAwait(false);
                 return new Leadership(_store, Name, handle, candidacy);
             }
             catch (LockLostException)

@@ -48,7 +48,7 @@ public sealed class DistributedMutex
     /// </exception>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.TrackAsync(_lock.AcquireAsync(default, cancellationToken));
+        _selfWait.TrackAsync(_lock.AcquireAsync(cancellationToken));
 
     /// <summary>Acquires the lock if it becomes available in time.</summary>
     /// <param name="timeout">

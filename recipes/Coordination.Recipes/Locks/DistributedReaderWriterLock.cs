@@ -33,13 +33,13 @@ public sealed class DistributedReaderWriterLock
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireReadAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.TrackAsync(_readers.AcquireAsync(default, cancellationToken), isReader: true);
+        _selfWait.TrackAsync(_readers.AcquireAsync(cancellationToken), isReader: true);
 
     /// <summary>Acquires the lock for writing, after all earlier readers and writers.</summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireWriteAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.TrackAsync(_writers.AcquireAsync(default, cancellationToken));
+        _selfWait.TrackAsync(_writers.AcquireAsync(cancellationToken));
 
     /// <summary>Acquires the lock for reading if it becomes available in time.</summary>
     /// <param name="timeout">

@@ -31,7 +31,7 @@ public sealed class DistributedSemaphore
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.TrackAsync(_lock.AcquireAsync(default, cancellationToken));
+        _selfWait.TrackAsync(_lock.AcquireAsync(cancellationToken));
 
     /// <summary>Acquires a permit if one becomes available in time.</summary>
     /// <param name="timeout">

@@ -30,16 +30,12 @@ internal sealed class LeaseLock(
     /// <summary>
     /// Acquires the lock with a session that ends with the handle. Starts over if the session is lost during the wait.
     /// </summary>
-    /// <param name="value">The value of the key; null for a description of this process.</param>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    public async Task<LockHandle> AcquireAsync(Value? value, CancellationToken cancellationToken)
+    public async Task<LockHandle> AcquireAsync(CancellationToken cancellationToken)
     {
         for (var isRestart = false; ; isRestart = true)
         {
-            var attempt = holders.IsEmpty
-                ? AttemptWithSpareLeaseAsync(wait: null, isRestart, cancellationToken)
-                : AttemptAsync(value, wait: null, cancellationToken);
-            if (await attempt.ConfigureAwait(false) is { Handle: { } handle })
+            if (await AttemptAsync(wait: null, isRestart, cancellationToken).ConfigureAwait(false) is { Handle: { } handle })
             {
                 return handle;
             }
@@ -55,14 +51,14 @@ internal sealed class LeaseLock(
         Durations.ThrowIfNoTimeout(timeout, nameof(timeout));
         if (timeout == Timeout.InfiniteTimeSpan)
         {
-            return await AcquireAsync(default, cancellationToken).ConfigureAwait(false);
+            return await AcquireAsync(cancellationToken).ConfigureAwait(false);
         }
 
         using var wait = new Deadline(timeout, options.TimeProvider);
         var isRestart = false;
         for (var lateRestarts = 0; lateRestarts <= LateRestartsMax; lateRestarts += wait.HasPassed ? 1 : 0)
         {
-            var attempt = await AttemptWithSpareLeaseAsync(wait, isRestart, cancellationToken).ConfigureAwait(false);
+            var attempt = await AttemptAsync(wait, isRestart, cancellationToken).ConfigureAwait(false);
             if (!attempt.IsLost)
             {
                 return attempt.Handle;
@@ -80,8 +76,12 @@ internal sealed class LeaseLock(
     /// The value of the key. It distinguishes an own attempt whose response was lost from another use of the same session.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
+    /// <param name="endsSession">
+    /// Whether the session ends with the wait or the lock. Then a retry needs no key outside of the queue, which a user may not write.
+    /// </param>
     /// <exception cref="LockLostException">The session was lost during the wait.</exception>
-    public async Task<LockHandle> AcquireInSessionAsync(LeaseSession session, Value attemptId, CancellationToken cancellationToken)
+    public async Task<LockHandle> AcquireInSessionAsync(
+        LeaseSession session, Value attemptId, CancellationToken cancellationToken, bool endsSession = false)
     {
         cancellationToken.ThrowIfCancellationRequested();
         var joined = options.TimeProvider.GetUtcNow();
@@ -89,10 +89,9 @@ internal sealed class LeaseLock(
         {
             // Not cancelled with the caller: an abandoned request could still create the key, which would block the queue until the session
             // ends.
-            Key once = prefix.Bytes[..^1];
+            var retriedKey = endsSession ? default : _name.Append($".entered/{Guid.NewGuid():n}");
             var (waiter, existing, status) = await queue.EnterAsync(
-                KeyOf(session.Id), attemptId, session.Id, session.LostToken, session.LostToken, once.Append($".entered/{Guid.NewGuid():n}"))
-                .ConfigureAwait(false);
+                KeyOf(session.Id), attemptId, session.Id, session.LostToken, session.LostToken, retriedKey).ConfigureAwait(false);
             if (existing is not null && existing.Value != attemptId)
             {
                 throw new InvalidOperationException(
@@ -144,7 +143,7 @@ internal sealed class LeaseLock(
     /// <param name="wait">Limits the wait for other holders; null for no limit.</param>
     /// <param name="isRestart">Whether the last attempt has lost its lease. The other spare leases may be lost, too.</param>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    private async Task<LockAttempt> AttemptWithSpareLeaseAsync(Deadline? wait, bool isRestart, CancellationToken cancellationToken)
+    private async Task<LockAttempt> AttemptAsync(Deadline? wait, bool isRestart, CancellationToken cancellationToken)
     {
         var session = await store.Leases.BorrowSessionAsync(options.TimeToLive, isRestart, cancellationToken).ConfigureAwait(false);
         var entry = new QueueEntry(store, queue, session);
@@ -156,7 +155,7 @@ internal sealed class LeaseLock(
             var canWait = wait is not { HasPassed: true };
             if (await entry.TryEnterAsync(KeyOf(session.Id), HolderDocument.Describe(joined), canWait, limit.Token).ConfigureAwait(false)
                     is var (waiter, status)
-                && await IsAvailableAsync(waiter, status, wait, limit.Token, entry).ConfigureAwait(false))
+                && await IsAvailableAsync(entry, waiter, status, wait, limit.Token).ConfigureAwait(false))
             {
                 entry.BeginHolding();
                 handle = await HoldAsync(session, waiter, joined, () => ReleaseWithSessionAsync(session, waiter, entry), limit.Token)
@@ -179,50 +178,9 @@ internal sealed class LeaseLock(
         }
     }
 
-    /// <summary>Tries to win an election with a new session.</summary>
-    /// <param name="value">The value of the key; null for a description of this process.</param>
-    /// <param name="wait">Limits the wait for other holders; null for no limit, also while no server responds.</param>
-    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    private async Task<LockAttempt> AttemptAsync(Value? value, Deadline? wait, CancellationToken cancellationToken)
-    {
-        var session = await store.Leases.OpenSessionAsync(options.TimeToLive, cancellationToken).ConfigureAwait(false);
-        LockHandle? handle = null;
-        var joined = options.TimeProvider.GetUtcNow();
-        try
-        {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, session.LostToken);
-            var (waiter, _, status) = await queue.EnterAsync(
-                KeyOf(session.Id), value ?? HolderDocument.Describe(joined), session.Id, limit.Token, limit.Token,
-                retriesOutages: wait is null).ConfigureAwait(false);
-            _ = _descriptions.AddWaiterAsync(session);
-            if (await IsAvailableAsync(waiter, status, wait, limit.Token).ConfigureAwait(false))
-            {
-                handle = await HoldAsync(session, waiter, joined, () => ReleaseWithSessionAsync(session, waiter), limit.Token)
-                    .ConfigureAwait(false);
-            }
-
-            return new LockAttempt(handle, IsLost: false);
-        }
-        catch (Exception failure) when (
-            IsLoss(failure, session, cancellationToken)
-            || (failure is OutcomeUnknownException && !cancellationToken.IsCancellationRequested))
-        {
-            // The next attempt opens another session, which throws the reason if no server responds.
-            return new LockAttempt(null, IsLost: true);
-        }
-        finally
-        {
-            if (handle is null)
-            {
-                // Revokes the lease. That also deletes the waiter's key if an abandoned request creates it later.
-                await session.DisposeAsync().ConfigureAwait(false);
-            }
-        }
-    }
-
     /// <summary>Returns true when the lock can be acquired, false when a server confirms after the wait that it cannot.</summary>
     private async Task<bool> IsAvailableAsync(
-        OwnedKey waiter, WaiterStatus status, Deadline? wait, CancellationToken cancellationToken, QueueEntry? entry = null)
+        QueueEntry entry, OwnedKey waiter, WaiterStatus status, Deadline? wait, CancellationToken cancellationToken)
     {
         if (status.IsUnknown)
         {
@@ -239,7 +197,7 @@ internal sealed class LeaseLock(
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, wait?.Token ?? CancellationToken.None);
             try
             {
-                status = (entry is null ? null : await entry.WaitForPredecessorAsync(status, limit.Token).ConfigureAwait(false)) ?? status;
+                status = await entry.WaitForPredecessorAsync(status, limit.Token).ConfigureAwait(false) ?? status;
                 await AwaitAvailableAsync(waiter, status, limit.Token).ConfigureAwait(false);
                 return true;
             }
@@ -345,14 +303,14 @@ internal sealed class LeaseLock(
         }
     }
 
-    private async ValueTask ReleaseWithSessionAsync(LeaseSession session, OwnedKey holder, QueueEntry? entry = null)
+    private async ValueTask ReleaseWithSessionAsync(LeaseSession session, OwnedKey holder, QueueEntry entry)
     {
         if (delay is { IsEnabled: true })
         {
             await ReleaseAsync(session, holder).ConfigureAwait(false);
         }
 
-        await ((IAsyncDisposable?)entry ?? session).DisposeAsync().ConfigureAwait(false);
+        await entry.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>

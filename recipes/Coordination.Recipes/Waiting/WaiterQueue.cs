@@ -33,7 +33,6 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     /// A key that only this call uses, for a lease that can outlive the wait. Every retry writes it, and an attempt creates the waiter's
     /// key only if it does not exist. So an attempt that arrives late, when the waiter has already left the queue, does not add it again.
     /// </param>
-    /// <param name="retriesOutages">False to throw the client's exception when no server responds in time.</param>
     /// <exception cref="LockLostException">The key was created, and has been deleted since.</exception>
     public async Task<(OwnedKey Waiter, KeyValue? Existing, WaiterStatus Status)> EnterAsync(
         Key key,
@@ -41,8 +40,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         LeaseId lease,
         CancellationToken requestToken,
         CancellationToken cancellationToken,
-        Key retriedKey = default,
-        bool retriesOutages = true)
+        Key retriedKey = default)
     {
         var first = Operation.GetRange(
             ahead, new RangeOptions { Read = WithoutValues, SortBy = SortBy.CreateRevision, Limit = permits + 1 });
@@ -53,8 +51,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         entry = retriedKey.IsEmpty ? entry : entry.When(Condition.Missing(retriedKey));
         var markRetried = Operation.Put(retriedKey, "", new PutOptions { Lease = lease });
         var next = entry;
-        var entered = await Retry.SendAsync(
-            retriesOutages,
+        var entered = await Retry.UntilAnsweredAsync(
             _ =>
             {
                 var attempt = next;

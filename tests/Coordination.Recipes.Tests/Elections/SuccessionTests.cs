@@ -10,6 +10,22 @@ public sealed class SuccessionTests(SharedServers servers)
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
+    [Theory, EveryServer]
+    public async Task A_campaign_whose_response_is_lost_writes_no_key_that_needs_a_further_permission(ServerKind kind)
+    {
+        using var road = new Road();
+        await using var client = servers.Connect(kind, road);
+        var first = road.Hold("/");
+        var campaign = Campaign(client, "only");
+        await first.Arrive();
+        first.Break();
+
+        await using var leadership = await campaign;
+
+        var keys = await client.KeyValues.GetRangeAsync(KeyRange.All, cancellationToken: Cancelled);
+        Assert.DoesNotContain(keys.KeyValues, static key => key.Key.ToString().Contains(".entered", StringComparison.Ordinal));
+    }
+
     [Theory, EveryServer(AndGrains = true)]
     public async Task Waiting_candidates_lead_by_priority_and_the_leader_is_not_replaced(ServerKind kind)
     {
