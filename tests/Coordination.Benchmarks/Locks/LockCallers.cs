@@ -21,10 +21,14 @@ internal sealed class LockCallers : IDisposable
 
     private readonly Process _process;
 
-    public LockCallers(string store, string address)
+    /// <param name="store">The name of the store.</param>
+    /// <param name="address">Its address.</param>
+    /// <param name="isOneOfMany">True to compile each method only once. Eight tiered compilers would occupy two cores for a minute.</param>
+    public LockCallers(string store, string address, bool isOneOfMany = false)
     {
         var self = Path.ChangeExtension(typeof(LockCallers).Assembly.Location, null);
         var start = new ProcessStartInfo(self, [Role, store, address]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        start.Environment["DOTNET_TieredCompilation"] = isOneOfMany ? "0" : "1";
         _process = Process.Start(start) ?? throw new LoadException($"cannot start {self}");
     }
 

@@ -72,7 +72,7 @@ internal static class LocksCommand
             var names = await RunAsync(LockWorkload.OwnName, Names, length);
             var manyPuts = await PutAsync(Names, length);
             var waiters = await RunAsync(LockWorkload.OneName, Waiters, length);
-            processes.AddRange(Enumerable.Range(1, Processes - 1).Select(_ => new LockCallers(store, servers.Address)));
+            processes.AddRange(Enumerable.Range(1, Processes - 1).Select(_ => new LockCallers(store, servers.Address, isOneOfMany: true)));
             await RunAsync(LockWorkload.OwnName, Names, length * 4);
             await RunAsync(LockWorkload.OneName, Waiters, length * 2);
             var spreadNames = await RunAsync(LockWorkload.OwnName, Names, length);
