@@ -77,8 +77,9 @@ public sealed class CoordinationProxyOptions
     public bool SharesObservations { get; set; } = true;
 
     /// <summary>
-    /// Gets or sets a value that indicates whether the proxy publishes its state in the store while the web console shows it. This needs
-    /// permission to write keys below the registry's prefix with the suffix <c>-proxies</c>.
+    /// Gets or sets a value that indicates whether the proxy publishes its state in the store: the draining instances that it still
+    /// uses, and everything else while the web console shows it. This needs permission to write keys below the registry's prefix with
+    /// the suffix <c>-proxies</c>.
     /// </summary>
     /// <value>The default is true.</value>
     public bool PublishesStatus { get; set; } = true;

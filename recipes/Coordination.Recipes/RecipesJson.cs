@@ -11,6 +11,7 @@ namespace Coordination.Recipes;
 [JsonSerializable(typeof(InstanceDocument))]
 [JsonSerializable(typeof(IReadOnlyDictionary<string, int>))]
 [JsonSerializable(typeof(ConfigurationState))]
+[JsonSerializable(typeof(DrainReport))]
 [JsonSerializable(typeof(QueueClockStart))]
 internal sealed partial class RecipesJson : JsonSerializerContext
 {

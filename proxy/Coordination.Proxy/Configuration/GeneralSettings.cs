@@ -58,7 +58,7 @@ internal static class GeneralSettings
             "share-findings", "Whether proxies report unhealthy instances to each other in the registry; true by default.",
             (settings, isShared) => settings.Proxy.SharesObservations = isShared),
         ProxySetting.Boolean(
-            "publish-status", "Whether the proxy publishes its state in the store while the web console shows it; true by default.",
+            "publish-status", "Whether the proxy publishes its state for draining instances and the web console; true by default.",
             (settings, isPublished) => settings.Proxy.PublishesStatus = isPublished),
         ProxySetting.Text(
             "configuration", "NAME", "The name of the configuration document with routes and settings; proxy by default, empty for none.",

@@ -20,6 +20,7 @@ internal static class ResilienceServices
         services.AddSingleton<ReceivedReports>();
         services.AddHostedService<ReportFollower>();
         services.AddHostedService<HealthReporter>();
+        services.AddHostedService<DrainReporter>();
         services.AddSingleton<RequestWindow>();
         services.AddSingleton<RequestHistory>();
         services.AddSingleton<StatusWriter>();

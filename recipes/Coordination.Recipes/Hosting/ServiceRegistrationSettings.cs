@@ -54,11 +54,18 @@ public sealed class ServiceRegistrationSettings
     public TimeSpan? DeregisterCriticalAfter { get; set; }
 
     /// <summary>
-    /// Gets or sets how long the host keeps serving after the instance was marked as draining, so that callers can switch to other
-    /// instances.
+    /// Gets or sets how long the instance is marked as draining before it is deregistered, so that callers can switch to other instances.
+    /// Zero is enough if all requests come through proxies, which the host waits for in addition.
     /// </summary>
     /// <value>The default is 1 second.</value>
     public TimeSpan DrainTime { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// Gets or sets the longest time that the host waits, after <see cref="DrainTime"/>, until the proxies have no more requests for the
+    /// instance; zero to not wait for proxies. The host's shutdown timeout also ends the wait.
+    /// </summary>
+    /// <value>The default is 15 seconds.</value>
+    public TimeSpan DrainTimeout { get; set; } = RegistrationOptions.Default.DrainTimeout;
 
     /// <summary>Gets the health checks of the instance; the worst result counts.</summary>
     public IList<HealthCheck> Checks { get; } = [];
@@ -88,6 +95,7 @@ public sealed class ServiceRegistrationSettings
     {
         TimeToLive = TimeToLive,
         DeregisterCriticalAfter = DeregisterCriticalAfter,
+        DrainTimeout = DrainTimeout,
         Checks = [.. Checks],
         TimeProvider = time ?? TimeProvider.System,
     };

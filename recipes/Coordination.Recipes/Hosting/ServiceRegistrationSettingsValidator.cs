@@ -42,6 +42,7 @@ internal sealed class ServiceRegistrationSettingsValidator(IServiceProvider serv
         [
             SettingErrors.OfTimeToLive(nameof(options.TimeToLive), options.TimeToLive),
             SettingErrors.OfDelay(nameof(options.DrainTime), options.DrainTime),
+            SettingErrors.OfDelay(nameof(options.DrainTimeout), options.DrainTimeout),
             options.DeregisterCriticalAfter is { } limit
                 ? Durations.FindError(nameof(options.DeregisterCriticalAfter), limit, TimeSpan.Zero, TimeSpan.MaxValue)
                 : null,

@@ -23,6 +23,13 @@ public sealed record RegistrationOptions
     /// <value>The default is null.</value>
     public TimeSpan? DeregisterCriticalAfter { get; init; }
 
+    /// <summary>
+    /// Gets the longest time that a draining instance waits, after its grace time, until the proxies have no more requests for it; zero to
+    /// not wait for proxies.
+    /// </summary>
+    /// <value>The default is 15 seconds.</value>
+    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(15);
+
     /// <summary>Gets the clock of checks and of <see cref="DeregisterCriticalAfter"/>. The lease uses the client's clock.</summary>
     /// <value>The default is <see cref="TimeProvider.System"/>.</value>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;

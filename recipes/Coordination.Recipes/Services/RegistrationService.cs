@@ -6,8 +6,8 @@ namespace Coordination.Recipes;
 /// <summary>
 /// A hosted service that keeps an instance registered while its host serves. It registers when everything in the host has started. The host
 /// also starts while no coordinator answers; the instance is registered as soon as one does. Before the host stops, the instance is marked
-/// as draining while everything still serves, and is then deregistered. Add it with <c>services.AddServiceRegistration</c>, once for each
-/// instance.
+/// as draining and then deregistered. Everything still serves until the proxies have no more requests for it. Add it with
+/// <c>services.AddServiceRegistration</c>, once for each instance.
 /// </summary>
 /// <example><code>
 /// builder.Services.AddServiceRegistration("orders");
@@ -104,11 +104,9 @@ public sealed partial class RegistrationService : IHostedLifecycleService, IDisp
             return;
         }
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(_grace + DrainRequestMax);
         try
         {
-            await registration.DrainAsync(_grace, limit.Token).ConfigureAwait(false);
+            await registration.MarkAndDrainAsync(_grace, _grace + DrainRequestMax, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is OperationCanceledException or CoordinationException)
         {

@@ -12,6 +12,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly KeptKey _key;
+    private readonly ProxyDrain _proxies;
     private readonly ClientScope _scope;
     private readonly RegistrationOptions _options;
     private readonly CancellationTokenSource _stop = new();
@@ -23,9 +24,10 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
     private long _criticalSince;
     private Task _checks = Task.CompletedTask;
 
-    internal ServiceRegistration(CoordinationNamespace store, Key key, ServiceInstance instance, RegistrationOptions options)
+    internal ServiceRegistration(CoordinationNamespace store, Key prefix, Key key, ServiceInstance instance, RegistrationOptions options)
     {
         Durations.ThrowIfNoTimeToLive(options.TimeToLive, nameof(options.TimeToLive));
+        DurationLimits.Check(options.DrainTimeout, TimeSpan.Zero, DurationLimits.TimerMax, nameof(options.DrainTimeout));
         Durations.ThrowIfNoTimeout(options.DeregisterCriticalAfter ?? TimeSpan.Zero, nameof(options.DeregisterCriticalAfter));
         if (options.DeregisterCriticalAfter == Timeout.InfiniteTimeSpan)
         {
@@ -33,6 +35,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
         }
 
         _key = new KeptKey(store, key, options.TimeToLive);
+        _proxies = new ProxyDrain(store, prefix.ToString(), instance.Service, instance.Id, options.TimeProvider);
         _scope = store.Scope;
         _options = options;
         _reported = new HealthReport(instance.Health, instance.Note);
@@ -135,7 +138,8 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
         ChangeAsync(() => _instance = _instance with { LeaderToken = null }, cancellationToken);
 
     /// <summary>
-    /// Drains the instance: marks it as draining, waits, and deregisters it. Dispose the registration to deregister immediately.
+    /// Drains the instance: marks it as draining, waits, and deregisters it. Then waits until the proxies have no more requests for it, up
+    /// to <see cref="RegistrationOptions.DrainTimeout"/>. Dispose the registration to deregister immediately.
     /// </summary>
     /// <param name="grace">
     /// The time between draining and deregistration: up to 49 days, or <see cref="Timeout.InfiniteTimeSpan"/> to wait until cancelled.
@@ -150,15 +154,7 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
             DurationLimits.Check(grace, TimeSpan.Zero, DurationLimits.TimerMax);
         }
 
-        try
-        {
-            await ChangeAsync(() => _instance = _instance with { IsDraining = true }, cancellationToken).ConfigureAwait(false);
-            await Task.Delay(grace, _options.TimeProvider, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            await DisposeAsync().ConfigureAwait(false);
-        }
+        await MarkAndDrainAsync(grace, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -189,6 +185,36 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
     /// <summary>Waits until the instance accepts requests, or until it does not.</summary>
     internal Task WaitUntilUsableAsync(bool isUsable, CancellationToken cancellationToken) => _changed.WaitUntilAsync(
         () => isUsable == (InstanceFilter.Usable.Matches(Instance) && !ReplacedToken.IsCancellationRequested), cancellationToken);
+
+    /// <summary>Like <see cref="DrainAsync"/>, but deregisters the instance if it cannot be marked as draining in time.</summary>
+    /// <exception cref="OperationCanceledException">The time is over, or the wait was cancelled.</exception>
+    internal async Task MarkAndDrainAsync(TimeSpan grace, TimeSpan markTimeout, CancellationToken cancellationToken)
+    {
+        var (time, timeout) = (_options.TimeProvider, _options.DrainTimeout);
+        using var marking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        marking.CancelAfter(markTimeout);
+        var isUsed = false;
+        try
+        {
+            await ChangeAsync(() => _instance = _instance with { IsDraining = true }, marking.Token).ConfigureAwait(false);
+            await Task.Delay(grace, time, cancellationToken).ConfigureAwait(false);
+            if (timeout > TimeSpan.Zero && !ReplacedToken.IsCancellationRequested)
+            {
+                var began = time.GetTimestamp();
+                isUsed = await _proxies.AwaitNoticeAsync(timeout, cancellationToken).ConfigureAwait(false);
+                timeout -= time.GetElapsedTime(began);
+            }
+        }
+        finally
+        {
+            await DisposeAsync().ConfigureAwait(false);
+        }
+
+        if (isUsed)
+        {
+            await _proxies.AwaitLastRequestAsync(timeout, cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     private async Task RunPeriodicallyAsync(HealthCheck check, int index)
     {

@@ -56,7 +56,7 @@ public sealed class ServiceRegistry
         ServiceInstance instance, RegistrationOptions? options = null, CancellationToken cancellationToken = default)
     {
         var key = KeyOf(instance);
-        var registration = new ServiceRegistration(_store, key, instance, options ?? RegistrationOptions.Default);
+        var registration = new ServiceRegistration(_store, _prefix, key, instance, options ?? RegistrationOptions.Default);
         await registration.StartAsync(cancellationToken).ConfigureAwait(false);
         return registration;
     }
