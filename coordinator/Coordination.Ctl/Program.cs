@@ -1,6 +1,7 @@
 using Coordination.Certificates;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
+using Coordination.Ctl.Running.Processes;
 using Grpc.Core;
 
 namespace Coordination.Ctl;
@@ -9,6 +10,11 @@ internal static class Program
 {
     public static async Task<int> Main(string[] arguments)
     {
+        if (arguments is [GuardProcess.Argument])
+        {
+            return GuardProcess.Run();
+        }
+
         HomeDirectory.Ensure();
         if (Console.IsInputRedirected)
         {

@@ -6,7 +6,9 @@ namespace Coordination.Processes;
 /// <summary>Signals to processes, by Linux' numbers.</summary>
 public static class Signal
 {
+    public const int Hangup = 1;
     public const int Interrupt = 2;
+    public const int Killed = 9;
     public const int Terminate = 15;
     public const int Continue = 18;
     public const int Stop = 19;

@@ -34,7 +34,8 @@ internal static class HelpText
 
     private static string Usage(string name, Command command) => string.Join(' ', new[]
     {
-        Program, name, command.Run is null ? "<command>" : "", command.Arguments, "[flags]",
+        Program, name, command.Run is null ? "<command>" : "", command.Arguments,
+        command.Arguments.Contains("[flags]", StringComparison.Ordinal) ? "" : "[flags]",
     }.Where(part => part.Length > 0));
 
     private static IEnumerable<(string, string)> List(Command group, string prefix) => group.Commands

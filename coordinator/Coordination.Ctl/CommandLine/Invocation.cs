@@ -1,6 +1,7 @@
 using Coordination.Client;
 using Coordination.Ctl.Connections;
 using Coordination.Ctl.Printing;
+using Microsoft.Extensions.Logging;
 
 namespace Coordination.Ctl.CommandLine;
 
@@ -22,6 +23,9 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
     /// <summary>Gets the client for recipes, which keeps leases alive and retries.</summary>
     public CoordinationClient Client => _client ??= new CoordinationClient(Options);
 
+    /// <summary>Gets or sets the loggers of the client; null for none. Set it before the first connection.</summary>
+    public ILoggerFactory? Loggers { get; set; }
+
     private CoordinationClientOptions Options
     {
         get
@@ -30,6 +34,7 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
             {
                 _ = Output;
                 _options = ConnectionSettings.Read(parsed);
+                _options.LoggerFactory = Loggers;
                 foreach ((_, var address) in ReadAddresses(_options))
                 {
                     _options.Endpoints.Add(address);

@@ -62,7 +62,7 @@ internal sealed class NetworkProbe(CheckNetworks networks, Func<string, IPAddres
         }
     }
 
-    private static SslClientAuthenticationOptions CreateTlsOptions(bool verifies) => new()
+    public static SslClientAuthenticationOptions CreateTlsOptions(bool verifies) => new()
     {
         // The URLs in a certificate could be outside of the allowed networks.
         CertificateChainPolicy = new X509ChainPolicy { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },

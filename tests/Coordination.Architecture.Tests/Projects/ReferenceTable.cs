@@ -134,7 +134,7 @@ internal static class ReferenceTable
                 "Coordination.Snapshots", "Coordination.Replication", "Coordination.Transport", "Coordination.Protocol",
                 "Coordination.Client", "Coordination.Recipes", "Coordination.Certificates", "Coordination.WebConsole.Hosting",
                 "Coordination.Primitives", "Coordination.Programs", "Coordination.Consul", "Coordination.Storage", "Coordination.Formats",
-                "Coordination.Proxy.Declarations",
+                "Coordination.Proxy.Declarations", "Coordination.Discovery",
             ],
             ["AWSSDK.S3", "AWSSDK.SecurityToken"]),
 

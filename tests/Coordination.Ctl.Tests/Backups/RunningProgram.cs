@@ -22,6 +22,8 @@ internal sealed class RunningProgram : IAsyncDisposable
         _process.BeginErrorReadLine();
     }
 
+    public int Id => _process.Id;
+
     /// <summary>Returns the next line of either output that contains a text.</summary>
     public async Task<string> Prints(string text)
     {
@@ -48,9 +50,15 @@ internal sealed class RunningProgram : IAsyncDisposable
     public void Send(int signal) => Signal.Send(_process.Id, signal);
 
     /// <summary>Sends SIGTERM, and returns the exit code.</summary>
-    public async Task<int> Stop()
+    public Task<int> Stop()
     {
         Send(Signal.Terminate);
+        return Exits();
+    }
+
+    /// <summary>Returns the exit code.</summary>
+    public async Task<int> Exits()
+    {
         await _process.WaitForExitAsync(TestContext.Current.CancellationToken);
         return _process.ExitCode;
     }

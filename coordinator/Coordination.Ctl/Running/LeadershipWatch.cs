@@ -1,0 +1,58 @@
+using Coordination.Client;
+using Coordination.Ctl.Running.Processes;
+using Coordination.Recipes;
+
+namespace Coordination.Ctl.Running;
+
+/// <summary>Keeps the deadline of a program at the end of its leadership, and notices when that end is near.</summary>
+internal sealed class LeadershipWatch : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenSource _ending = new();
+    private readonly Task _loops;
+
+    public LeadershipWatch(CoordinationNamespace store, Leadership leadership, ProgramGroup group, TimeSpan timeToLive) =>
+        _loops = Task.WhenAll(FollowLeaseAsync(leadership, group, timeToLive), FollowKeyAsync(store, leadership, group));
+
+    /// <summary>Gets a token that is cancelled when the program must stop without draining.</summary>
+    public CancellationToken Ending => _ending.Token;
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _loops.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
+        _ending.Dispose();
+    }
+
+    /// <summary>More than half of the time to live remains while renewals work. With a fifth left, the program is asked to stop.</summary>
+    private async Task FollowLeaseAsync(Leadership leadership, ProgramGroup group, TimeSpan timeToLive)
+    {
+        using var wake = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, leadership.LostToken);
+        do
+        {
+            await Task.Delay(timeToLive / 30, wake.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _stop.Token.ThrowIfCancellationRequested();
+            if (leadership.Remaining < timeToLive / 5)
+            {
+                _ = _ending.CancelAsync();
+            }
+        }
+        while (!leadership.IsLost && await group.TrySetDeadlineAsync(() => leadership.Remaining));
+
+        if (leadership.IsLost)
+        {
+            _ = _ending.CancelAsync();
+        }
+
+        group.Kill();
+    }
+
+    /// <summary>If the key is deleted by hand, the next candidate leads immediately.</summary>
+    private async Task FollowKeyAsync(CoordinationNamespace store, Leadership leadership, ProgramGroup group)
+    {
+        await KeyWait.UntilAsync(store, leadership.Candidate, key => key?.CreateRevision != leadership.Epoch.Value, _stop.Token);
+        _ = _ending.CancelAsync();
+        group.Kill();
+    }
+}

@@ -1,0 +1,88 @@
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+using Coordination.Ctl.CommandLine;
+using static Coordination.Ctl.Running.Processes.Libc;
+
+namespace Coordination.Ctl.Running.Processes;
+
+/// <summary>
+/// The process that leads the process group of a program. When it ends for any reason, the kernel kills the group. It ends when its input
+/// ends, because coordctl is gone, and a timer of the kernel kills it at its deadline. So neither needs this process or coordctl to run.
+/// </summary>
+internal static class GuardProcess
+{
+    /// <summary>The argument that makes coordctl a guard.</summary>
+    public const string Argument = "__guard";
+
+    private const long NanosecondsPerSecond = 1_000_000_000;
+
+    /// <summary>
+    /// Reads orders, and confirms each with a byte. An order is two numbers of 64 bits, each 0 for no change: the deadline in nanoseconds
+    /// since the start of the machine, and a further process group to kill.
+    /// </summary>
+    public static int Run()
+    {
+        if (!OperatingSystem.IsLinux() || !Console.IsInputRedirected || getpgrp() != Environment.ProcessId)
+        {
+            Console.Error.WriteLine($"Error: only 'coordctl run' can use {Argument}");
+            return ExitCode.BadArguments;
+        }
+
+        KillAtExit(Environment.ProcessId);
+
+        // A struct sigevent: a value of 8 bytes, the signal, and zeros for SIGEV_SIGNAL.
+        Check(timer_create(CLOCK_BOOTTIME, [0, 0, SIGKILL, .. new int[OpaqueLength]], out var timer));
+        using var input = Console.OpenStandardInput();
+        using var output = Console.OpenStandardOutput();
+        Span<long> order = stackalloc long[2];
+        var bytes = MemoryMarshal.AsBytes(order);
+        try
+        {
+            while (input.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) == bytes.Length)
+            {
+                if (order[0] != 0)
+                {
+                    Check(timer_settime(timer, TIMER_ABSTIME, [0, 0, order[0] / NanosecondsPerSecond, order[0] % NanosecondsPerSecond], 0));
+                }
+
+                if (order[1] != 0)
+                {
+                    KillAtExit((int)order[1]);
+                }
+
+                output.WriteByte(0);
+            }
+        }
+        catch (IOException)
+        {
+            // coordctl has ended without reading a confirmation.
+        }
+
+        return kill(0, SIGKILL);
+    }
+
+    /// <summary>
+    /// When one end of a pipe is closed, the kernel sends the signal for asynchronous I/O to the owner of the other end. This process holds
+    /// both ends, and they are closed in any order when it ends.
+    /// </summary>
+    private static void KillAtExit(int group)
+    {
+        Span<int> ends = stackalloc int[2];
+        Check(pipe(ends));
+        foreach (var end in ends)
+        {
+            // Fails only if the program has ended already.
+            _ = fcntl(end, F_SETOWN, -group);
+            _ = fcntl(end, F_SETSIG, SIGKILL);
+            _ = fcntl(end, F_SETFL, O_ASYNC);
+        }
+    }
+
+    private static void Check(int result)
+    {
+        if (result != 0)
+        {
+            throw new Win32Exception();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using System.Net;
+using Coordination.Discovery;
+using Coordination.Recipes;
+
+namespace Coordination.Ctl.Running;
+
+/// <summary>Runs a check in the syntax of the members' checks. One call at a time.</summary>
+internal sealed class ProgramCheck : HealthCheck
+{
+    private readonly CheckDefinition _definition;
+    private readonly Prober _prober;
+    private HealthReport? _report;
+    private int _contradictions;
+
+    public ProgramCheck(RunSettings settings, ServiceInstance instance)
+    {
+        var definition = _definition = settings.Check!;
+        _prober = new Prober(
+            ProbeConnector.CreateClient(NetworkProbe.CreateTlsOptions(definition.VerifiesCertificate)), Dns.GetHostAddressesAsync);
+        Server = new UriBuilder(definition.Scheme, definition.Address ?? instance.Address, definition.Port ?? instance.Port).Uri;
+        Interval = definition.Interval;
+
+        // The probe has its own timeout, so that a silent program counts as one failure.
+        Timeout = DurationLimits.TimerMax;
+    }
+
+    public Uri Server { get; }
+
+    /// <summary>Returns the health, which changes after the configured number of failures or successes in a row.</summary>
+    public override async Task<HealthReport> CheckAsync(CancellationToken cancellationToken)
+    {
+        var result = await ProbeAsync(cancellationToken);
+        var isFailed = result.Health == InstanceHealth.Critical;
+        if (_report is null || isFailed == (_report.Health == InstanceHealth.Critical)
+            || ++_contradictions >= (isFailed ? _definition.Failures : _definition.Successes))
+        {
+            (_report, _contradictions) = (result, 0);
+        }
+
+        return _report;
+    }
+
+    /// <summary>Probes the program once.</summary>
+    public async Task<HealthReport> ProbeAsync(CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(_definition.Timeout);
+        ProbeResult result;
+        try
+        {
+            result = await _prober.RunAsync(_definition.Probe, Server, limit.Token);
+        }
+        catch (Exception failure) when (failure is OperationCanceledException || Prober.IsFailure(failure))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            result = limit.IsCancellationRequested ? ProbeResult.TimedOut(_definition.Timeout) : ProbeResult.Failed(failure);
+        }
+
+        return new HealthReport(result.Health ?? InstanceHealth.Critical, result.Health == InstanceHealth.Passing ? null : result.Text);
+    }
+}

@@ -1,0 +1,128 @@
+using System.Diagnostics;
+using Coordination.Client;
+using Coordination.Recipes;
+
+namespace Coordination.Ctl.Running;
+
+/// <summary>The instance of one run of the program. It registers in the background when the check passes. One caller.</summary>
+internal sealed class ProgramInstance : IAsyncDisposable
+{
+    /// <summary>Programs that start faster than this cause no line about their check.</summary>
+    private static readonly TimeSpan QuietStart = TimeSpan.FromSeconds(3);
+
+    /// <summary>The timeout for marking the instance as draining.</summary>
+    private static readonly TimeSpan MarkMax = TimeSpan.FromSeconds(3);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly CoordinationClient _client;
+    private readonly RunSettings _settings;
+    private readonly RunLog _log;
+    private readonly Task<ServiceRegistration?> _registering;
+
+    /// <param name="client">The client.</param>
+    /// <param name="settings">The settings. Without a service, nothing is registered.</param>
+    /// <param name="leadership">The leadership to announce; null for none.</param>
+    /// <param name="log">The log.</param>
+    /// <param name="ready">Called when the instance is registered.</param>
+    public ProgramInstance(CoordinationClient client, RunSettings settings, Leadership? leadership, RunLog log, Action<string> ready)
+    {
+        (_client, _settings, _log) = (client, settings, log);
+        _registering = settings.Instance is { } instance
+            ? RegisterAsync(instance, leadership, ready)
+            : Task.FromResult<ServiceRegistration?>(null);
+    }
+
+    /// <summary>Drains and deregisters the instance. Failures only shorten the wait.</summary>
+    public async Task DrainAsync(CancellationToken cancellationToken)
+    {
+        await _stop.CancelAsync();
+        if (await _registering is { } registration)
+        {
+            if (!cancellationToken.IsCancellationRequested)
+            {
+                _log.Write($"draining {NameOf(registration.Instance)}");
+            }
+
+            await registration.MarkAndDrainAsync(_settings.DrainTime, MarkMax, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Deregisters the instance immediately.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        if (await _registering is { } registration)
+        {
+            await registration.DisposeAsync();
+        }
+
+        _stop.Dispose();
+    }
+
+    private static string NameOf(ServiceInstance instance) => $"{instance.Service}/{instance.Id}";
+
+    private async Task<ServiceRegistration?> RegisterAsync(ServiceInstance instance, Leadership? leadership, Action<string> ready)
+    {
+        ServiceRegistration? registration = null;
+        try
+        {
+            registration = await _log.RetryAsync($"register {NameOf(instance)}", token => TryRegisterAsync(instance, token), _stop.Token);
+            if (leadership is not null)
+            {
+                await _log.RetryAsync($"announce the leadership of {NameOf(instance)}", AnnounceAsync, _stop.Token);
+            }
+
+            var text = $"registered {NameOf(instance)} at {registration.Instance.Address}:{instance.Port}";
+            _log.Write(text);
+            ready(text);
+        }
+        catch (Exception end) when (end is OperationCanceledException or LockLostException)
+        {
+            // The program stops.
+        }
+
+        return registration;
+
+        async Task<bool> AnnounceAsync(CancellationToken token)
+        {
+            await registration.AnnounceLeadershipAsync(leadership, token);
+            return true;
+        }
+    }
+
+    private async Task<ServiceRegistration> TryRegisterAsync(ServiceInstance instance, CancellationToken cancellationToken)
+    {
+        if (instance.Address.Length == 0)
+        {
+            instance = instance with { Address = (await _client.GetLocalAddressAsync(cancellationToken: cancellationToken)).ToString() };
+        }
+
+        var options = new RegistrationOptions { TimeToLive = _settings.TimeToLive, DrainTimeout = _settings.DrainTimeout };
+        if (_settings.Check is not null)
+        {
+            var check = new ProgramCheck(_settings, instance);
+            await AwaitCheckAsync(check, cancellationToken);
+            options = options with { Checks = [check] };
+        }
+
+        return await new ServiceRegistry(_client.Root).RegisterAsync(instance, options, cancellationToken);
+    }
+
+    private async Task AwaitCheckAsync(ProgramCheck check, CancellationToken cancellationToken)
+    {
+        var began = Stopwatch.GetTimestamp();
+        string? logged = null;
+        while (await check.ProbeAsync(cancellationToken) is { Health: InstanceHealth.Critical, Note: var reason })
+        {
+            var waited = Stopwatch.GetElapsedTime(began);
+            if (waited > QuietStart && reason != logged)
+            {
+                _log.Write($"not registered yet, because the check of {check.Server.Host}:{check.Server.Port} fails: {logged = reason}");
+            }
+
+            // Requests for a new leader wait for its registration, so a quick program is noticed quickly.
+            await Task.Delay(waited < QuietStart ? TimeSpan.FromMilliseconds(20) : TimeSpan.FromMilliseconds(250), cancellationToken);
+        }
+    }
+}

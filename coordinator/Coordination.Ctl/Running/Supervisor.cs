@@ -1,0 +1,109 @@
+using System.Globalization;
+using Coordination.Client;
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Running.Processes;
+using Coordination.Recipes;
+
+namespace Coordination.Ctl.Running;
+
+/// <summary>
+/// Runs the program: once, or in each leadership. The program and its children are gone before the leadership is resigned. One caller.
+/// </summary>
+internal sealed class Supervisor(
+    CoordinationClient client, RunSettings settings, ProgramSignals signals, ChildProcesses children, SystemdNotifier systemd, RunLog log)
+{
+    public const string TokenVariable = "COORDINATION_FENCING_TOKEN";
+    public const string KeyVariable = "COORDINATION_LEADER_KEY";
+
+    /// <summary>Returns the exit code of the program; 0 if it was not running when coordctl was asked to stop.</summary>
+    public async Task<int> RunAsync()
+    {
+        using var stopping = signals.Stopping.Register(() => systemd.Stopping("stopping"));
+        while (true)
+        {
+            Leadership? leadership = null;
+            try
+            {
+                await using var group = new ProgramGroup(children);
+                await group.AwaitGuardAsync();
+                leadership = settings.Election is { } election ? await CampaignAsync(election) : null;
+                signals.Stopping.ThrowIfCancellationRequested();
+                if (await RunOnceAsync(group, leadership) is { } exitCode)
+                {
+                    return exitCode;
+                }
+            }
+            catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
+            {
+                return ExitCode.Success;
+            }
+            finally
+            {
+                await (leadership?.DisposeAsync() ?? ValueTask.CompletedTask);
+            }
+        }
+    }
+
+    private static Task Cancellation(CancellationToken token) => Task.Delay(Timeout.Infinite, token);
+
+    private Task<Leadership> CampaignAsync(string name)
+    {
+        // A candidate that does not lead has started, too.
+        var text = $"waiting to lead {name}";
+        log.Write(text);
+        systemd.Ready(text);
+        var election = new Election(client.Root, name, new ElectionOptions { TimeToLive = settings.TimeToLive });
+        return log.RetryAsync($"take part in {name}", token => election.CampaignAsync(settings.Id, token), signals.Stopping);
+    }
+
+    /// <summary>Returns the exit code; null if the program was stopped because the leadership ended.</summary>
+    private async Task<int?> RunOnceAsync(ProgramGroup group, Leadership? leadership)
+    {
+        var variables = EnvironmentVariables.Read();
+        if (leadership is not null)
+        {
+            if (!await group.TrySetDeadlineAsync(() => leadership.Remaining) || leadership.IsLost)
+            {
+                return null;
+            }
+
+            variables[TokenVariable] = leadership.Epoch.Value.ToString(CultureInfo.InvariantCulture);
+            variables[KeyVariable] = leadership.Candidate.ToString();
+            log.Write($"leading {settings.Election} with the token {leadership.Epoch.Value}; starting the program");
+        }
+
+        var program = await group.StartAsync(settings.Path, settings.Arguments, variables);
+        signals.ForwardTo(program);
+        await using var watch = leadership is null ? null : new LeadershipWatch(client.Root, leadership, group, settings.TimeToLive);
+        await using var instance = new ProgramInstance(client, settings, leadership, log, systemd.Ready);
+        var ending = watch?.Ending ?? CancellationToken.None;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(signals.Stopping, ending);
+        await Task.WhenAny(program.Exit, Cancellation(stop.Token));
+        var isLost = ending.IsCancellationRequested || group.IsExpired;
+        await StopAsync(program, group, instance, ending);
+        if (isLost)
+        {
+            log.Write($"stopped the program, because the leadership of {settings.Election} has ended or could not be renewed");
+        }
+
+        return isLost && !signals.Stopping.IsCancellationRequested ? null : await program.Exit;
+    }
+
+    private async Task StopAsync(ChildProcess program, ProgramGroup group, ProgramInstance instance, CancellationToken ending)
+    {
+        using var hurry = CancellationTokenSource.CreateLinkedTokenSource(signals.Hurrying, ending);
+        var draining = program.Exit.IsCompleted ? Task.CompletedTask : instance.DrainAsync(hurry.Token);
+
+        // The signal does not wait for a deregistration, which can take seconds during an outage.
+        await Task.WhenAny(draining, program.Exit, Cancellation(hurry.Token));
+        signals.StopProgram();
+        await hurry.CancelAsync();
+        if (await Task.WhenAny(program.Exit, Task.Delay(settings.StopTimeout, CancellationToken.None)) != program.Exit)
+        {
+            log.Write($"killing the program, which has not ended within --stop-timeout ({Durations.Describe(settings.StopTimeout)})");
+        }
+
+        group.Kill();
+        await draining;
+    }
+}
