@@ -4,7 +4,7 @@ namespace Coordination.Formats;
 
 /// <summary>A run of a scheduled job, from the keys <c>JOB/runs/TIME</c> and <c>JOB/running</c>.</summary>
 /// <param name="Job">The name of the job.</param>
-/// <param name="Time">The time at which the run was due.</param>
+/// <param name="Time">The time at which the run was due. A requested run has the time of its start, with milliseconds.</param>
 /// <param name="State">The state; null if it is unknown.</param>
 /// <param name="Description">The value of the key; null if it cannot be read.</param>
 internal sealed record JobRun(string Job, string Time, string? State, JobRunDocument? Description)

@@ -10,8 +10,9 @@ namespace Coordination.Formats;
 /// <param name="Started">The time at which the run started, by the clock of its machine.</param>
 /// <param name="Ended">The time at which it ended; null if it runs.</param>
 /// <param name="Error">The error of a failed run.</param>
+/// <param name="Attempt">The number of the attempt, if the run was repeated after an interruption.</param>
 internal sealed record JobRunDocument(
-    string? State, string? Host, string? Process, int? Pid, string? Started, string? Ended = null, string? Error = null)
+    string? State, string? Host, string? Process, int? Pid, string? Started, string? Ended = null, string? Error = null, int? Attempt = null)
 {
     /// <summary>The run has started. If the job's key <c>running</c> does not have its time, its process has crashed.</summary>
     public const string Running = "running";

@@ -90,13 +90,13 @@ internal sealed partial class ScheduledJobService : BackgroundService
     {
         var state = await _runs.ReadAsync(stoppingToken).ConfigureAwait(false);
         var now = _time.GetUtcNow();
-        if (state.Last is not { } last)
+        if (state.Last is null)
         {
             await _runs.BeginAsync(state, now, stoppingToken).ConfigureAwait(false);
         }
-        else if (_schedule.FindLatest(now) is not { } due || _runs.Has(state, due) || (due <= last && last <= now + ClockErrorMax))
+        else if (FindPending(state, now) is not { } run)
         {
-            await WaitUntilAsync(_schedule.FindNext(now) ?? DateTimeOffset.MaxValue, stoppingToken).ConfigureAwait(false);
+            await WaitAsync(state, _schedule.FindNext(now) ?? DateTimeOffset.MaxValue, stoppingToken).ConfigureAwait(false);
         }
         else if (state.IsRunning)
         {
@@ -104,22 +104,58 @@ internal sealed partial class ScheduledJobService : BackgroundService
         }
         else if (HostStopping.IsCancellationRequested)
         {
-            // The run would be cancelled soon, and never be repeated.
-            Log.LeftToOthers(_logger, due, _name);
+            // The run would be cancelled soon.
+            Log.LeftToOthers(_logger, run.Time, _name);
             await Task.Delay(Timeout.Infinite, stoppingToken).ConfigureAwait(false);
         }
-        else if (_settings.MissedRuns == MissedRuns.Skip && now - due > LateMax)
+        else if (_settings.MissedRuns == MissedRuns.Skip && run is { Attempt: 1, IsRequested: false } && now - run.Time > LateMax)
         {
-            if (await _runs.TrySkipAsync(state, due, stoppingToken).ConfigureAwait(false))
+            if (await _runs.TrySkipAsync(state, run.Time, stoppingToken).ConfigureAwait(false))
             {
                 RecipeTelemetry.JobRan(_name, TimeSpan.Zero, JobRunDocument.Skipped);
-                Log.Skipped(_logger, due, _name);
+                Log.Skipped(_logger, run.Time, _name);
             }
         }
         else
         {
-            await StartAsync(state, due, stoppingToken).ConfigureAwait(false);
+            await StartAsync(state, run, stoppingToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Returns the run to start next: an interrupted, a requested or a scheduled one. A pause allows only requested ones.</summary>
+    private PendingRun? FindPending(JobState state, DateTimeOffset now)
+    {
+        if (state is { IsPaused: false, Unfinished: { } repeat } && repeat.Attempt - 1 <= _settings.RepeatsMax)
+        {
+            return repeat;
+        }
+
+        if (state.IsRequested)
+        {
+            var requested = new PendingRun(now, IsRequested: true);
+            while (_runs.Has(state, requested))
+            {
+                requested = requested with { Time = requested.Time.AddMilliseconds(1) };
+            }
+
+            return requested;
+        }
+
+        return !state.IsPaused && _schedule.FindLatest(now) is { } due && !_runs.Has(state, new PendingRun(due))
+            && (due > state.Last || state.Last > now + ClockErrorMax)
+                ? new PendingRun(due)
+                : null;
+    }
+
+    /// <summary>Waits until a time, or until an operator or another process has changed the job.</summary>
+    private async Task WaitAsync(JobState state, DateTimeOffset next, CancellationToken stoppingToken)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
+        Task[] waits = [WaitUntilAsync(next, end.Token), _runs.AwaitChangeAsync(state, end.Token)];
+        var first = await Task.WhenAny(waits).ConfigureAwait(false);
+        await end.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(waits).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first.ConfigureAwait(false);
     }
 
     private async Task WaitUntilAsync(DateTimeOffset next, CancellationToken stoppingToken)
@@ -130,7 +166,7 @@ internal sealed partial class ScheduledJobService : BackgroundService
         }
     }
 
-    private async Task StartAsync(JobState state, DateTimeOffset due, CancellationToken stoppingToken)
+    private async Task StartAsync(JobState state, PendingRun run, CancellationToken stoppingToken)
     {
         var session = await Retry.UntilAnsweredAsync(
             token => _store.Leases.OpenSessionAsync(_settings.TimeToLive, token), stoppingToken).ConfigureAwait(false);
@@ -139,7 +175,7 @@ internal sealed partial class ScheduledJobService : BackgroundService
         OwnedKey? running;
         try
         {
-            running = await _runs.TryStartAsync(state, due, started, session).ConfigureAwait(false);
+            running = await _runs.TryStartAsync(state, run, run.Attempt <= _settings.RepeatsMax, started, session).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (session.IsLost)
         {
@@ -149,11 +185,11 @@ internal sealed partial class ScheduledJobService : BackgroundService
         if (running is { } own)
         {
             var began = _time.GetTimestamp();
-            var (outcome, error) = await RunAsync(new ScheduledRun(due, own), session, stoppingToken).ConfigureAwait(false);
+            var (outcome, error) = await RunAsync(new ScheduledRun(run, own), session, stoppingToken).ConfigureAwait(false);
             RecipeTelemetry.JobRan(_name, _time.GetElapsedTime(began), outcome);
             try
             {
-                await _runs.TryEndAsync(own, due, started, outcome, error, session.LostToken).ConfigureAwait(false);
+                await _runs.TryEndAsync(own, run, started, outcome, error, session.LostToken).ConfigureAwait(false);
             }
             catch (OperationCanceledException)
             {
@@ -176,7 +212,7 @@ internal sealed partial class ScheduledJobService : BackgroundService
         catch (Exception failure) when (end.IsCancellationRequested)
         {
             var reason = stoppingToken.IsCancellationRequested ? "the host stops" : "its lease was lost";
-            Log.Interrupted(_logger, run.ScheduledTime, _name, reason);
+            Log.Interrupted(_logger, run.ScheduledTime, _name, reason, run.Attempt <= _settings.RepeatsMax ? "will be" : "is not");
             return (JobRunDocument.Interrupted, failure is OperationCanceledException ? null : Describe(failure));
         }
         catch (Exception failure)
@@ -198,8 +234,8 @@ internal sealed partial class ScheduledJobService : BackgroundService
         [LoggerMessage(7302, LogLevel.Error, "The run {Time:u} of the job {Job} failed.")]
         public static partial void Failed(ILogger logger, DateTimeOffset time, string job, Exception failure);
 
-        [LoggerMessage(7303, LogLevel.Warning, "The run {Time:u} of the job {Job} was interrupted, because {Reason}. It is not repeated.")]
-        public static partial void Interrupted(ILogger logger, DateTimeOffset time, string job, string reason);
+        [LoggerMessage(7303, LogLevel.Warning, "The run {Time:u} of the job {Job} was interrupted, because {Reason}. It {Next} repeated.")]
+        public static partial void Interrupted(ILogger logger, DateTimeOffset time, string job, string reason, string next);
 
         [LoggerMessage(7304, LogLevel.Warning, "Skipped the run {Time:u} of the job {Job}, because no process could start it in time.")]
         public static partial void Skipped(ILogger logger, DateTimeOffset time, string job);

@@ -25,6 +25,13 @@ public sealed class ScheduledJobSettings
     public MissedRuns MissedRuns { get; set; }
 
     /// <summary>
+    /// Gets or sets how often a run starts again after it was interrupted by a crash, a lost lease or the stop of its host. The work must
+    /// tolerate that parts of it, or all, were done before. A run that throws an exception is not repeated.
+    /// </summary>
+    /// <value>The default is 0.</value>
+    public int RepeatsMax { get; set; }
+
+    /// <summary>
     /// Gets or sets the time after which a run whose process crashed or is disconnected is over: the time to live of its lease.
     /// </summary>
     /// <value>The default is 15 seconds.</value>

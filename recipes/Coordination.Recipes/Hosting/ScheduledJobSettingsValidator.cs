@@ -11,6 +11,7 @@ internal sealed class ScheduledJobSettingsValidator : IValidateOptions<Scheduled
         [
             options.Job is { Length: 0 } ? $"{nameof(options.Job)} is empty: leave it unset for jobs/{name}." : null,
             JobSchedule.Read(options.Schedule, options.TimeZone).Error,
+            options.RepeatsMax < 0 ? $"{nameof(options.RepeatsMax)} is {options.RepeatsMax}, which is below 0." : null,
             SettingErrors.OfTimeToLive(nameof(options.TimeToLive), options.TimeToLive),
         ];
         var found = errors.OfType<string>().ToList();

@@ -5,14 +5,22 @@ public sealed class ScheduledRun
 {
     private readonly OwnedKey _running;
 
-    internal ScheduledRun(DateTimeOffset scheduledTime, OwnedKey running)
+    internal ScheduledRun(PendingRun run, OwnedKey running)
     {
-        ScheduledTime = scheduledTime;
+        (ScheduledTime, IsRequested, Attempt) = run;
         _running = running;
     }
 
     /// <summary>Gets the time at which the run was to start, in the time zone of the schedule. Caught-up runs start later.</summary>
     public DateTimeOffset ScheduledTime { get; }
+
+    /// <summary>
+    /// Gets a value that indicates whether an operator has requested the run. <see cref="ScheduledTime"/> is then the time of its start.
+    /// </summary>
+    public bool IsRequested { get; }
+
+    /// <summary>Gets the number of the attempt, from 1; see <see cref="ScheduledJobSettings.RepeatsMax"/>.</summary>
+    public int Attempt { get; }
 
     /// <summary>Gets a token that grows with every run, for writes to other systems.</summary>
     public FencingToken FencingToken => new(_running.Revision);

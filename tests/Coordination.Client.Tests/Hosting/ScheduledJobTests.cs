@@ -115,6 +115,75 @@ public sealed class ScheduledJobTests(SharedServers servers)
         Assert.Null((await client.KeyValues.GetAsync("jobs/report/running", cancellationToken: Cancelled)).KeyValue);
     }
 
+    [Theory, EveryServer(AndGrains = true)]
+    public async Task A_paused_job_starts_only_requested_runs_and_catches_up_when_it_is_resumed(ServerKind kind)
+    {
+        await using var client = servers.Connect(kind);
+        var runs = Channel.CreateUnbounded<DateTimeOffset>();
+        var clock = new JobClock(Noon);
+        using var first = Build(client, clock, "0 * * * *", runs);
+        using var second = Build(client, clock, "0 * * * *", runs);
+        await Task.WhenAll(first.StartAsync(Cancelled), second.StartAsync(Cancelled));
+        await AwaitKeyAsync(client, "jobs/report/last");
+        await client.KeyValues.PutAsync("jobs/report/paused", "", cancellationToken: Cancelled);
+        clock.Jump(TimeSpan.FromHours(2));
+
+        // The clock stands still at a scheduled time, and no timer fires.
+        for (var request = 0; request < 2; request++)
+        {
+            await client.KeyValues.PutAsync("jobs/report/requested", "", cancellationToken: Cancelled);
+            Assert.Equal(Noon.AddHours(2).AddMilliseconds(request), await runs.Reader.ReadAsync(Cancelled));
+        }
+
+        await Eventually.Holds(async () => (await ReadRunsAsync(client)).Values.ToList() is ["succeeded", "succeeded"]);
+        await client.KeyValues.DeleteAsync("jobs/report/paused", cancellationToken: Cancelled);
+        await runs.Reader.ReadAsync(Cancelled);
+        await Task.WhenAll(first.StopAsync(Cancelled), second.StopAsync(Cancelled));
+        Assert.Equal(["2026-01-01T14:00:00.000Z", "2026-01-01T14:00:00.001Z", "2026-01-01T14:00:00Z"], (await ReadRunsAsync(client)).Keys);
+    }
+
+    [Theory, EveryServer]
+    public async Task An_interrupted_run_is_repeated_by_another_process_up_to_the_limit(ServerKind kind)
+    {
+        await using var client = servers.Connect(kind);
+        var clock = new JobClock(Noon + TimeSpan.FromHours(1));
+        var begun = Channel.CreateUnbounded<(int Hour, int Attempt)>();
+        await client.KeyValues.PutAsync("jobs/report/last", "2026-01-01T12:00:00Z", cancellationToken: Cancelled);
+        using var first = await StartAsync();
+        Assert.Equal((13, 1), await begun.Reader.ReadAsync(Cancelled));
+        using var second = await StartAsync();
+
+        // As after a crash. A late run is repeated, although a missed one would be skipped.
+        clock.Jump(TimeSpan.FromMinutes(10));
+        await client.KeyValues.DeleteAsync("jobs/report/running", cancellationToken: Cancelled);
+        Assert.Equal((13, 2), await begun.Reader.ReadAsync(Cancelled));
+        await first.StopAsync(Cancelled);
+        await second.StopAsync(Cancelled);
+        using var third = await StartAsync();
+        Assert.Equal((13, 3), await begun.Reader.ReadAsync(Cancelled));
+        await third.StopAsync(Cancelled);
+
+        clock.Jump(TimeSpan.FromMinutes(50));
+        using var fourth = await StartAsync();
+        Assert.Equal((14, 1), await begun.Reader.ReadAsync(Cancelled));
+        await Eventually.Holds(async () => (await ReadRunsAsync(client)).Values.ToList() is ["interrupted", "failed"]);
+        Assert.Null((await client.KeyValues.GetAsync("jobs/report/unfinished", cancellationToken: Cancelled)).KeyValue);
+        await fourth.StopAsync(Cancelled);
+
+        async Task<IHost> StartAsync()
+        {
+            var builder = BuilderWith(client, clock);
+            builder.Services.AddScheduledJob("report", "0 * * * *", (_, run, token) =>
+            {
+                begun.Writer.TryWrite((run.ScheduledTime.Hour, run.Attempt));
+                return run.ScheduledTime.Hour == 13 ? new TaskCompletionSource().Task.WaitAsync(token) : throw new IOException("No paper.");
+            }).Configure(settings => (settings.RepeatsMax, settings.MissedRuns) = (2, MissedRuns.Skip));
+            var host = builder.Build();
+            await host.StartAsync(Cancelled);
+            return host;
+        }
+    }
+
     [Fact]
     public async Task A_host_with_an_invalid_schedule_does_not_start()
     {

@@ -89,7 +89,7 @@ public sealed class OverviewTests(SharedServer server) : IClassFixture<SharedSer
     }
 
     [Fact]
-    public async Task Jobs_show_their_runs()
+    public async Task Jobs_show_their_runs_and_are_paused_and_requested()
     {
         await using var client = new CoordinationClient(Endpoint);
         foreach (var (key, value) in new[]
@@ -105,10 +105,17 @@ public sealed class OverviewTests(SharedServer server) : IClassFixture<SharedSer
         }
 
         Assert.Equal(
-            "report\t2026-01-04T02:00:00Z\trunning\t-\t-\tweb-1\tshop\t9\t-\n", await CtlProgram.Run(Endpoint, "jobs"));
+            "report\t2026-01-04T02:00:00Z\trunning\t-\t-\tweb-1\tshop\t9\t-\t-\n", await CtlProgram.Run(Endpoint, "jobs"));
         Assert.Equal(
             ["running", "interrupted", "failed"],
             (await CtlProgram.Run(Endpoint, "jobs", "report")).Trim().Split('\n').Select(static line => line.Split('\t')[2]));
+
+        await client.KeyValues.PutAsync("jobs/new/last", "2026-01-04T02:00:00Z", cancellationToken: TestContext.Current.CancellationToken);
+        Assert.EndsWith(
+            "-\tpaused, run requested\n", await CtlProgram.Run(Endpoint, "jobs", "new", "--pause", "--run-now"), StringComparison.Ordinal);
+        Assert.EndsWith("-\trun requested\n", await CtlProgram.Run(Endpoint, "jobs", "new", "--resume"), StringComparison.Ordinal);
+        var unknown = await CtlProgram.Try(CtlProgram.Path, Endpoint, ["jobs", "New", "--pause"]);
+        Assert.Equal((1, "Error: There is no job 'New'. 'coordctl jobs' lists all jobs.\n"), (unknown.ExitCode, unknown.Errors));
     }
 
     [Fact]

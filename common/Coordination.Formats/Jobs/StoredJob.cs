@@ -1,0 +1,32 @@
+namespace Coordination.Formats;
+
+/// <summary>A scheduled job, from its keys.</summary>
+/// <param name="Name">The name of the job, without <see cref="JobRun.Prefix"/>.</param>
+/// <param name="Runs">Its last runs, the latest first. It can be empty.</param>
+/// <param name="IsPaused">Whether it is paused.</param>
+/// <param name="IsRequested">Whether a requested run has not started yet.</param>
+internal sealed record StoredJob(string Name, IReadOnlyList<JobRun> Runs, bool IsPaused, bool IsRequested)
+{
+    /// <summary>Ends the key with the time of the latest scheduled run. The first process that has the job creates it.</summary>
+    public const string Last = "/last";
+
+    /// <summary>Ends the key that pauses the job while it exists.</summary>
+    public const string Paused = "/paused";
+
+    /// <summary>Ends the key that requests a run. The start of that run deletes it.</summary>
+    public const string Requested = "/requested";
+
+    /// <summary>Finds the jobs in keys below <see cref="JobRun.Prefix"/>.</summary>
+    public static IReadOnlyList<StoredJob> Group(IReadOnlyList<StoredKey> keys)
+    {
+        var runs = JobRun.Group(keys).ToDictionary(static job => job[0].Job, StringComparer.Ordinal);
+        var names = keys.Select(static key => key.Name[JobRun.Prefix.Length..]).ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. names.Where(static name => name.EndsWith(Last, StringComparison.Ordinal)).Select(static name => name[..^Last.Length])
+                .Union(runs.Keys, StringComparer.Ordinal).Order(StringComparer.Ordinal)
+                .Select(job => new StoredJob(
+                    job, runs.GetValueOrDefault(job) ?? [], names.Contains(job + Paused), names.Contains(job + Requested))),
+        ];
+    }
+}
