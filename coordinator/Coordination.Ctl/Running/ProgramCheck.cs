@@ -4,12 +4,12 @@ using Coordination.Recipes;
 
 namespace Coordination.Ctl.Running;
 
-/// <summary>Runs a check in the syntax of the members' checks. One call at a time.</summary>
+/// <summary>Runs a check in the syntax of the members' checks, for a program that has passed it. One call at a time.</summary>
 internal sealed class ProgramCheck : HealthCheck
 {
     private readonly CheckDefinition _definition;
     private readonly Prober _prober;
-    private HealthReport? _report;
+    private HealthReport _report = new(InstanceHealth.Passing);
     private int _contradictions;
 
     public ProgramCheck(RunSettings settings, ServiceInstance instance)
@@ -26,15 +26,22 @@ internal sealed class ProgramCheck : HealthCheck
 
     public Uri Server { get; }
 
+    /// <summary>Gets the action that runs when the check becomes critical, or passes again.</summary>
+    public Action<HealthReport>? Changed { get; init; }
+
     /// <summary>Returns the health, which changes after the configured number of failures or successes in a row.</summary>
     public override async Task<HealthReport> CheckAsync(CancellationToken cancellationToken)
     {
         var result = await ProbeAsync(cancellationToken);
         var isFailed = result.Health == InstanceHealth.Critical;
-        if (_report is null || isFailed == (_report.Health == InstanceHealth.Critical)
-            || ++_contradictions >= (isFailed ? _definition.Failures : _definition.Successes))
+        var isChange = isFailed != (_report.Health == InstanceHealth.Critical);
+        if (!isChange || ++_contradictions >= (isFailed ? _definition.Failures : _definition.Successes))
         {
             (_report, _contradictions) = (result, 0);
+            if (isChange)
+            {
+                Changed?.Invoke(result);
+            }
         }
 
         return _report;

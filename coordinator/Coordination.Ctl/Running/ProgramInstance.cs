@@ -14,10 +14,12 @@ internal sealed class ProgramInstance : IAsyncDisposable
     private static readonly TimeSpan MarkMax = TimeSpan.FromSeconds(3);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenSource _critical = new();
     private readonly CoordinationClient _client;
     private readonly RunSettings _settings;
     private readonly RunLog _log;
-    private readonly Task<ServiceRegistration?> _registering;
+    private readonly Task _registering;
+    private ServiceRegistration? _registration;
 
     /// <param name="client">The client.</param>
     /// <param name="settings">The settings. Without a service, nothing is registered.</param>
@@ -27,16 +29,18 @@ internal sealed class ProgramInstance : IAsyncDisposable
     public ProgramInstance(CoordinationClient client, RunSettings settings, Leadership? leadership, RunLog log, Action<string> ready)
     {
         (_client, _settings, _log) = (client, settings, log);
-        _registering = settings.Instance is { } instance
-            ? RegisterAsync(instance, leadership, ready)
-            : Task.FromResult<ServiceRegistration?>(null);
+        _registering = settings.Instance is { } instance ? RegisterAsync(instance, leadership, ready) : Task.CompletedTask;
     }
+
+    /// <summary>Gets a token that is cancelled when the registered instance becomes critical for the first time.</summary>
+    public CancellationToken Critical => _critical.Token;
 
     /// <summary>Drains and deregisters the instance. Failures only shorten the wait.</summary>
     public async Task DrainAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync();
-        if (await _registering is { } registration)
+        await _registering;
+        if (_registration is { } registration)
         {
             if (!cancellationToken.IsCancellationRequested)
             {
@@ -52,28 +56,29 @@ internal sealed class ProgramInstance : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        if (await _registering is { } registration)
+        await _registering;
+        if (_registration is { } registration)
         {
             await registration.DisposeAsync();
         }
 
         _stop.Dispose();
+        _critical.Dispose();
     }
 
     private static string NameOf(ServiceInstance instance) => $"{instance.Service}/{instance.Id}";
 
-    private async Task<ServiceRegistration?> RegisterAsync(ServiceInstance instance, Leadership? leadership, Action<string> ready)
+    private async Task RegisterAsync(ServiceInstance instance, Leadership? leadership, Action<string> ready)
     {
-        ServiceRegistration? registration = null;
         try
         {
-            registration = await _log.RetryAsync($"register {NameOf(instance)}", token => TryRegisterAsync(instance, token), _stop.Token);
+            await _log.RetryAsync($"register {NameOf(instance)}", token => TryRegisterAsync(instance, token), _stop.Token);
             if (leadership is not null)
             {
                 await _log.RetryAsync($"announce the leadership of {NameOf(instance)}", AnnounceAsync, _stop.Token);
             }
 
-            var text = $"registered {NameOf(instance)} at {registration.Instance.Address}:{instance.Port}";
+            var text = $"registered {NameOf(instance)} at {_registration!.Instance.Address}:{instance.Port}";
             _log.Write(text);
             ready(text);
         }
@@ -82,11 +87,9 @@ internal sealed class ProgramInstance : IAsyncDisposable
             // The program stops.
         }
 
-        return registration;
-
         async Task<bool> AnnounceAsync(CancellationToken token)
         {
-            await registration.AnnounceLeadershipAsync(leadership, token);
+            await _registration!.AnnounceLeadershipAsync(leadership, token);
             return true;
         }
     }
@@ -101,12 +104,25 @@ internal sealed class ProgramInstance : IAsyncDisposable
         var options = new RegistrationOptions { TimeToLive = _settings.TimeToLive, DrainTimeout = _settings.DrainTimeout };
         if (_settings.Check is not null)
         {
-            var check = new ProgramCheck(_settings, instance);
+            var check = new ProgramCheck(_settings, instance) { Changed = OnHealthChanged };
             await AwaitCheckAsync(check, cancellationToken);
             options = options with { Checks = [check] };
         }
 
-        return await new ServiceRegistry(_client.Root).RegisterAsync(instance, options, cancellationToken);
+        // Proxies can use the instance before the response arrives. A stop waits briefly for it, so that the instance still drains.
+        using var limit = new CancellationTokenSource();
+        await using var stop = cancellationToken.Register(() => limit.CancelAfter(TimeSpan.FromSeconds(1)));
+        return _registration = await new ServiceRegistry(_client.Root).RegisterAsync(instance, options, limit.Token);
+    }
+
+    private void OnHealthChanged(HealthReport report)
+    {
+        var isCritical = report.Health == InstanceHealth.Critical;
+        _log.Write(isCritical ? $"the check fails: {report.Note}" : "the check passes again");
+        if (isCritical)
+        {
+            _ = _critical.CancelAsync();
+        }
     }
 
     private async Task AwaitCheckAsync(ProgramCheck check, CancellationToken cancellationToken)

@@ -10,6 +10,7 @@ internal static class RunCommand
     public static readonly IReadOnlyList<Flag> InstanceFlags =
     [
         Flag.Number("port", "the port on which the program serves"),
+        Flag.Text("ports", "further ports by name, such as grpc=5001,metrics=9090"),
         Flag.Text("address", "the host name or IP address for callers; by default, that of this machine in connections to the servers"),
         Flag.Text("check", "the health check: tcp, http:/PATH, https:/PATH, grpc, grpcs or none", "tcp"),
         Flag.Text("check-settings", "further settings of the check, such as interval=5s,failures=2,address=127.0.0.1"),
@@ -40,6 +41,7 @@ internal static class RunCommand
         [
             Flag.Text("service", "the name of the service"),
             Flag.Text("leader", "the election to lead; a name without a slash is below elections/"),
+            Flag.Number("priority", "of the waiting candidates, the one with the highest priority leads next"),
             Flag.Text("id", "the ID of the instance and the name of the candidate; unique by default"),
             .. InstanceFlags,
             Flag.Duration("stop-timeout", "the time after the signal until the program is killed", "10s"),

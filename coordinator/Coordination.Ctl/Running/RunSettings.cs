@@ -1,3 +1,4 @@
+using System.Globalization;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Running.Processes;
 using Coordination.Discovery;
@@ -35,6 +36,9 @@ internal sealed class RunSettings
             throw Invalid("run needs --service, --leader, or both");
         }
 
+        Priority = parsed.Has("priority") && Election is null
+            ? throw Invalid("--priority needs --leader")
+            : ReadNumber(parsed, "priority", int.MinValue, int.MaxValue);
         Check = Instance is null ? null : ReadCheck(parsed);
         TimeToLive = ReadDuration(parsed, "ttl", TimeSpan.FromSeconds(2));
         DrainTime = ReadDuration(parsed, "drain-time", TimeSpan.Zero);
@@ -57,6 +61,8 @@ internal sealed class RunSettings
 
     /// <summary>Gets the name of the election in the store; null for none.</summary>
     public string? Election { get; }
+
+    public int Priority { get; }
 
     /// <summary>Gets the instance, whose address is empty if it must be found; null for none.</summary>
     public ServiceInstance? Instance { get; }
@@ -83,6 +89,7 @@ internal sealed class RunSettings
         Id = Id,
         Address = parsed.Has("address") ? ReadHost("--address", parsed.Text("address")) : "",
         Port = parsed.Has("port") || parsed.Text("check") != NoCheck ? ReadNumber(parsed, "port", 1, ushort.MaxValue) : 0,
+        Ports = ReadPorts(parsed),
         Tags = parsed.Text("tags").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
         Metadata = ReadPairs(parsed, "metadata"),
         Zone = parsed.Text("zone") is { Length: > 0 } zone ? zone : null,
@@ -90,6 +97,14 @@ internal sealed class RunSettings
         Weight = ReadNumber(parsed, "weight", 0, int.MaxValue),
         Election = Election,
     };
+
+    private static Dictionary<string, int> ReadPorts(ParsedArguments parsed)
+    {
+        var ports = ReadPairs(parsed, "ports").ToDictionary(
+            static port => port.Key,
+            static port => int.TryParse(port.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0);
+        return NamedPorts.FindError(ports) is { } error ? throw Invalid($"invalid --ports: {error}") : ports;
+    }
 
     private static CheckDefinition? ReadCheck(ParsedArguments parsed)
     {

@@ -52,16 +52,23 @@ internal sealed class Supervisor(
         var text = $"waiting to lead {name}";
         log.Write(text);
         systemd.Ready(text);
-        var election = new Election(client.Root, name, new ElectionOptions { TimeToLive = settings.TimeToLive });
+        var election = new Election(
+            client.Root, name, new ElectionOptions { TimeToLive = settings.TimeToLive, Priority = settings.Priority });
         return log.RetryAsync($"take part in {name}", token => election.CampaignAsync(settings.Id, token), signals.Stopping);
     }
 
-    /// <summary>Returns the exit code; null if the program was stopped because the leadership ended.</summary>
+    /// <summary>Returns the exit code; null if the program was stopped to end the leadership.</summary>
     private async Task<int?> RunOnceAsync(ProgramGroup group, Leadership? leadership)
     {
         var variables = EnvironmentVariables.Read();
         if (leadership is not null)
         {
+            // After an outage, a lease can be granted with little time left. The program would be stopped before its first renewal.
+            while (!leadership.IsLost && leadership.Remaining < settings.TimeToLive / 2)
+            {
+                await Task.Delay(settings.TimeToLive / 30, signals.Stopping);
+            }
+
             if (!await group.TrySetDeadlineAsync(() => leadership.Remaining) || leadership.IsLost)
             {
                 return null;
@@ -77,16 +84,21 @@ internal sealed class Supervisor(
         await using var watch = leadership is null ? null : new LeadershipWatch(client.Root, leadership, group, settings.TimeToLive);
         await using var instance = new ProgramInstance(client, settings, leadership, log, systemd.Ready);
         var ending = watch?.Ending ?? CancellationToken.None;
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(signals.Stopping, ending);
+        var handover = leadership?.HandoverToken ?? CancellationToken.None;
+        var failure = leadership is null ? CancellationToken.None : instance.Critical;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(signals.Stopping, ending, handover, failure);
         await Task.WhenAny(program.Exit, Cancellation(stop.Token));
-        var isLost = ending.IsCancellationRequested || group.IsExpired;
+        var reason = ending.IsCancellationRequested || group.IsExpired ? "has ended or could not be renewed"
+            : handover.IsCancellationRequested ? "is handed over"
+            : failure.IsCancellationRequested ? "needs a program whose check passes"
+            : null;
         await StopAsync(program, group, instance, ending);
-        if (isLost)
+        if (reason is not null)
         {
-            log.Write($"stopped the program, because the leadership of {settings.Election} has ended or could not be renewed");
+            log.Write($"stopped the program, because the leadership of {settings.Election} {reason}");
         }
 
-        return isLost && !signals.Stopping.IsCancellationRequested ? null : await program.Exit;
+        return reason is not null && !signals.Stopping.IsCancellationRequested ? null : await program.Exit;
     }
 
     private async Task StopAsync(ChildProcess program, ProgramGroup group, ProgramInstance instance, CancellationToken ending)

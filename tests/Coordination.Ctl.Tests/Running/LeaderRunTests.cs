@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Coordination.Client;
 using Coordination.Recipes;
 
@@ -57,28 +59,37 @@ public sealed class LeaderRunTests(SharedServer server) : IClassFixture<SharedSe
     }
 
     [Fact]
-    public async Task The_leader_is_announced_and_starts_again_when_its_key_was_deleted_and_a_candidate_stops_without_a_run()
+    public async Task The_announced_leader_changes_with_a_handover_a_failed_check_and_a_deleted_key()
     {
         await using var client = new CoordinationClient(server.Url);
-        var registry = new ServiceRegistry(client.Root);
-        const string Flags = "--service led --check none --leader led --stop-timeout 0s";
-        await using var leader = Script.Run(server, Flags, Exclusive);
-        var first = await leader.PrintsNumbers("leads ");
-        await Eventually.Equal(first[0], AnnouncedAsync);
-        await using (var candidate = Script.Run(server, Flags, "exit 3"))
+        var (registry, election) = (new ServiceRegistry(client.Root), new Election(client.Root, "elections/led"));
+        using var port = new TcpListener(IPAddress.Loopback, 0);
+        port.Start();
+        const string Flags = "--service led --leader led --drain-time 0s --stop-timeout 0s";
+        await using var first = Script.Run(server, $"{Flags} --id first --check none", Exclusive);
+        await LeadsAsync(first);
+        var check = $"--port {((IPEndPoint)port.LocalEndpoint).Port} --check-settings interval=1s,failures=1,timeout=1m";
+        await using var second = Script.Run(server, $"{Flags} --id second {check}", Exclusive);
+        await Eventually.Holds(async () =>
+            (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("elections/led/"), cancellationToken: Token)).KeyValues.Count == 2);
+
+        await election.HandOverAsync("second", TimeSpan.FromMinutes(1), Token);
+        await LeadsAsync(second);
+
+        port.Stop();
+        await LeadsAsync(first);
+        await second.Prints("waiting to lead elections/led");
+        Assert.Equal(0, await second.Stop());
+
+        await client.KeyValues.DeleteAsync((await election.FindLeaderAsync(Token))!.Candidate, cancellationToken: Token);
+        await LeadsAsync(first);
+
+        async Task LeadsAsync(Backups.RunningProgram leader)
         {
-            await candidate.Prints("waiting to lead elections/led");
-            Assert.Equal(0, await candidate.Stop());
+            var printed = await leader.PrintsNumbers("leads ");
+            Assert.Equal(0, printed[2]);
+            await Eventually.Holds(async () =>
+                await registry.GetInstancesAsync("led", InstanceFilter.All, Token) is [var only] && only.LeaderToken?.Value == printed[0]);
         }
-
-        var key = (await new Election(client.Root, "elections/led").FindLeaderAsync(Token))!.Candidate;
-        await client.KeyValues.DeleteAsync(key, cancellationToken: Token);
-
-        var second = await leader.PrintsNumbers("leads ");
-        Assert.Equal(0, second[2]);
-        await Eventually.Equal(second[0], AnnouncedAsync);
-
-        async Task<long?> AnnouncedAsync() =>
-            (await registry.GetInstancesAsync("led", cancellationToken: Token)).SingleOrDefault()?.LeaderToken?.Value;
     }
 }

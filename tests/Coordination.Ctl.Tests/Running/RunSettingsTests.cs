@@ -19,6 +19,8 @@ public sealed class RunSettingsTests
     [InlineData("--service a --port 1 --check /health -- sh", 128, "http:/PATH")]
     [InlineData("--service a --port 1 --check-settings intervall=1s -- sh", 128, "has 'intervall'")]
     [InlineData("--service a --port 1 --metadata team -- sh", 128, "KEY=VALUE")]
+    [InlineData("--service a --port 1 --ports grpc=x -- sh", 128, "The port 'grpc' must be a number")]
+    [InlineData("--service a --port 1 --priority 1 -- sh", 128, "--priority needs --leader")]
     [InlineData("--leader a --ttl 1s -- sh", 128, "from 2s")]
     [InlineData("--leader a -- no-such-program", 127, "was not found in $PATH")]
     [InlineData("--leader a -- /etc/passwd", 126, "is not executable")]

@@ -24,7 +24,8 @@ public sealed class ServiceRunTests(SharedServer server) : IClassFixture<SharedS
         await _client.KeyValues.PutAsync(
             "services-proxies-draining/proxy", """{"instances":["orders/a"]}""", new PutOptions { Lease = proxy.Id }, Token);
         await using var run = Script.Run(
-            server, $"--service orders --id a --port {number} --metadata hosts=a,b,team=é --drain-time 0s --drain-timeout 5m",
+            server,
+            $"--service orders --id a --port {number} --ports grpc=7 --metadata hosts=a,b,team=é --drain-time 0s --drain-timeout 5m",
             $"trap 'echo reloads' HUP; trap 'exit 7' TERM; echo \"started [$NOTIFY_SOCKET]\"; {Script.Idle}",
             $"NOTIFY_SOCKET={systemd.Path}");
         await run.Prints("started []");
@@ -33,7 +34,7 @@ public sealed class ServiceRunTests(SharedServer server) : IClassFixture<SharedS
         port.Listen();
         await systemd.ReceiveUntilAsync("READY=1");
         var instance = Assert.Single(await Instances("orders"));
-        Assert.Equal(("127.0.0.1", number), (instance.Address, instance.Port));
+        Assert.Equal(("127.0.0.1", number, 7), (instance.Address, instance.Port, instance.Ports["grpc"]));
         Assert.Equal(new Dictionary<string, string> { ["hosts"] = "a,b", ["team"] = "é" }, instance.Metadata);
 
         run.Send(Signal.Terminate);
