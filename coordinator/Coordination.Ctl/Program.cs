@@ -10,7 +10,7 @@ internal static class Program
 {
     public static async Task<int> Main(string[] arguments)
     {
-        if (arguments is [GuardProcess.Argument])
+        if (OperatingSystem.IsLinux() && arguments is [GuardProcess.Argument])
         {
             return GuardProcess.Run();
         }

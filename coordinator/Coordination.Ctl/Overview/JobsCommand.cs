@@ -4,7 +4,7 @@ using Coordination.Ctl.Printing;
 
 namespace Coordination.Ctl.Overview;
 
-/// <summary>The command <c>jobs</c>: the last run of each scheduled job, or the last runs of one, which it can also start or pause.</summary>
+/// <summary>The command <c>jobs</c>: shows the last runs of scheduled jobs, and starts or pauses one.</summary>
 internal static class JobsCommand
 {
     public static readonly Command Command = new("jobs", "Shows scheduled jobs, or the last runs of one", RunAsync)

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Coordination.Client;
 using Coordination.Ctl.Running.Processes;
 using Coordination.Recipes;
@@ -5,6 +6,7 @@ using Coordination.Recipes;
 namespace Coordination.Ctl.Running;
 
 /// <summary>Keeps the deadline of a program at the end of its leadership, and notices when that end is near.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class LeadershipWatch : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();

@@ -1,10 +1,12 @@
 using System.Net;
+using System.Runtime.Versioning;
 using Coordination.Discovery;
 using Coordination.Recipes;
 
 namespace Coordination.Ctl.Running;
 
 /// <summary>Runs a check in the syntax of the members' checks, for a program that has passed it. One call at a time.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class ProgramCheck : HealthCheck
 {
     private readonly CheckDefinition _definition;

@@ -1,10 +1,12 @@
 using System.Diagnostics;
+using System.Runtime.Versioning;
 using Coordination.Client;
 using Coordination.Recipes;
 
 namespace Coordination.Ctl.Running;
 
 /// <summary>The instance of one run of the program. It registers in the background when the check passes. One caller.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class ProgramInstance : IAsyncDisposable
 {
     /// <summary>Programs that start faster than this cause no line about their check.</summary>

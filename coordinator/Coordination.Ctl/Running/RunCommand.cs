@@ -6,6 +6,9 @@ namespace Coordination.Ctl.Running;
 /// <summary>The command <c>run</c>: runs a program as an instance of a service, as the leader of an election, or as both.</summary>
 internal static class RunCommand
 {
+    public const string TokenVariable = "COORDINATION_FENCING_TOKEN";
+    public const string KeyVariable = "COORDINATION_LEADER_KEY";
+
     /// <summary>The flags that need <c>--service</c>.</summary>
     public static readonly IReadOnlyList<Flag> InstanceFlags =
     [
@@ -31,7 +34,7 @@ internal static class RunCommand
             Registers the program when its check passes. On SIGTERM or SIGINT, waits until the proxies have no more requests for it,
             passes the signal on, and returns the program's exit code.
 
-            With --leader, the program runs only while it leads, and has its fencing token in {Supervisor.TokenVariable}.
+            With --leader, the program runs only while it leads, and has its fencing token in {TokenVariable}.
             It is stopped before another one can start, also if coordctl is killed or frozen.
 
             coordctl run --service orders --port 8080 -- python app.py

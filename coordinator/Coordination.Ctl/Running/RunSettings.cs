@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.Versioning;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Running.Processes;
 using Coordination.Discovery;
@@ -7,6 +8,7 @@ using Coordination.Recipes;
 namespace Coordination.Ctl.Running;
 
 /// <summary>The validated flags of <c>coordctl run</c>.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class RunSettings
 {
     private const string NoCheck = "none";

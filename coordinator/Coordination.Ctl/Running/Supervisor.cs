@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.Versioning;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Running.Processes;
@@ -9,12 +10,10 @@ namespace Coordination.Ctl.Running;
 /// <summary>
 /// Runs the program: once, or in each leadership. The program and its children are gone before the leadership is resigned. One caller.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed class Supervisor(
     CoordinationClient client, RunSettings settings, ProgramSignals signals, ChildProcesses children, SystemdNotifier systemd, RunLog log)
 {
-    public const string TokenVariable = "COORDINATION_FENCING_TOKEN";
-    public const string KeyVariable = "COORDINATION_LEADER_KEY";
-
     /// <summary>Returns the exit code of the program; 0 if it was not running when coordctl was asked to stop.</summary>
     public async Task<int> RunAsync()
     {
@@ -44,7 +43,7 @@ internal sealed class Supervisor(
         }
     }
 
-    private static Task Cancellation(CancellationToken token) => Task.Delay(Timeout.Infinite, token);
+    private static Task AwaitCancellationAsync(CancellationToken token) => Task.Delay(Timeout.Infinite, token);
 
     private Task<Leadership> CampaignAsync(string name)
     {
@@ -74,8 +73,8 @@ internal sealed class Supervisor(
                 return null;
             }
 
-            variables[TokenVariable] = leadership.Epoch.Value.ToString(CultureInfo.InvariantCulture);
-            variables[KeyVariable] = leadership.Candidate.ToString();
+            variables[RunCommand.TokenVariable] = leadership.Epoch.Value.ToString(CultureInfo.InvariantCulture);
+            variables[RunCommand.KeyVariable] = leadership.Candidate.ToString();
             log.Write($"leading {settings.Election} with the token {leadership.Epoch.Value}; starting the program");
         }
 
@@ -87,7 +86,7 @@ internal sealed class Supervisor(
         var handover = leadership?.HandoverToken ?? CancellationToken.None;
         var failure = leadership is null ? CancellationToken.None : instance.Critical;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(signals.Stopping, ending, handover, failure);
-        await Task.WhenAny(program.Exit, Cancellation(stop.Token));
+        await Task.WhenAny(program.Exit, AwaitCancellationAsync(stop.Token));
         var reason = ending.IsCancellationRequested || group.IsExpired ? "has ended or could not be renewed"
             : handover.IsCancellationRequested ? "is handed over"
             : failure.IsCancellationRequested ? "needs a program whose check passes"
@@ -107,7 +106,7 @@ internal sealed class Supervisor(
         var draining = program.Exit.IsCompleted ? Task.CompletedTask : instance.DrainAsync(hurry.Token);
 
         // The signal does not wait for a deregistration, which can take seconds during an outage.
-        await Task.WhenAny(draining, program.Exit, Cancellation(hurry.Token));
+        await Task.WhenAny(draining, program.Exit, AwaitCancellationAsync(hurry.Token));
         signals.StopProgram();
         await hurry.CancelAsync();
         if (await Task.WhenAny(program.Exit, Task.Delay(settings.StopTimeout, CancellationToken.None)) != program.Exit)

@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Running;
 using Coordination.Recipes;
 
 namespace Coordination.Ctl.Tests.Running;
 
+[SupportedOSPlatform("linux")]
 public sealed class RunSettingsTests
 {
     [Theory]

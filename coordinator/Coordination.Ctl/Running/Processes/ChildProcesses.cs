@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Coordination.Ctl.CommandLine;
 using static Coordination.Ctl.Running.Processes.Libc;
 
@@ -8,6 +9,7 @@ namespace Coordination.Ctl.Running.Processes;
 /// Starts processes in a process group, which .NET cannot do, and reaps them and their orphans on its own thread. A process must have only
 /// one of these objects, and must not use .NET's <c>Process</c> beside it. Thread-safe.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed class ChildProcesses
 {
     /// <summary>The exit codes of a shell.</summary>
@@ -17,7 +19,7 @@ internal sealed class ChildProcesses
 
     private readonly Dictionary<int, TaskCompletionSource<int>> _running = [];
 
-    /// <summary>Starts to reap. Create it after the handlers of signals, since the runtime adds its own for SIGCHLD with the first.</summary>
+    /// <summary>Starts to reap. Create it after the first signal handler, with which the runtime adds its own for SIGCHLD.</summary>
     public ChildProcesses()
     {
         // In the first process of a container, the runtime's handler reaps every child, and its exit code would be lost.

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Coordination.Ctl.CommandLine;
 using static Coordination.Ctl.Running.Processes.Libc;
 
@@ -9,6 +10,7 @@ namespace Coordination.Ctl.Running.Processes;
 /// The process that leads the process group of a program. When it ends for any reason, the kernel kills the group. It ends when its input
 /// ends, because coordctl is gone, and a timer of the kernel kills it at its deadline. So neither needs this process or coordctl to run.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal static class GuardProcess
 {
     /// <summary>The argument that makes coordctl a guard.</summary>
@@ -22,7 +24,7 @@ internal static class GuardProcess
     /// </summary>
     public static int Run()
     {
-        if (!OperatingSystem.IsLinux() || !Console.IsInputRedirected || getpgrp() != Environment.ProcessId)
+        if (!Console.IsInputRedirected || getpgrp() != Environment.ProcessId)
         {
             Console.Error.WriteLine($"Error: only 'coordctl run' can use {Argument}");
             return ExitCode.BadArguments;

@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>The calls and constants of Linux that .NET does not offer. They are the same on x64 and arm64, with glibc and musl.</summary>
+[SupportedOSPlatform("linux")]
 internal static partial class Libc
 {
     public const int SIGHUP = 1;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using static Coordination.Ctl.Running.Processes.Libc;
@@ -11,6 +12,7 @@ namespace Coordination.Ctl.Running.Processes;
 /// The process group for one run of a program, with its <see cref="GuardProcess"/>. The guard exists before the program, so the program is
 /// never without one. Disposing kills the group. One caller at a time.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed class ProgramGroup : IAsyncDisposable
 {
     /// <summary>Signals that a service manager or the program can send to all processes. The guard must outlive them.</summary>

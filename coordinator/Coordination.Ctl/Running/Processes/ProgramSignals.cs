@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using static Coordination.Ctl.Running.Processes.Libc;
 
 namespace Coordination.Ctl.Running.Processes;
@@ -7,6 +8,7 @@ namespace Coordination.Ctl.Running.Processes;
 /// Forwards signals to the program. The first SIGTERM or SIGINT is held back until the instance has drained, and a second one ends that
 /// wait. Thread-safe.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed class ProgramSignals : IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
