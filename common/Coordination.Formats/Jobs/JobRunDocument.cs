@@ -12,7 +12,8 @@ namespace Coordination.Formats;
 /// <param name="Error">The error of a failed run.</param>
 /// <param name="Attempt">The number of the attempt, if the run was repeated after an interruption.</param>
 internal sealed record JobRunDocument(
-    string? State, string? Host, string? Process, int? Pid, string? Started, string? Ended = null, string? Error = null, int? Attempt = null)
+    string? State, string? Host, string? Process, int? Pid, string? Started, string? Ended = null, string? Error = null,
+    int? Attempt = null)
 {
     /// <summary>The run has started. If the job's key <c>running</c> does not have its time, its process has crashed.</summary>
     public const string Running = "running";

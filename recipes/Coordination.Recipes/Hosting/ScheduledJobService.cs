@@ -122,7 +122,7 @@ internal sealed partial class ScheduledJobService : BackgroundService
         }
     }
 
-    /// <summary>Returns the run to start next: an interrupted, a requested or a scheduled one. A pause allows only requested ones.</summary>
+    /// <summary>Returns an interrupted, a requested or a scheduled run, in this order. A pause allows only requested ones.</summary>
     private PendingRun? FindPending(JobState state, DateTimeOffset now)
     {
         if (state is { IsPaused: false, Unfinished: { } repeat } && repeat.Attempt - 1 <= _settings.RepeatsMax)
