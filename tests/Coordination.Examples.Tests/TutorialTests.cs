@@ -36,7 +36,7 @@ public sealed partial class TutorialTests : IDisposable
         """;
 
     private static readonly string[] CompiledSamples =
-        ["examples/Tickets/Program.cs", "tests/Coordination.Proxy.Tests/Documentation/DocumentationTests.cs"];
+        ["examples/Tickets/Program.cs", "examples/Ledger/Program.cs", "tests/Coordination.Proxy.Tests/Documentation/DocumentationTests.cs"];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("tutorial-");
 
@@ -45,6 +45,7 @@ public sealed partial class TutorialTests : IDisposable
     {
         var cancelled = TestContext.Current.CancellationToken;
         await DebianPackage.Require("curl", "curl", cancelled);
+        await DebianPackage.Require("python3", "python3", cancelled);
         await DebianPackage.Require("iproute2", "ip", cancelled);
         UseProgram("coordinator", "COORDINATOR_EXECUTABLE");
         UseProgram("coordctl", "COORDCTL_EXECUTABLE");

@@ -355,6 +355,9 @@ internal static class ReferenceTable
             "tests", ["Coordination.Orleans", "Coordination.Orleans.Embedded", "Coordination.Client", "Coordination.Client.Hosting"],
             ["Microsoft.Orleans.", "StackExchange.Redis"]),
 
+        // Its leader checks requests with a middleware.
+        ["Ledger"] = new("examples", [.. ForApplications, "Coordination.AspNetCore"], []),
+
         // The only example that starts the product's programs. It references them so that they are built first, but does not use their
         // code.
         ["CanaryRelease"] = new("examples", [.. ForApplications, "Coordination.Server", "Coordination.Proxy"], Hosting),
@@ -381,7 +384,7 @@ internal static class ReferenceTable
             "tests",
             [
                 "CanaryRelease", "FencedLock", "LeaderElection", "LiveConfiguration", "OrleansCluster", "ServiceDiscovery",
-                "Shop.AppHost", "Tickets", "WorkQueue", "Coordination.Ctl", "Coordination.Processes",
+                "Shop.AppHost", "Ledger", "Tickets", "WorkQueue", "Coordination.Ctl", "Coordination.Processes",
             ],
             ["xunit.v3", "Aspire.Hosting."]),
         ["Coordination.Architecture.Tests"] = new("tests", [], ["xunit.v3"]),
