@@ -48,12 +48,10 @@ internal sealed class RemoteCalls(RemoteMembers members) : CallInvoker
 
     private static NotSupportedException NotCarried(IMethod method) => new($"Calls of {method.FullName} are not made on the peer port.");
 
-    private static bool WasNeverSent(Exception failure) => failure is TaskCanceledException { InnerException: TimeoutException }
-        or HttpRequestException
-        {
-            HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
-                or HttpRequestError.SecureConnectionError,
-        };
+    private static bool WasNeverSent(Exception failure) =>
+        failure is TaskCanceledException { InnerException: TimeoutException }
+        || (failure as HttpRequestException)?.HttpRequestError
+            is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError;
 
     private async Task<byte[]> CallAsync(string method, byte[] request, CancellationToken cancellationToken)
     {
