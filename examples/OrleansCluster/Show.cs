@@ -126,5 +126,6 @@ internal sealed class Show(Ports ports, string folder, CancellationToken token) 
         return _processes[^1].WaitUntilReadyAsync(token);
     }
 
-    private ChildProcess Take(int silo) => _silos.Remove(silo, out var process) ? process : throw new ArgumentOutOfRangeException(nameof(silo));
+    private ChildProcess Take(int silo) =>
+        _silos.Remove(silo, out var process) ? process : throw new ArgumentOutOfRangeException(nameof(silo));
 }

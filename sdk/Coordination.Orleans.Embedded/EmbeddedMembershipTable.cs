@@ -24,7 +24,7 @@ internal sealed class EmbeddedMembershipTable(IMembershipTable table, Cancellati
     /// <summary>Gets a value that indicates whether the store did not respond while the application stopped.</summary>
     public bool IsDisconnected => _isDisconnected;
 
-    /// <summary>Disconnects the table because the node has ended. After a failed start, the host disposes the node before the silo.</summary>
+    /// <summary>Disconnects the table. After a failed start, the host disposes the node before the silo.</summary>
     public void Disconnect() => _isDisconnected = true;
 
     /// <inheritdoc/>

@@ -38,7 +38,7 @@ public sealed class SeededClusterTests(ITestOutputHelper output)
         await cluster.StopLoadAsync();
         await cluster.CheckCountersAsync();
         output.WriteLine($"{cluster.Loads.Sum(static load => load.Successes)} calls succeeded");
-        var failures = cluster.Loads.SelectMany(static load => load.Failures).Select(static failure => $"failed: {failure.Message}").ToList();
+        var failures = cluster.Loads.SelectMany(static load => load.Failures).Select(static failure => failure.Message).ToList();
         Assert.True(failures.Count == 0, string.Join('\n', failures));
     }
 

@@ -15,9 +15,10 @@ public sealed class UpgradeTests
         await using var cluster = new SeededCluster(4, replaceAfter: TimeSpan.FromMinutes(10));
         var members = cluster.Silos.Take(3).ToList();
         var current = members.ConvertAll(static silo => (silo.Program, silo.Arguments));
+        var initial = $"--members={string.Join(',', cluster.Addresses.Take(3))}";
         foreach (var (silo, address) in members.Zip(cluster.Addresses))
         {
-            (silo.Program, silo.Arguments) = (earlier, [$"--address={address}", $"--members={string.Join(',', cluster.Addresses.Take(3))}"]);
+            (silo.Program, silo.Arguments) = (earlier, [$"--address={address}", initial]);
         }
 
         await Task.WhenAll(members.Select(static silo => silo.StartAsync()));

@@ -4,8 +4,8 @@ using Coordination.Replication.Directories;
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// The role of a process with a data directory. It stands by until the leader adds it, then runs a node until its member is removed, deletes
-/// the data, and stands by again. One background loop does all of this; any thread can call the methods.
+/// The role of a process with a data directory. It stands by until the leader adds it, then runs a node until its member is removed,
+/// deletes the data, and stands by again. One background loop does all of this; any thread can call the methods.
 /// </summary>
 internal sealed partial class ElasticMember : IAsyncDisposable
 {
@@ -80,7 +80,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    /// <summary>A removed member is disconnected, so it could not transfer its leadership afterwards. Partition 0 does it by itself.</summary>
+    /// <summary>A removed member is disconnected, and cannot transfer a leadership. Partition 0 transfers its own before.</summary>
     private static async Task HandOverPartitionsAsync(CoordinatorNode node)
     {
         try

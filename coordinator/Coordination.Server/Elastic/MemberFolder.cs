@@ -59,7 +59,8 @@ internal sealed class MemberFolder(string path)
     /// <exception cref="NodeStartException">Another node uses the directory.</exception>
     public void Clear()
     {
-        using var held = DirectoryLock.TryTake(path) ?? throw new NodeStartException($"The data directory {path} is in use by another node.");
+        using var held = DirectoryLock.TryTake(path)
+            ?? throw new NodeStartException($"The data directory {path} is in use by another node.");
         var disk = RealFileSystem.Instance;
         var (identity, removed) = (Path.Combine(path, IdentityFile.FileName), Path.Combine(path, RemovedName));
         if (File.Exists(identity))

@@ -74,7 +74,8 @@ internal sealed class RemoteMembers : IDisposable
     /// <summary>Sends a request to a member, and reads the whole response.</summary>
     public async Task<HttpResponseMessage> PostAsync(string member, string path, byte[] body, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(new Uri(member), path)) { Content = new ByteArrayContent(body) };
+        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(new Uri(member), path));
+        request.Content = new ByteArrayContent(body);
         request.Headers.Add(MemberEndpoints.ClusterHeader, MemberEndpoints.DescribeCluster(ClusterId));
         return await _http.SendAsync(request, cancellationToken);
     }

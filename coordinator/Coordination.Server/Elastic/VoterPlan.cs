@@ -10,7 +10,7 @@ namespace Coordination.Server.Elastic;
 /// <param name="options">The number of voters, and the time after which one is lost.</param>
 internal sealed class VoterPlan(IReadOnlyList<Seat> seats, IReadOnlyList<string> standbys, bool arePartitionsMoving, ElasticOptions options)
 {
-    /// <summary>Lost voters are removed without successors down to this number. With fewer, no further failure would be tolerated.</summary>
+    /// <summary>Lost voters are removed without successors down to this number. Fewer would tolerate no further failure.</summary>
     private const int VotersKept = 3;
 
     /// <summary>The time in which the other processes report that they stop, too. The cluster shrinks only if some of them stay.</summary>
@@ -99,7 +99,8 @@ internal sealed class VoterPlan(IReadOnlyList<Seat> seats, IReadOnlyList<string>
     private bool IsLost(Seat seat) => seat.HasLostData
         || (seat.Silence >= options.ReplaceAfter && (seat.HasStarted || seat.State is not (ProcessState.Standby or ProcessState.Starting)));
 
-    private bool Stays(Seat seat) => seat is { IsDraining: false, State: not (ProcessState.Leaving or ProcessState.Stopped) } && !IsLost(seat);
+    private bool Stays(Seat seat) =>
+        seat is { IsDraining: false, State: not (ProcessState.Leaving or ProcessState.Stopped) } && !IsLost(seat);
 
     private bool IsHealthy(Seat seat) => Stays(seat) && seat is { IsPresent: true, HasVote: true };
 }

@@ -4,8 +4,8 @@ namespace Coordination.Server.Tests.Elastic;
 
 /// <summary>
 /// Members are written as words, and numbered from 1: ok, silent (for a moment), down (for some seconds), lost, leaving (for some seconds),
-/// announcing (has just begun to leave), needed (leaving, and a partition needs it), stopped, emptied (its process has no data), copying and
-/// copied (learners), abandoned (a learner whose process is gone).
+/// announcing (has just begun to leave), needed (leaving, and a partition needs it), stopped, emptied (its process has no data),
+/// copying and copied (learners), abandoned (a learner whose process is gone).
 /// </summary>
 public sealed class VoterPlanTests
 {
