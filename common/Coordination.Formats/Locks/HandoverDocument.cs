@@ -4,7 +4,7 @@ namespace Coordination.Formats;
 
 /// <summary>The request that a certain candidate of an election becomes its leader.</summary>
 /// <param name="To">The lease of the candidate, in hexadecimal digits.</param>
-/// <param name="Accepted">Set by that candidate. The others wait for it, so that a dead process never gets the leadership.</param>
+/// <param name="Accepted">Whether the target has accepted. This prevents a handover to a dead process.</param>
 internal sealed record HandoverDocument(string? To, bool? Accepted)
 {
     /// <summary>Returns the request for the candidate with a lease.</summary>

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Etcd;
 
-/// <summary>Runs the writes of a batch, each through the <see cref="CallBoundary"/> of its own method. Thread-safe.</summary>
+/// <summary>Runs each write of a batch as a separate call, with its own <see cref="CallBoundary"/> checks. Thread-safe.</summary>
 internal sealed class BatchService(PartitionMaps maps, BoundMethod<PutRequest, PutResponse> put, BoundMethod<TxnRequest, TxnResponse> txn)
 {
     private const int WritesMax = 128;
@@ -41,7 +41,7 @@ internal sealed class BatchService(PartitionMaps maps, BoundMethod<PutRequest, P
             throw Refuse(StatusCode.FailedPrecondition, "a batch cannot pass a proxy; send each write by itself");
         }
 
-        // The response waits for all writes, so a partition without a leader would delay those of the others.
+        // A batch has one response, so one partition without a leader would delay the whole batch.
         var map = maps.Current;
         if (!map.IsSingle && request.Writes.Select(write => map.OwnerOf(FirstKeyOf(write).Span).Id).Distinct().Skip(1).Any())
         {

@@ -201,8 +201,8 @@ internal sealed partial class ElasticMember : IAsyncDisposable
     }
 
     /// <summary>
-    /// Helps a node that waits for a leader in vain: its member has another address in the cluster, or was removed by members that the node
-    /// does not know.
+    /// Checks the membership while the node starts. Updates the member's address if it has changed, and cancels the start if the member
+    /// was removed. In both cases, the node would otherwise never find a leader.
     /// </summary>
     private async Task WatchStartAsync(ulong? member, CancellationTokenSource starting)
     {
@@ -281,7 +281,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
             _cluster.Members.Known = [.. members.All.Select(member => member.Id == node.MemberId ? _address : member.PeerUrls[0])];
             if (members.Find(node.MemberId) is { } self && !self.PeerUrls.Contains(_address))
             {
-                // A sole member has started without the others' help.
+                // A single member can start before its new address is recorded.
                 await _cluster.MoveAsync(node.MemberId, _address, _stopping.Token);
             }
 

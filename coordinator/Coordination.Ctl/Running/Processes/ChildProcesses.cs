@@ -6,8 +6,8 @@ using static Coordination.Ctl.Running.Processes.Libc;
 namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>
-/// Starts processes in a process group, which .NET cannot do, and reaps them and their orphans on its own thread. A process must have only
-/// one of these objects, and must not use .NET's <c>Process</c> beside it. Thread-safe.
+/// Starts processes in a process group, which .NET cannot do, and reaps them and their orphans on its own thread. Create only one
+/// instance, and do not also use .NET's <c>Process</c> class. Thread-safe.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class ChildProcesses

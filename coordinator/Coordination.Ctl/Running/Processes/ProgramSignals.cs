@@ -38,7 +38,7 @@ internal sealed class ProgramSignals : IDisposable
     /// <summary>Sets the program that receives the signals from now on.</summary>
     public void ForwardTo(ChildProcess program) => (_isProgramStopping, _program) = (false, program);
 
-    /// <summary>Sends the signal that was held back, or SIGTERM if there is none.</summary>
+    /// <summary>Sends the deferred stop signal to the program. The default is SIGTERM.</summary>
     public void StopProgram()
     {
         _isProgramStopping = true;

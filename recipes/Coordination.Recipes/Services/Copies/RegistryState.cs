@@ -68,7 +68,7 @@ internal sealed record RegistryState(string Name)
                 }
             }
 
-            // After a data loss, tokens can begin anew. A leader of the lost store must not supersede those of the new one for ever.
+            // Tokens can restart after a data loss. Recording the old tokens would permanently hide new leaders.
             if (KeepsUntil is null && service.Any(static change => change.Instance?.LeaderToken is not null))
             {
                 tokens = tokens.Supersede(instances, services);
