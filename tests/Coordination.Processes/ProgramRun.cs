@@ -5,6 +5,8 @@ namespace Coordination.Processes;
 /// <summary>What a program that ran to its end left: exit code and output.</summary>
 public sealed record ProgramRun(int ExitCode, string Output, string Errors)
 {
+    private static readonly TimeSpan OutputWaitMax = TimeSpan.FromSeconds(5);
+
     /// <summary>Runs a program and fails with its output unless it exits with 0 within <paramref name="limit"/>.</summary>
     public static async Task<ProgramRun> Expect(
         string program,
@@ -43,16 +45,21 @@ public sealed record ProgramRun(int ExitCode, string Output, string Errors)
         deadline.CancelAfter(limit);
         await process.StandardInput.WriteAsync(input);
         process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
-        var errors = process.StandardError.ReadToEndAsync(deadline.Token);
+        var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
+        var errors = process.StandardError.ReadToEndAsync(cancellationToken);
         try
         {
             await process.WaitForExitAsync(deadline.Token);
-            return new ProgramRun(process.ExitCode, await output, await errors);
+            return new ProgramRun(process.ExitCode, await output.WaitAsync(deadline.Token), await errors.WaitAsync(deadline.Token));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"{program} did not end within {limit}.");
+            // The output shows how far the program came. A child that has left the tree can keep the pipes open.
+            process.Kill(entireProcessTree: true);
+            var printed = Task.WhenAll(output, errors);
+            await ((Task)printed.WaitAsync(OutputWaitMax, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw new TimeoutException(
+                $"{program} did not end within {limit}.\n{(printed.IsCompletedSuccessfully ? string.Concat(await printed) : "")}");
         }
         finally
         {
