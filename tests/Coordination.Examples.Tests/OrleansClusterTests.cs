@@ -6,7 +6,11 @@ public sealed class OrleansClusterTests(ITestOutputHelper output)
 {
     private const int PortCount = 50;
 
-    [Fact]
+    /// <summary>
+    /// It starts twelve processes under load, which takes both cores for minutes. <c>SeededClusterTests</c> checks the same changes of a
+    /// cluster in each run.
+    /// </summary>
+    [Fact(Explicit = true)]
     public async Task The_smallest_show_loses_no_deposit_and_no_lock_has_two_holders()
     {
         var printed = await ExampleProgram.RunWell("OrleansCluster", "--size=4", $"--port={FindPorts()}");
