@@ -127,6 +127,9 @@ public sealed class CoordinationClientOptions
     /// <value>The default is null: connections.</value>
     internal Func<Uri, CallInvoker>? CallInvokers { get; set; }
 
+    /// <summary>Gets or sets a value that indicates whether <see cref="CallInvokers"/> serve batches of writes, as grains do.</summary>
+    internal bool CallInvokersServeBatches { get; set; }
+
     /// <summary>Gets or sets a function that returns the address of this machine, for a client without connections.</summary>
     internal Func<IPAddress>? GetOwnAddress { get; set; }
 

@@ -47,7 +47,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         where TResponse : class, IMessage<TResponse>, IBufferMessage =>
         Unary(name, request, response, method, route, signsIn: false);
 
-    /// <summary>Binds a unary gRPC method for every user that only carries calls of other methods. These check their caller.</summary>
+    /// <summary>Binds a unary method that carries calls of other methods, for gRPC and grains. Each call checks its own caller.</summary>
     public void Carrier<TRequest, TResponse>(
         string name, MessageParser<TRequest> request, MessageParser<TResponse> response, BoundMethod<TRequest, TResponse> method)
         where TRequest : class, IMessage<TRequest>, IBufferMessage
@@ -56,6 +56,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         var (definition, binding) = Define(MethodType.Unary, name, request, response);
         binding = binding with { IsCarrier = true };
         calls.Catalog.Add(new MessageMethod<TRequest, TResponse>(binding, request, ServeAsync, _boundary, calls.Options.MessageBytesMax));
+        calls.Grains.Add<TRequest, TResponse>(binding, request, ServeAsync);
         context.AddUnaryMethod(
             definition, [], (_, message, call) => _boundary.UnaryAsync(binding, With(call.GetHttpContext().Features), message, call));
 

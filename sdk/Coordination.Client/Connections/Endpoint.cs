@@ -33,9 +33,7 @@ internal sealed class Endpoint : IDisposable
         Maintenance = new Etcd.Maintenance.MaintenanceClient(calls);
         Leases = new Etcd.Lease.LeaseClient(calls);
         Watches = new Etcd.Watch.WatchClient(calls);
-
-        // Grains and calls within a server have no batches.
-        Writes = new WriteBatcher(calls, isEnabled: _channel is not null);
+        Writes = new WriteBatcher(calls, isEnabled: _channel is not null || options.CallInvokersServeBatches);
     }
 
     public Uri Address { get; }

@@ -1,4 +1,5 @@
 using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
 using Coordination.Silo.Contracts;
 using Google.Protobuf;
 using Grpc.Core;
@@ -49,6 +50,7 @@ internal sealed class GrainCalls(StoreRoutes routes) : CallInvoker
         TxnRequest { Compare: [var first, ..] } => first.Key,
         TxnRequest { Success: [var first, ..] } =>
             KeyOf((object?)first.RequestPut ?? (object?)first.RequestRange ?? (object?)first.RequestDeleteRange ?? first.RequestTxn),
+        WriteBatchRequest { Writes: [var first, ..] } => KeyOf((object?)first.RequestPut ?? first.RequestTxn),
         WatchRequest { CreateRequest: { } watch } => watch.Key,
         _ => ByteString.Empty,
     };

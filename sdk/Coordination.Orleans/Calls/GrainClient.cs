@@ -45,6 +45,7 @@ internal static class GrainClient
 
         options.Endpoints.Add(Address);
         options.CallInvokers = _ => CreateCalls(services, options);
+        options.CallInvokersServeBatches = true;
         return new CoordinationClient(options);
     }
 

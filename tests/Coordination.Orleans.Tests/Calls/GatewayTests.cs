@@ -1,5 +1,6 @@
 using Coordination.OrleansClients;
 using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
 using Coordination.Server;
 using Coordination.Silo.Contracts;
 using Coordination.Silo.Partitions;
@@ -28,6 +29,21 @@ public sealed class GatewayTests(GatewayTests.Node shared) : IClassFixture<Gatew
         Assert.Equal([StoreOutcome.Done, StoreOutcome.Lost], replies.Select(static reply => reply.Outcome).Order());
         Assert.Equal(StoreOutcome.SessionUnknown, stranger.Outcome);
         Assert.Equal(1, (await shared.Orleans.Client.KeyValues.GetAsync("twice", cancellationToken: Token)).KeyValue?.Version);
+    }
+
+    [Fact]
+    public async Task A_batch_that_arrives_twice_is_applied_once()
+    {
+        var session = await Grain.PingAsync(Guid.Empty);
+        var put = new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8("batched") } };
+        var batch = CallOf($"/{Batches.Descriptor.FullName}/Write", new WriteBatchRequest { Writes = { put, put } });
+
+        var reply = await Grain.WriteAsync(batch, session, 1);
+        var repeated = await Grain.WriteAsync(batch, session, 1);
+
+        Assert.Equal([0, 0], WriteBatchResponse.Parser.ParseFrom(Assert.Single(reply.Messages)).Results.Select(static one => one.Code));
+        Assert.Equal(StoreOutcome.Lost, repeated.Outcome);
+        Assert.Equal(2, (await shared.Orleans.Client.KeyValues.GetAsync("batched", cancellationToken: Token)).KeyValue?.Version);
     }
 
     [Fact]
