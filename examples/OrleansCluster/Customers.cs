@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace OrleansCluster;
 
-/// <summary>Customers who deposit 1 again and again, and visit the vault, through both front ends. They check what they are told.</summary>
+/// <summary>Simulated customers that deposit money and lock the vault through both front ends, and verify the responses.</summary>
 internal sealed class Customers(Ports ports) : IDisposable
 {
     private const int Accounts = 8;

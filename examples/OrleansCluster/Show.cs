@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace OrleansCluster;
 
-/// <summary>Does what an orchestrator does: it starts, kills and stops processes. It never changes the members of the store.</summary>
+/// <summary>Starts, kills and stops processes, like an orchestrator. It never changes the membership of the store.</summary>
 internal sealed class Show(Ports ports, string folder, CancellationToken token) : IDisposable
 {
     public const int SizeMax = 7;

@@ -1,9 +1,8 @@
 namespace Coordination.Client;
 
 /// <summary>
-/// The part of a program for which a client works. It decides where the callbacks of recipes run, and can own what they hold. This base
-/// class stands for the whole process: callbacks run on any thread, and callers release what they hold. <c>Coordination.Orleans</c> has a
-/// scope for each activation of a grain. Thread-safe.
+/// The lifetime and scheduler of a client's recipes. This base class is the scope of the whole process: callbacks run on any thread, and
+/// callers dispose their own locks and sessions. <c>Coordination.Orleans</c> has a scope for each grain activation. Thread-safe.
 /// </summary>
 internal class ClientScope
 {
@@ -28,7 +27,7 @@ internal class ClientScope
     {
     }
 
-    /// <summary>Cancels a token that the program sees. Its callbacks do not run on the calling thread.</summary>
+    /// <summary>Cancels a token that is visible to the application. Its callbacks do not run on the calling thread.</summary>
     public virtual void Cancel(CancellationTokenSource source) => _ = source.CancelAsync();
 
     /// <summary>Runs a callback of the program. The end of the scope waits for it, so link its token to <see cref="Ending"/>.</summary>

@@ -3,8 +3,8 @@ using Medallion.Threading;
 namespace Coordination.DistributedLock;
 
 /// <summary>
-/// Translates the calls of Medallion.Threading to those of a lock. The lock is called in the caller's flow, and not in an async method, so
-/// that it can warn of a flow that waits for itself. Thread-safe.
+/// Adapts the calls of Medallion.Threading to a lock. The lock is called outside of an async method, so that it sees the caller's execution
+/// context and can warn about self-deadlocks. Thread-safe.
 /// </summary>
 /// <param name="name">The name of the lock, for messages.</param>
 /// <param name="acquire">Waits until the lock is acquired.</param>
@@ -37,7 +37,7 @@ internal sealed class LockAcquisition(
     public IDistributedSynchronizationHandle Acquire(TimeSpan? timeout, CancellationToken cancellationToken) =>
         Wait(() => AcquireAsync(timeout, cancellationToken).AsTask());
 
-    /// <summary>Runs an acquisition on another thread, and continues with the flow in which the lock has noted it.</summary>
+    /// <summary>Runs an acquisition on another thread, and copies the resulting execution context back to the caller.</summary>
     private static T Wait<T>(Func<Task<T>> start)
     {
         ExecutionContext? flow = null;

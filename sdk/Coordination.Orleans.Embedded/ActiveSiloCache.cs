@@ -5,8 +5,8 @@ using Orleans.Runtime.GrainDirectory;
 namespace Coordination.Orleans.Embedded;
 
 /// <summary>
-/// Orleans' cache of the grain directory, without the grains of silos that are stopping. Orleans uses those entries until the silo is dead,
-/// but the silo rejects calls a moment earlier. Thread-safe.
+/// Wraps Orleans' grain directory cache, and hides the entries of stopping silos. Orleans would use them until the silo is declared dead,
+/// although the silo already rejects calls. Thread-safe.
 /// </summary>
 internal sealed class ActiveSiloCache(IGrainDirectoryCache cache, Lazy<IClusterMembershipService> membership)
     : IGrainDirectoryCache, IAsyncDisposable, IDisposable

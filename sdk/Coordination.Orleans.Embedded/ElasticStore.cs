@@ -12,8 +12,8 @@ using Orleans.Runtime;
 namespace Coordination.Orleans.Embedded;
 
 /// <summary>
-/// The part of a process in a cluster with seeds, where nodes come and go while the silos run. It finds the cluster, and chooses the way of
-/// calls while this process has no node. <see cref="EmbeddedNode"/> starts and stops it; any thread can make calls.
+/// The store access of a process in a cluster with seeds, where nodes start and stop while the silos keep running. It discovers the
+/// cluster, and routes calls to other processes while this one has no node. <see cref="EmbeddedNode"/> starts and stops it. Thread-safe.
 /// </summary>
 internal sealed partial class ElasticStore : IAsyncDisposable
 {
@@ -41,7 +41,7 @@ internal sealed partial class ElasticStore : IAsyncDisposable
         _silo = new(services.GetRequiredService<ISiloStatusOracle>);
     }
 
-    /// <summary>Gets the way of the membership, which a silo needs before it can call grains.</summary>
+    /// <summary>Gets the call invoker for the membership table, which a silo needs before it can call grains.</summary>
     public CallInvoker MembershipCalls => _cluster.Calls;
 
     /// <summary>Gets a task that fails if the node of this process cannot continue.</summary>
@@ -73,7 +73,7 @@ internal sealed partial class ElasticStore : IAsyncDisposable
         await started.ConfigureAwait(false);
     }
 
-    /// <summary>Waits until the cluster does not need this process. A third of the host's time to stop remains for the silo.</summary>
+    /// <summary>Waits until the cluster does not need this process. Leaves a third of the host's shutdown timeout for the silo.</summary>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
         var timeout = _services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout;

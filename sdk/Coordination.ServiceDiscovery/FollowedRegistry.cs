@@ -96,7 +96,7 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
         }
     }
 
-    /// <summary>Returns the state of a service with an election if a name stands for its leader; otherwise null.</summary>
+    /// <summary>Returns the state of a service if a host name refers to its leader; otherwise null.</summary>
     public ServiceState? FindElected(string name)
     {
         lock (_lock)
@@ -135,7 +135,7 @@ internal sealed class FollowedRegistry(CoordinationClient client, string prefix,
         }
     }
 
-    /// <summary>Returns the service whose leader or followers a name stands for, if a provider has resolved the name that way.</summary>
+    /// <summary>Returns the service of a host name such as <c>leader.orders</c>, if a provider has resolved that name by role.</summary>
     private FollowedService? FindByRoleLocked(string name) =>
         RoleName.Find(name) is { } role && _services.GetValueOrDefault(name) is { State.Instances: null or [] }
             ? _services.GetValueOrDefault(role.Service)

@@ -22,7 +22,7 @@ internal static class InstanceEndpoints
     public static IEnumerable<ServiceEndpoint> Create(
         IReadOnlyList<ServiceInstance> instances, ServiceEndpointQuery query, IReadOnlyList<string> allowed)
     {
-        // Any name stands for the main port while no instance has a port with that name.
+        // Fall back to the main port if no instance has a port with this name.
         if (query.EndpointName is { } port && instances.Select(instance => NamedPorts.FindAt(instance, port)).OfType<ServiceInstance>()
             .ToList() is { Count: > 0 } atPort)
         {

@@ -66,7 +66,9 @@ internal sealed class LeaderHandler(FollowedRegistry registry) : DelegatingHandl
         }
     }
 
-    /// <summary>Returns whether a content is the same when it is sent again. A gRPC stream would continue with its next message.</summary>
+    /// <summary>
+    /// Returns whether a request body can be sent again. A gRPC stream cannot, because it would continue with its next message.
+    /// </summary>
     private static bool IsRepeatable(HttpContent? content) => content switch
     {
         null or ByteArrayContent or ReadOnlyMemoryContent or JsonContent => true,

@@ -7,13 +7,15 @@ namespace Coordination.Formats;
 /// <param name="IsRequested">Whether a requested run has not started yet.</param>
 internal sealed record StoredJob(string Name, IReadOnlyList<JobRun> Runs, bool IsPaused, bool IsRequested)
 {
-    /// <summary>Ends the key with the time of the latest scheduled run. The first process that has the job creates it.</summary>
+    /// <summary>
+    /// The suffix of the key that stores the time of the latest scheduled run. The first process with the job creates it.
+    /// </summary>
     public const string Last = "/last";
 
     /// <summary>Ends the key that pauses the job while it exists.</summary>
     public const string Paused = "/paused";
 
-    /// <summary>Ends the key that requests a run. The start of that run deletes it.</summary>
+    /// <summary>The suffix of the key that requests a run. The key is deleted when the run starts.</summary>
     public const string Requested = "/requested";
 
     /// <summary>Finds the jobs in keys below <see cref="JobRun.Prefix"/>.</summary>

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Coordination.Formats;
 
 /// <summary>
-/// The keys that change the order of an election's candidates. They follow the name of the election, and are outside of its queue, where
-/// etcd's clients would wait for them. None ends with only a lease id, so earlier releases do not show them as a queue.
+/// The keys for the priorities and handovers of an election. They are outside of the election's queue, because etcd's clients would treat
+/// them as candidates. No key ends with a bare lease id, so earlier releases do not list them as a queue.
 /// </summary>
 internal static class SuccessionKeys
 {

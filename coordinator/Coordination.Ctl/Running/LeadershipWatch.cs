@@ -5,7 +5,7 @@ using Coordination.Recipes;
 
 namespace Coordination.Ctl.Running;
 
-/// <summary>Keeps the deadline of a program at the end of its leadership, and notices when that end is near.</summary>
+/// <summary>Sets the kill deadline of a program to the expiry of its leadership, and signals when the expiry is near.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class LeadershipWatch : IAsyncDisposable
 {
@@ -27,7 +27,9 @@ internal sealed class LeadershipWatch : IAsyncDisposable
         _ending.Dispose();
     }
 
-    /// <summary>More than half of the time to live remains while renewals work. With a fifth left, the program is asked to stop.</summary>
+    /// <summary>
+    /// While renewals succeed, more than half of the time to live remains. The program is stopped when only a fifth remains.
+    /// </summary>
     private async Task FollowLeaseAsync(Leadership leadership, ProgramGroup group, TimeSpan timeToLive)
     {
         using var wake = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, leadership.LostToken);

@@ -5,7 +5,9 @@ using Coordination.Recipes;
 
 namespace Coordination.Ctl.Running;
 
-/// <summary>Runs a check in the syntax of the members' checks, for a program that has passed it. One call at a time.</summary>
+/// <summary>
+/// Repeats the health check of a program after its first success. The syntax is that of server-side checks. Not thread-safe.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class ProgramCheck : HealthCheck
 {

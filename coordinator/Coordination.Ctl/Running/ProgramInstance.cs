@@ -9,7 +9,7 @@ namespace Coordination.Ctl.Running;
 [SupportedOSPlatform("linux")]
 internal sealed class ProgramInstance : IAsyncDisposable
 {
-    /// <summary>Programs that start faster than this cause no line about their check.</summary>
+    /// <summary>The time after which coordctl logs that it is still waiting for the health check.</summary>
     private static readonly TimeSpan QuietStart = TimeSpan.FromSeconds(3);
 
     /// <summary>The timeout for marking the instance as draining.</summary>
@@ -139,7 +139,7 @@ internal sealed class ProgramInstance : IAsyncDisposable
                 _log.Write($"not registered yet, because the check of {check.Server.Host}:{check.Server.Port} fails: {logged = reason}");
             }
 
-            // Requests for a new leader wait for its registration, so a quick program is noticed quickly.
+            // Poll often at first, because requests for a new leader wait until it is registered.
             await Task.Delay(waited < QuietStart ? TimeSpan.FromMilliseconds(20) : TimeSpan.FromMilliseconds(250), cancellationToken);
         }
     }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Coordination.Ctl.Running;
 
-/// <summary>Writes what coordctl does, and the warnings of its client, to the error output that it shares with the program.</summary>
+/// <summary>Logs the actions of coordctl and the warnings of its client to standard error, which the program also uses.</summary>
 internal sealed class RunLog(SystemdNotifier systemd) : ILoggerFactory, ILogger
 {
     /// <summary>Writes a line, which is also the status in systemd.</summary>

@@ -48,7 +48,7 @@ internal sealed class RunSettings
         StopTimeout = ReadDuration(parsed, "stop-timeout", TimeSpan.Zero);
         Arguments = parsed.Arguments;
 
-        // A candidate must not find out only at a failover that its program is missing.
+        // Check now, so that a missing program is not first noticed during a failover.
         Path = ChildProcesses.Locate(parsed[0]);
     }
 

@@ -11,7 +11,7 @@ internal sealed class RespondingMembers(ClusterMembers members, IReplicaRequests
     /// <summary>Returns the ids of the members that respond within about a second, with this one.</summary>
     public async Task<IReadOnlySet<ulong>> FindAsync()
     {
-        // A member that has not started has published no features, so the question would go to a silo that does not exist.
+        // Skip members that have not started. They have published no features, so the request would go to a silo that does not exist.
         ulong[] asked = [.. from member in members.All where member.HasStarted || member.Id == members.SelfId select member.Id];
         var responded = await Task.WhenAll(asked.Select(RespondsAsync)).ConfigureAwait(false);
         return asked.Where((_, i) => responded[i]).ToHashSet();

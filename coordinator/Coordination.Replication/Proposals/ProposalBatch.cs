@@ -1,6 +1,6 @@
 namespace Coordination.Replication.Proposals;
 
-/// <summary>Lets replicas take several proposals of one thread in one pass, so that they share messages and a sync.</summary>
+/// <summary>Groups the proposals of one thread, so that replicas send them in one message and sync them together.</summary>
 public static class ProposalBatch
 {
     /// <summary>Runs code that proposes commands. It must not block, because the replicas wait until it returns.</summary>

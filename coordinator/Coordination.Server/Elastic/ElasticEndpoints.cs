@@ -8,8 +8,8 @@ using Grpc.Core;
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// The HTTP endpoints of the peer port for the other processes of the application: their reports, and the calls of those without a node.
-/// Like members, the callers have full access. Thread-safe.
+/// The endpoints on the peer port for the application's other processes: state reports, and store calls of processes without a node.
+/// Callers have full access, like members. Thread-safe.
 /// </summary>
 internal sealed class ElasticEndpoints(ProcessReports reports)
 {
@@ -43,7 +43,7 @@ internal sealed class ElasticEndpoints(ProcessReports reports)
         }
     }
 
-    /// <summary>Only processes of this cluster send the header. Browsers cannot without permission.</summary>
+    /// <summary>The custom header blocks cross-site requests: a browser would need a CORS preflight to send it.</summary>
     private CoordinatorNode? Admit(HttpContext context)
     {
         var node = _node;

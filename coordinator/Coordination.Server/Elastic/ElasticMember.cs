@@ -4,8 +4,8 @@ using Coordination.Replication.Directories;
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// The role of a process with a data directory. It stands by until the leader adds it, then runs a node until its member is removed,
-/// deletes the data, and stands by again. One background loop does all of this; any thread can call the methods.
+/// Manages the membership of a process with a data directory. The process is a standby until the leader adds it, and then runs a node.
+/// After its removal, it deletes its data and is a standby again. One background loop does the work. Thread-safe.
 /// </summary>
 internal sealed partial class ElasticMember : IAsyncDisposable
 {
@@ -17,7 +17,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
     /// <summary>The time without a leader after which a leaving process stops. An election takes less.</summary>
     private static readonly TimeSpan LeaderWaitMax = TimeSpan.FromSeconds(3);
 
-    /// <summary>The time in which other standbys get their turn after this process could not start its node.</summary>
+    /// <summary>The pause after a failed start of the node, in which the leader can choose another standby.</summary>
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(10);
 
     private readonly ElasticOptions _options;
@@ -80,7 +80,9 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    /// <summary>A removed member is disconnected, and cannot transfer a leadership. Partition 0 transfers its own before.</summary>
+    /// <summary>
+    /// Transfers the leaderships of partitions before the removal disconnects this member. Partition 0 does that by itself.
+    /// </summary>
     private static async Task HandOverPartitionsAsync(CoordinatorNode node)
     {
         try
@@ -122,7 +124,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
     {
         while (_cluster.Members.ClusterId == 0)
         {
-            // A process that has once seen a cluster never gets here again.
+            // Only a process that has never seen a cluster reaches this point.
             if (_folder.HasPermit && !await _cluster.Members.SearchAsync(_leaving.Token))
             {
                 await CreateClusterAsync();
@@ -290,7 +292,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the leader has removed this member, or has released it. Without a leader, neither can happen.</summary>
+    /// <summary>Waits until the leader has removed this member or allowed it to stop. Returns early if there is no leader.</summary>
     private async Task HandOverAsync(CoordinatorNode node)
     {
         var answered = _time.GetTimestamp();

@@ -10,7 +10,7 @@ internal sealed class MemberFolder(string path)
     /// <summary>The name of the file with which an operator allows one new cluster.</summary>
     public const string PermitName = "create-cluster";
 
-    /// <summary>The name of the identity while the data of its removed member are deleted.</summary>
+    /// <summary>The name that the identity file has while the data of a removed member are being deleted.</summary>
     private const string RemovedName = IdentityFile.FileName + ".removed";
 
     private static readonly string[] MemberFolders = [DataFolders.Log, DataFolders.State, "participants", "skipped-entries"];
@@ -34,7 +34,7 @@ internal sealed class MemberFolder(string path)
         {
             var owner = IdentityFile.Find(RealFileSystem.Instance, path);
 
-            // The identity of a founder names only itself. With an empty log, it would begin the cluster a second time.
+            // The identity file of the first member lists only that member. With an empty log, it would create the cluster a second time.
             var isDamaged = owner is null ? HasData : owner is { HasJoined: false, Members.Count: 1 } && !HasData && !HasPermit;
             return !isDamaged ? owner : throw new NodeStartException(
                 $"The data directory {path} has only a part of a member's files. Restore it, or empty it to join the cluster again.");
@@ -55,7 +55,9 @@ internal sealed class MemberFolder(string path)
         }
     }
 
-    /// <summary>Deletes the files of a removed member. Its identity goes first, so that it cannot start with a part of its data.</summary>
+    /// <summary>
+    /// Deletes the files of a removed member. The identity file is renamed first, so the member cannot start with partial data.
+    /// </summary>
     /// <exception cref="NodeStartException">Another node uses the directory.</exception>
     public void Clear()
     {

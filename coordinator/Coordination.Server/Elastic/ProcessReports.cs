@@ -12,7 +12,7 @@ internal sealed class ProcessReports(TimeProvider time)
     /// <summary>The time for which a report is valid. Processes repeat it every second.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(3);
 
-    /// <summary>The same for a stopped process, which cannot repeat its report.</summary>
+    /// <summary>The time for which the last report of a stopped process is valid.</summary>
     private static readonly TimeSpan StoppedLifetime = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();

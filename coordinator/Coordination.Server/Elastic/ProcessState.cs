@@ -1,6 +1,6 @@
 namespace Coordination.Server.Elastic;
 
-/// <summary>What a process with a data directory reports to the members. The names are sent to other processes.</summary>
+/// <summary>The state that a process with a data directory reports to the members. The names are part of the protocol.</summary>
 internal enum ProcessState
 {
     /// <summary>There is no recent report.</summary>

@@ -6,8 +6,8 @@ using Grpc.Core;
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// Carries the calls of a client to the peer port of a member, for a process that has no node and cannot call grains. It has only the
-/// methods of <see cref="RemoteMethod"/>. A call goes to the next member only if it has certainly not begun. Thread-safe.
+/// Sends a client's calls to the peer port of a member, for a process that has no node and cannot call grains. Supports only the methods in
+/// <see cref="RemoteMethod"/>. A call fails over to the next member only if it was certainly not processed. Thread-safe.
 /// </summary>
 internal sealed class RemoteCalls(RemoteMembers members) : CallInvoker
 {

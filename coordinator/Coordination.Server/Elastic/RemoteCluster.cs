@@ -7,7 +7,7 @@ using Grpc.Core;
 
 namespace Coordination.Server.Elastic;
 
-/// <summary>The access of any process to the members, with the certificates of the peer port. It needs no node. Thread-safe.</summary>
+/// <summary>A client of the members' peer ports for processes with or without a node. It uses the peer certificates. Thread-safe.</summary>
 internal sealed class RemoteCluster : IAsyncDisposable
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);

@@ -10,15 +10,15 @@ using Coordination.Transport.Links;
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// Finds the members of a cluster, and sends requests to their peer ports. It keeps to the first cluster that it finds, because addresses
-/// can pass to other applications. Thread-safe.
+/// Discovers the members of a cluster, and sends requests to their peer ports. After the first discovery it accepts only that cluster's id,
+/// because addresses can be reassigned to other applications. Thread-safe.
 /// </summary>
 internal sealed class RemoteMembers : IDisposable
 {
     /// <summary>The time for a connection, and for a list of members.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>The time for other answers after the first list. Addresses of machines that are gone never answer.</summary>
+    /// <summary>How long to wait for further member lists after the first one. Unreachable addresses never respond.</summary>
     private static readonly TimeSpan LateAnswers = TimeSpan.FromMilliseconds(200);
 
     private readonly Func<CancellationToken, Task<IEnumerable<Uri>>> _findSeeds;
@@ -62,7 +62,7 @@ internal sealed class RemoteMembers : IDisposable
         var lists = await Task.WhenAll(Known.Select(url => AskAsync(new Uri(url), host: null, limit)).Append(AskSeedsAsync(limit)));
         cancellationToken.ThrowIfCancellationRequested();
 
-        // A member that is cut off has an outdated list, so all lists count.
+        // Merge all lists, because a partitioned member returns an outdated one.
         if (Join(lists) is [_, ..] members)
         {
             Known = members;
@@ -105,7 +105,7 @@ internal sealed class RemoteMembers : IDisposable
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            // The function belongs to the application. The next search calls it again; until then, a cluster may exist.
+            // The application's seed function can throw anything. Treat the search as incomplete, and retry later.
             Problem = $"the seeds could not be found ({failure.Message.TrimEnd('.')})";
             return [];
         }

@@ -1,6 +1,6 @@
 namespace Coordination.Server.Elastic;
 
-/// <summary>A member, as the leader sees it.</summary>
+/// <summary>The state of a member, as observed by the leader.</summary>
 /// <param name="Id">The member's id.</param>
 /// <param name="Address">Its peer URL.</param>
 internal sealed record Seat(ulong Id, string Address)
@@ -15,10 +15,14 @@ internal sealed record Seat(ulong Id, string Address)
     /// <summary>Gets a value that indicates whether the member votes. That begins a moment after its promotion.</summary>
     public bool HasVote { get; init; } = true;
 
-    /// <summary>Gets a value that indicates whether the member is being removed, and still gives its replicas away.</summary>
+    /// <summary>
+    /// Gets a value that indicates whether the member is being removed, and its replicas are still moving to other members.
+    /// </summary>
     public bool IsDraining { get; init; }
 
-    /// <summary>Gets a value that indicates whether a partition would have no majority of staying members without this one.</summary>
+    /// <summary>
+    /// Gets a value that indicates whether a partition needs this member for its majority, not counting members that are leaving.
+    /// </summary>
     public bool IsNeeded { get; init; }
 
     /// <summary>Gets the time since the member stopped responding; null if it responds.</summary>
@@ -30,7 +34,7 @@ internal sealed record Seat(ulong Id, string Address)
     /// <summary>Gets the time for which the process has had its state.</summary>
     public TimeSpan StateDuration { get; init; }
 
-    /// <summary>Gets a value that indicates whether the member responds, and will not end without a warning.</summary>
+    /// <summary>Gets a value that indicates whether the member responds, and is not about to stop.</summary>
     public bool IsPresent => Silence is null && State != ProcessState.Stopped;
 
     /// <summary>Gets a value that indicates whether a process without data has the address of this member.</summary>

@@ -9,9 +9,8 @@ using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// Adds, promotes and removes members as <see cref="VoterPlan"/> says. It works on the leader of partition 0; a new leader starts its
-/// observations again. A change is written only if the members are still those that the plan saw, so two directors cannot both act. Runs
-/// from its creation until it is disposed.
+/// Applies the steps of <see cref="VoterPlan"/> on the leader of partition 0. A new leader starts with no observations. A change commits
+/// only if the membership is unchanged since the plan was made, so two directors cannot conflict. Runs until it is disposed.
 /// </summary>
 internal sealed partial class VoterDirector : IAsyncDisposable
 {

@@ -1,8 +1,8 @@
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// Chooses the next change of the members, from one observation of the leader. Successors get their votes before others lose theirs, and
-/// a voter is removed only if a majority of the remaining voters is present.
+/// Chooses the next membership change from the leader's current observation. A replacement is promoted before the old voter is removed. A
+/// voter is removed only if a majority of the remaining voters is reachable.
 /// </summary>
 /// <param name="seats">The members.</param>
 /// <param name="standbys">The addresses of the processes that can become members, the preferred one first.</param>
@@ -10,10 +10,14 @@ namespace Coordination.Server.Elastic;
 /// <param name="options">The number of voters, and the time after which one is lost.</param>
 internal sealed class VoterPlan(IReadOnlyList<Seat> seats, IReadOnlyList<string> standbys, bool arePartitionsMoving, ElasticOptions options)
 {
-    /// <summary>Lost voters are removed without successors down to this number. Fewer would tolerate no further failure.</summary>
+    /// <summary>
+    /// The minimum number of voters to keep when lost voters have no replacement. A smaller cluster would tolerate no failure.
+    /// </summary>
     private const int VotersKept = 3;
 
-    /// <summary>The time in which the other processes report that they stop, too. The cluster shrinks only if some of them stay.</summary>
+    /// <summary>
+    /// How long to wait for other processes to report that they are stopping, too. If all of them stop, the membership is kept.
+    /// </summary>
     private static readonly TimeSpan ShrinkDelay = TimeSpan.FromSeconds(2);
 
     private readonly Seat[] _voters = [.. seats.Where(static seat => !seat.IsLearner)];
@@ -47,7 +51,7 @@ internal sealed class VoterPlan(IReadOnlyList<Seat> seats, IReadOnlyList<string>
     private VoterStep.Add? FindAddition() =>
         standbys.FirstOrDefault(address => seats.All(seat => seat.Address != address)) is { } free ? new VoterStep.Add(free) : null;
 
-    /// <summary>Removes a voter that has a successor, or that only makes the majority larger.</summary>
+    /// <summary>Removes a voter that has been replaced, or that raises the quorum without adding fault tolerance.</summary>
     private VoterStep.Remove? FindSurplus()
     {
         var isTooMany = _voters.Length > options.Voters;
@@ -56,7 +60,9 @@ internal sealed class VoterPlan(IReadOnlyList<Seat> seats, IReadOnlyList<string>
         return FindRemoval(going.Concat(spare));
     }
 
-    /// <summary>Lets a voter without a successor stop. It stays a member, unless the other voters need its vote.</summary>
+    /// <summary>
+    /// Allows a voter without a replacement to stop. It stays a member, unless the other voters would then lack a majority.
+    /// </summary>
     private VoterStep? FindDeparture()
     {
         Seat[] leaving =
@@ -80,7 +86,7 @@ internal sealed class VoterPlan(IReadOnlyList<Seat> seats, IReadOnlyList<string>
             return null;
         }
 
-        // A voter that has only missed a question may be healthy again in the next round.
+        // A voter that missed a single probe may respond again in the next round.
         Seat[] absent = [.. _voters.Where(static seat => !seat.IsPresent)];
         return hasMajority || absent.Length == 0
             ? FindRemoval(leaving)

@@ -19,7 +19,7 @@ internal sealed class NodeCalls : CallInvoker
 
     private CallInvoker? _node;
 
-    /// <summary>Gets or sets a function that returns what carries a call while there is no node.</summary>
+    /// <summary>Gets or sets a function that returns the call invoker to use while there is no node.</summary>
     public Func<IMethod, CallInvoker?>? FindFallback { get; set; }
 
     /// <summary>Returns a client of the node.</summary>

@@ -13,7 +13,7 @@ internal sealed class StartAllocations : IDisposable
     private const nint LargePagesLength = 12 << 20;
     private const nint LargePageSize = 2 << 20;
 
-    /// <summary>The region commits its memory in advance, which a smaller heap cannot spare.</summary>
+    /// <summary>A no-GC region commits its memory in advance, which is too much for a small heap limit.</summary>
     private const long HeapBytesMin = 512L << 20;
 
     private readonly bool _isOn = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >= HeapBytesMin && GC.TryStartNoGCRegion(AllocatedMax);

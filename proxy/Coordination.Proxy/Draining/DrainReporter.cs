@@ -11,7 +11,7 @@ internal sealed partial class DrainReporter(
     RegistrySet registries, AppliedConfig applied, IProxyStateLookup state, ConnectionCounts connections, ProxyIdentity self,
     IOptions<CoordinationProxyOptions> options, ILogger<DrainReporter> logger) : BackgroundService
 {
-    /// <summary>The time between two looks at the requests of deregistered instances.</summary>
+    /// <summary>The interval at which the pending requests of deregistered instances are counted.</summary>
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(20);
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);

@@ -9,7 +9,9 @@ namespace Coordination.Proxy;
 /// <param name="port">The name of the port; null for the main one.</param>
 internal sealed class InstanceSelection(IReadOnlyList<DestinationState> destinations, string? port)
 {
-    /// <summary>The parts of each of YARP's lists. Load balancing computes its candidates once for each list that it gets.</summary>
+    /// <summary>
+    /// Caches the filtered subsets of YARP's destination lists, because load balancing caches its candidates for each list object.
+    /// </summary>
     private static readonly ConditionalWeakTable<object, ConcurrentDictionary<(string?, string?), DestinationState[]>> Parts = [];
 
     public IReadOnlyList<DestinationState> Destinations => destinations;

@@ -15,7 +15,7 @@ internal sealed class RepeatableBody(Stream body) : RequestBody(body)
     private int _position;
     private bool _isRewound;
 
-    /// <summary>Begins again at the first byte. Returns false if too much has been read.</summary>
+    /// <summary>Rewinds the body. Returns false if more was read than the buffer holds.</summary>
     public bool TryRewind()
     {
         (_position, _isRewound) = (0, true);

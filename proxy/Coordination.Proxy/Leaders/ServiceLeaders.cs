@@ -26,7 +26,9 @@ internal sealed class ServiceLeaders(RegistryView view, AppliedConfig applied, T
     public ServiceInstance? FindInstance(string service, string id) =>
         GetService(service).Spellings.Select(instances => instances.GetValueOrDefault(id)).FirstOrDefault(static one => one is not null);
 
-    /// <summary>Returns the leader if it can get requests. Ejections do not count, since no other instance can take its place.</summary>
+    /// <summary>
+    /// Returns the leader if it accepts requests. Outlier ejection is ignored, because no other instance can replace the leader.
+    /// </summary>
     public LeaderDestination? FindDestination(ClusterState cluster) =>
         GetService(cluster.ClusterId) is { Leader: { Health: < InstanceHealth.Critical, LeaderToken: { } token } leader } service
         && cluster.Destinations.TryGetValue(leader.Id, out var destination) && destination.Model?.Config.Address == service.Address

@@ -4,9 +4,9 @@ using System.Globalization;
 namespace Coordination.Recipes;
 
 /// <summary>
-/// One campaign with its own session, which follows priorities and handovers. The queue stays etcd's FIFO queue, so every client agrees on
-/// the leader and epochs grow. Only the order changes: a waiting candidate goes to the end of the queue when a preferred one is behind it.
-/// Clients that do not know this keep their positions. A background task follows the election until the session ends.
+/// One campaign with its own session, with support for priorities and handovers. The queue is still etcd's FIFO queue, so all clients agree
+/// on the leader and epochs increase. A waiting candidate moves to the end of the queue when a preferred candidate is behind it. Clients
+/// without this feature keep their positions. A background task watches the election until the session ends.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The sources have no timer and no handle, and their tokens outlive the campaign.")]
 internal sealed class Candidacy(CoordinationNamespace store, Election election, LeaseSession session, int priority)
@@ -17,7 +17,9 @@ internal sealed class Candidacy(CoordinationNamespace store, Election election, 
     /// <summary>Cancelled to leave the current position in the queue.</summary>
     private volatile CancellationTokenSource _position = new();
 
-    /// <summary>The create revision of the last key that this candidate gave up. The watch can still show it.</summary>
+    /// <summary>
+    /// The create revision of the last key that this candidate deleted. The watch may not have reported the deletion yet.
+    /// </summary>
     private long _leftRevision;
 
     public LeaseSession Session => session;
@@ -167,7 +169,7 @@ internal sealed class Candidacy(CoordinationNamespace store, Election election, 
         }
         catch (Exception failure) when (failure is CoordinationException or OperationCanceledException or ObjectDisposedException)
         {
-            // The campaign has ended, or the user may use only the queue. Then the candidate keeps its position, like an older client.
+            // The campaign has ended, or the user has permission only for the queue. The candidate then keeps its position.
         }
     }
 }

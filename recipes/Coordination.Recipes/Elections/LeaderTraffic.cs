@@ -10,8 +10,8 @@ namespace Coordination.Recipes;
 internal sealed class LeaderTraffic(IReadOnlyList<RegistrationService> services, TimeSpan handoverTimeout)
 {
     /// <summary>
-    /// How long requests are still accepted after the announcement was withdrawn. Callers learn of it in this time, so few requests are
-    /// refused. That matters for bodies that cannot be sent again.
+    /// How long requests are still accepted after the leadership announcement is withdrawn. Callers see the withdrawal in this time, so few
+    /// requests are refused. This matters for requests whose body cannot be resent.
     /// </summary>
     private static readonly TimeSpan Notice = TimeSpan.FromMilliseconds(100);
 
@@ -71,7 +71,7 @@ internal sealed class LeaderTraffic(IReadOnlyList<RegistrationService> services,
         await end.CancelAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Completes when the source is cancelled, by this method or by another one.</summary>
+    /// <summary>Completes when the source is cancelled, by this method or by its owner.</summary>
     private async Task CancelWhenUnusableAsync(CancellationTokenSource source)
     {
         var waits = _registrations.Select(registration => registration.WaitUntilUsableAsync(false, source.Token));

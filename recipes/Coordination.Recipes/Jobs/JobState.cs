@@ -17,6 +17,9 @@ internal sealed record JobState(long Revision, IReadOnlyList<Key> Runs)
     /// <summary>Gets the next attempt of the latest run, if that has not ended and may be repeated.</summary>
     public PendingRun? Unfinished { get; init; }
 
-    /// <summary>Gets the conditions that no run was started, skipped or requested since, and that the pause is the same.</summary>
+    /// <summary>
+    /// Gets the conditions under which this state is still current: no run was started, skipped or requested, and the job was not paused or
+    /// resumed.
+    /// </summary>
     public IReadOnlyList<Condition> Unchanged { get; init; } = [];
 }

@@ -1,6 +1,6 @@
 namespace Coordination.Recipes;
 
-/// <summary>Which instances of a service with an election a caller wants.</summary>
+/// <summary>Selects the leader, the followers or all instances of a service with an election.</summary>
 internal enum InstanceRole
 {
     /// <summary>All instances.</summary>

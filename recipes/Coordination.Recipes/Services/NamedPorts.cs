@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Coordination.Recipes;
 
-/// <summary>The rules for the named ports of instances. Upper and lower case are the same in names, as in DNS and in URLs.</summary>
+/// <summary>Validates and parses the named ports of instances. Names are case-insensitive, as in DNS and URLs.</summary>
 internal static class NamedPorts
 {
     public const string NameRule = "up to 62 letters, digits and hyphens";

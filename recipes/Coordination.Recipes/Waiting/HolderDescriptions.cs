@@ -30,7 +30,7 @@ internal sealed class HolderDescriptions(CoordinationNamespace store, Key prefix
         var acquired = time.GetUtcNow();
         return IgnoreFailureAsync(async () =>
         {
-            // Most holders end this wait, and an exception would cost more than the rest of their release.
+            // Most locks are released before the delay ends. Throwing an exception then would cost more than the release itself.
             await Task.Delay(HeldMin, time, session.LostToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!handle.IsLost)
             {

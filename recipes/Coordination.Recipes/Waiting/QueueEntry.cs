@@ -15,8 +15,8 @@ namespace Coordination.Recipes;
 internal sealed class QueueEntry : IAsyncDisposable
 {
     /// <summary>
-    /// The time for which a waiter relies on a holder of its own client. Then it watches the holder's key, because a holder does not notice
-    /// when an operator deletes it. It passes on the real clock, because that of a test may stand still.
+    /// How long a waiter expects a direct handover from a holder in the same client. After that it watches the holder's key, because the
+    /// holder does not notice when an operator deletes the key. Measured with the system clock, because tests can stop the injected one.
     /// </summary>
     private static readonly TimeSpan HandoverMax = TimeSpan.FromMilliseconds(100);
 

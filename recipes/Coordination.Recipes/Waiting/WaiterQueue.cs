@@ -102,7 +102,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
             return (new OwnedKey(key, existing.CreateRevision), new WaiterStatus(false, null, entered.Revision, IsUnknown: true));
         }
 
-        // The keys with leases may be too few to use up the permits, or no waiters.
+        // The condition also fails for keys that are not waiters, and while permits are left. Enter the queue in those cases.
         return ((RangeResult)entered.Results[1]).KeyValues.Count(IsWaiter) >= permits
             ? null
             : await TryEnterAsync(key, value, lease, canWait: true, onRetry, cancellationToken).ConfigureAwait(false);

@@ -5,9 +5,9 @@ using V1 = Coordination.Protocol.V1;
 namespace Coordination.Client;
 
 /// <summary>
-/// Sends the small writes for one endpoint. A write is sent at once while few calls are under way. Otherwise it waits for one of them to
-/// end, and then shares a call with the other writes that wait. Each write has the response or error that its own call would have had, so
-/// timeouts and retries remain the task of <see cref="UnaryCaller"/>. Thread-safe.
+/// Batches the small writes to one endpoint. A write is sent immediately while few calls are in flight. Otherwise it is queued, and sent in
+/// one call with the other queued writes. Each write gets its own response or error, so <see cref="UnaryCaller"/> still handles timeouts
+/// and retries. Thread-safe.
 /// </summary>
 /// <param name="calls">The connection to the endpoint.</param>
 /// <param name="isEnabled">False to send each write by itself.</param>
@@ -18,7 +18,9 @@ internal sealed class WriteBatcher(CallInvoker calls, bool isEnabled)
     private const int WritesMax = 128;
     private const int WriteBytesMax = 4000;
 
-    /// <summary>The longest wait for other calls, which may hang. It passes on the real clock, since a test's may stand still.</summary>
+    /// <summary>
+    /// The maximum delay of a batch if calls in flight hang. Measured with the system clock, because tests can stop the injected one.
+    /// </summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The time without batches after a refusal, such as that of etcd or an earlier release.</summary>
@@ -158,7 +160,7 @@ internal sealed class WriteBatcher(CallInvoker calls, bool isEnabled)
         }
         catch (Exception failure)
         {
-            // Each caller gets the failure as that of its own call. If all have left, it must not count as unobserved.
+            // All callers get the exception. Reading it keeps it from being reported as unobserved if they have all cancelled.
             batch.Response.SetException(failure);
             _ = batch.Response.Task.Exception;
         }

@@ -1,9 +1,8 @@
 namespace Coordination.Client;
 
 /// <summary>
-/// The leases without keys that a client keeps for its next locks, which saves them the grant and the revocation. A lease has one borrower
-/// at a time, so revoking it affects one lock, and removes everything that this lock may have left. All scopes of a client share the spare
-/// leases; a borrowed one belongs to the scope of its borrower. Thread-safe.
+/// A pool of leases without keys, which saves each lock a grant and a revocation. A lease is used by one lock at a time, so revoking it
+/// affects only that lock. All scopes of a client share the pool; a borrowed lease belongs to the borrower's scope. Thread-safe.
 /// </summary>
 /// <param name="time">The clock of the leases.</param>
 internal sealed class SpareLeases(TimeProvider time) : IAsyncDisposable
@@ -43,7 +42,7 @@ internal sealed class SpareLeases(TimeProvider time) : IAsyncDisposable
             _unused -= index < _unused ? 1 : 0;
         }
 
-        // With less, a renewal is overdue, and the lock would be lost soon.
+        // With less than half of the time left, a renewal is overdue and the lock could expire soon.
         if (session.Remaining > session.TimeToLive / 2)
         {
             return session;
@@ -82,7 +81,7 @@ internal sealed class SpareLeases(TimeProvider time) : IAsyncDisposable
             _timer?.Dispose();
         }
 
-        // The real clock, because that of a test may stand still.
+        // Use the system clock, because tests can stop the injected one.
         await RevokeAsync(all).WaitAsync(DisposalMax, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -36,7 +36,7 @@ internal sealed record StateKeys(string Prefix)
 
     public string PrefixOf(int shard) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}%shard{shard}/");
 
-    /// <summary>Returns the key that a running process keeps to show that it knows shards.</summary>
+    /// <summary>Returns the key with which a running process announces that it supports shards.</summary>
     public Key AnnouncementOf(string member) => $"{Prefix}%shards-known/{EscapedName.Escape(member)}";
 
     /// <summary>Reads the number of shards; 0 if none are used.</summary>

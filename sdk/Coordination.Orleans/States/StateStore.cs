@@ -20,7 +20,7 @@ internal sealed class StateStore(ProviderStore store)
     private readonly BatchingWriter _plainWriter = new(store);
     private readonly BatchingWriter?[] _shardWriters = new BatchingWriter?[StateKeys.ShardsMax];
 
-    /// <summary>The number of shards; 0 until the store has shown that it has some.</summary>
+    /// <summary>The number of shards; 0 until it has been read from the store.</summary>
     private volatile int _shards;
 
     /// <summary>Returns a state; null if it does not exist.</summary>
@@ -43,13 +43,13 @@ internal sealed class StateStore(ProviderStore store)
                 : null;
     }
 
-    /// <summary>Writes a state that must have a version. Returns the new version; null if the state has another one.</summary>
+    /// <summary>Writes a state if it has the expected version. Returns the new version; null on a conflict.</summary>
     public Task<StateVersion?> TryWriteAsync(
         GrainId grain, string name, Value value, StateVersion version, CancellationToken cancellationToken) => version.Revision == 0
         ? TryCreateAsync(grain, name, value, cancellationToken)
         : TryPutAsync(new(_keys.KeyOf(grain, name, version.Shard), value, version.Revision), version.Shard, cancellationToken);
 
-    /// <summary>Deletes a state that must have a version. Returns false if it has another one.</summary>
+    /// <summary>Deletes a state if it has the expected version. Returns false on a conflict.</summary>
     public async Task<bool> TryClearAsync(GrainId grain, string name, StateVersion version, CancellationToken cancellationToken) =>
         version.Revision == 0
             ? await FindAsync(grain, name, cancellationToken).ConfigureAwait(false) is null

@@ -7,8 +7,8 @@ using static Coordination.Ctl.Running.Processes.Libc;
 namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>
-/// The process that leads the process group of a program. When it ends for any reason, the kernel kills the group. It ends when its input
-/// ends, because coordctl is gone, and a timer of the kernel kills it at its deadline. So neither needs this process or coordctl to run.
+/// The process group leader of a program. When the guard exits, the kernel kills the whole group. The guard exits when coordctl closes its
+/// input or dies, and a kernel timer kills it at the deadline. The deadline therefore holds even if the guard and coordctl are frozen.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal static class GuardProcess
@@ -19,8 +19,8 @@ internal static class GuardProcess
     private const long NanosecondsPerSecond = 1_000_000_000;
 
     /// <summary>
-    /// Reads orders, and confirms each with a byte. An order is two numbers of 64 bits, each 0 for no change: the deadline in nanoseconds
-    /// since the start of the machine, and a further process group to kill.
+    /// Reads commands, and acknowledges each with one byte. A command is two 64-bit numbers: the deadline in nanoseconds since boot, and an
+    /// additional process group to kill. 0 leaves a value unchanged.
     /// </summary>
     public static int Run()
     {

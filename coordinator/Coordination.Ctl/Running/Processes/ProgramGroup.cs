@@ -9,8 +9,8 @@ using static Coordination.Ctl.Running.Processes.Libc;
 namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>
-/// The process group for one run of a program, with its <see cref="GuardProcess"/>. The guard exists before the program, so the program is
-/// never without one. Disposing kills the group. One caller at a time.
+/// The process group for one run of a program. Its <see cref="GuardProcess"/> starts first, so the program is always guarded. Disposing
+/// kills the group. Not thread-safe.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class ProgramGroup : IAsyncDisposable
@@ -18,7 +18,7 @@ internal sealed class ProgramGroup : IAsyncDisposable
     /// <summary>Signals that a service manager or the program can send to all processes. The guard must outlive them.</summary>
     private static readonly int[] GuardBlocked = [SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU];
 
-    /// <summary>A killed process runs no more code, but can hang in the kernel.</summary>
+    /// <summary>The wait for killed processes is limited, because they can hang in the kernel.</summary>
     private static readonly TimeSpan KillMax = TimeSpan.FromSeconds(5);
 
     private readonly ChildProcesses _children;
@@ -48,7 +48,7 @@ internal sealed class ProgramGroup : IAsyncDisposable
         _guard = children.Start(path, [.. self, GuardProcess.Argument], variables, group: 0, GuardBlocked, ends[1]);
     }
 
-    /// <summary>Gets a value that indicates whether the deadline that the guard has confirmed is over.</summary>
+    /// <summary>Gets a value that indicates whether the last acknowledged deadline has passed.</summary>
     public bool IsExpired => BootClock.GetNanoseconds() >= Volatile.Read(ref _deadline);
 
     /// <summary>Waits until the guard works.</summary>

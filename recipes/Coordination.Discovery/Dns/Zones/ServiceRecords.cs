@@ -60,7 +60,10 @@ internal sealed class ServiceRecords
         return service;
     }
 
-    /// <summary>Returns the instances that have a named port; all with their main ports if none has it, as clients use any name.</summary>
+    /// <summary>
+    /// Returns the instances that have a named port. If none has it, returns all with their main ports, because clients query arbitrary
+    /// port names.
+    /// </summary>
     public ServiceRecords AtPort(ReadOnlySpan<byte> name) =>
         _ports is not null && _ports.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out var records) ? records : this;
 
@@ -68,7 +71,9 @@ internal sealed class ServiceRecords
     public ushort WeightOf(InstanceRecords instance) =>
         instance.Weight == 0 ? (ushort)0 : (ushort)Math.Max(instance.Weight * _weightFactor, 1);
 
-    /// <summary>Gives each instance its role as a tag. Registered tags with the names of roles would be a second leader.</summary>
+    /// <summary>
+    /// Adds each instance's role as a tag. Registered tags with a role's name are removed, so that no instance can pose as the leader.
+    /// </summary>
     private static ServiceInstance[] WithRoles(ServiceInstance[] instances)
     {
         var leader = ServiceLeader.Find(instances);

@@ -4,13 +4,13 @@ using Instances = System.Collections.Immutable.ImmutableSortedDictionary<string,
 namespace Coordination.Recipes;
 
 /// <summary>
-/// The greatest fencing token that a copy of the registry has seen for each service and election. A leader that crashed keeps its token in
-/// the store until its registration expires, and one that was paused can write it again. Neither may count as the leader when a later one
-/// has resigned. Immutable.
+/// The highest fencing token seen for each service and election. The store can contain older tokens: a crashed leader keeps its token until
+/// its registration expires, and a paused leader can write its token again. Such an instance must not count as the leader after its
+/// successor has resigned. Immutable.
 /// </summary>
 internal sealed class NewestTokens(ImmutableDictionary<(string Service, string? Election), FencingToken> tokens)
 {
-    /// <summary>The number of tokens above which those of services without instances are forgotten.</summary>
+    /// <summary>The number of tokens at which the tokens of services without instances are discarded.</summary>
     private const int TokensMax = 10_000;
 
     public static NewestTokens None { get; } = new(ImmutableDictionary<(string, string?), FencingToken>.Empty);

@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging;
 namespace Coordination.Recipes;
 
 /// <summary>
-/// Waits for the proxies while an instance drains. A proxy lists the instance in its <see cref="DrainReport"/> when it sees it draining,
-/// and removes it when it has been deregistered and its last request has ended. The instance deregisters in between, because proxies send
-/// new requests to a draining instance if it is the last one. No failure of the store ends a wait with an exception.
+/// Waits for the proxies while an instance drains. Each proxy adds a draining instance to its <see cref="DrainReport"/>, and removes it
+/// once it is deregistered and has no pending requests. The instance must deregister between these steps, because proxies still use a
+/// draining instance if it is the only one. Store failures end a wait without an exception.
 /// </summary>
 internal sealed partial class ProxyDrain(CoordinationNamespace store, string registryPrefix, string service, string id, TimeProvider time)
 {
@@ -13,7 +13,7 @@ internal sealed partial class ProxyDrain(CoordinationNamespace store, string reg
     private readonly string _instance = DrainReport.NameOf(service, id);
     private readonly ILogger _logger = store.LoggerFactory.CreateLogger<ServiceRegistration>();
 
-    /// <summary>The proxies that the last wait has not seen in the expected state.</summary>
+    /// <summary>The proxies that had not reached the expected state when the last wait ended.</summary>
     private string[] _pending = [];
 
     /// <summary>Waits until all proxies list the instance. Returns false if there is nothing more to wait for.</summary>
