@@ -56,9 +56,7 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
         await leader.DisposeAsync();
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"ms from the election to the first response: {string.Join(' ', delays)}; {load.Failures.Count} requests failed");
-
-        // The median, because the first request of a leader waits for the compiler.
-        Assert.InRange(delays.Order().ElementAt(delays.Count / 2), double.MinValue, 200);
+        Assert.InRange(delays.Max(), double.MinValue, 200);
     }
 
     [Fact]
