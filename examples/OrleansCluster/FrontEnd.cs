@@ -29,7 +29,6 @@ internal static class FrontEnd
         app.MapPost(
             "/accounts/{name}", (string name, int amount, IGrainFactory grains) => grains.GetGrain<IAccount>(name).DepositAsync(amount));
         app.MapPost("/vault/visits", VisitVaultAsync);
-        app.MapGet("/voters", ListVotersAsync);
         app.MapOrleansDashboard("/dashboard");
         return app;
     }
@@ -44,7 +43,4 @@ internal static class FrontEnd
         var visit = new Visit(held.FencingToken.Value, entered, Stopwatch.GetTimestamp());
         return held.IsLost ? Results.Conflict("The lock was lost.") : Results.Ok(visit);
     }
-
-    private static async Task<IEnumerable<string>> ListVotersAsync(CoordinationClient client, CancellationToken aborted) =>
-        (await client.ListMembersAsync(aborted)).Where(member => !member.IsLearner).Select(member => member.Name);
 }

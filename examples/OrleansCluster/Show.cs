@@ -11,7 +11,6 @@ internal sealed class Show(Ports ports, string folder, CancellationToken token) 
     private readonly List<ChildProcess> _processes = [];
     private readonly SortedDictionary<int, ChildProcess> _silos = [];
     private readonly Customers _customers = new(ports);
-    private readonly HttpClient _http = new();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private int _lastSilo;
 
@@ -42,7 +41,6 @@ internal sealed class Show(Ports ports, string folder, CancellationToken token) 
     public void Dispose()
     {
         _customers.Dispose();
-        _http.Dispose();
         _processes.ForEach(process => process.Dispose());
         Directory.Delete(folder, recursive: true);
     }
@@ -90,7 +88,7 @@ internal sealed class Show(Ports ports, string folder, CancellationToken token) 
         return _customers is { LostDeposits: 0, Overlaps: 0 };
     }
 
-    /// <summary>Waits until the customers are served and only running silos vote, and returns these silos.</summary>
+    /// <summary>Waits until the customers are served and all replicas are on running silos. Returns these silos.</summary>
     private async Task<int[]> ReportAsync(string step)
     {
         int[] voters;
@@ -108,9 +106,10 @@ internal sealed class Show(Ports ports, string folder, CancellationToken token) 
 
     private async Task<int[]> FindVotersAsync()
     {
-        using var response = await _http.GetAsync(new Uri(ports.FrontEndOf(1), "voters"), token);
-        var names = response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<string[]>(token) : null;
-        return [.. Enumerable.Range(1, _lastSilo).Where(silo => names?.Contains(ports.StoreOf(silo).Authority) == true)];
+        var lists = await Task.WhenAll(
+            _silos.Keys.Select(silo => Replicas.FindSettledVotersAsync(Path.Combine(folder, BankSilo.FolderOf(silo)), token)));
+        var names = lists.FirstOrDefault(list => list.Length > 0) ?? [];
+        return [.. Enumerable.Range(1, _lastSilo).Where(silo => names.Contains(ports.StoreOf(silo).Authority))];
     }
 
     private Task AddSiloAsync()

@@ -24,6 +24,15 @@ internal sealed class MemberCalls(string socket) : IDisposable
         .Where(static member => !member.TryGetProperty("isLearner", out _))
         .ToDictionary(static member => member.GetProperty("peerURLs")[0].GetString()!, static member => $"{member.GetProperty("ID")}");
 
+    /// <summary>Returns whether every replica of every partition responds and votes, and all partitions have the same number.</summary>
+    public async Task<bool> AreReplicasSettledAsync()
+    {
+        var list = await _http.GetFromJsonAsync<JsonElement>(new Uri("http://store/v1/partitions"), Stores.Token);
+        var partitions = list.GetProperty("partitions").EnumerateArray().Select(static one => one.GetProperty("replicas")).ToList();
+        return partitions.All(replicas => replicas.GetArrayLength() == partitions[0].GetArrayLength() && replicas.EnumerateArray()
+            .All(static replica => replica.GetProperty("role").GetString() is "ROLE_LEADER" or "ROLE_FOLLOWER"));
+    }
+
     /// <summary>Removes the member with one address, and adds a member with another.</summary>
     public async Task ReplaceAsync(string lost, string added)
     {

@@ -51,6 +51,13 @@ internal sealed class SeededCluster : IAsyncDisposable
         return [.. addresses.Select(address => voters[address])];
     }
 
+    /// <summary>Waits until the replicas of a lost member were copied, so that the cluster tolerates another loss.</summary>
+    public async Task WaitForReplicasAsync(int member)
+    {
+        using var calls = new MemberCalls(Silos[member].StoreSocket);
+        await Eventually.Holds(calls.AreReplicasSettledAsync, Describe, Stores.WhileSilosChange);
+    }
+
     public Task StartLoadAsync() => StartLoadAsync(client => client.UseEmbeddedCoordinationClustering(
         store => store.FindSeeds = _ => Task.FromResult(Addresses.Select(static address => new Uri(address)))));
 

@@ -56,6 +56,7 @@ public sealed class SeededClusterTests(ITestOutputHelper output)
 
         await silos[1].KillAsync();
         await cluster.WaitForVotersAsync(0, 2, 3);
+        await cluster.WaitForReplicasAsync(0);
         await cluster.StopLoadAsync();
 
         // The directory of the removed member does not bring it back.
