@@ -16,9 +16,16 @@ internal static class PemFiles
     public static OwnCertificate ReadCertificate(string certificateFile, string? keyFile)
     {
         var certificates = KeyTextReader.ReadFile(certificateFile);
-        var all = ReadAll(certificates, certificateFile);
         var keys = keyFile is null ? certificates : KeyTextReader.ReadFile(keyFile);
-        using var made = Join(all[0], keys, certificateFile, keyFile ?? certificateFile);
+        return ParseCertificate(certificates, keys, certificateFile, keyFile ?? certificateFile);
+    }
+
+    /// <summary>Parses a certificate with its key and intermediate certificates. The sources are names for messages.</summary>
+    /// <exception cref="CryptographicException">The text has no certificate, or the key does not match it.</exception>
+    public static OwnCertificate ParseCertificate(string certificates, string keys, string certificateSource, string keySource)
+    {
+        var all = ReadAll(certificates, certificateSource);
+        using var made = Join(all[0], keys, certificateSource, keySource);
 
         // On some platforms a key that was read from PEM can only be used for TLS after a conversion to PKCS #12.
 #if NET9_0_OR_GREATER

@@ -32,6 +32,9 @@ internal static class AttentionLimits
     /// <summary>The interval that is assumed if none is planned.</summary>
     public const double BackupIntervalSeconds = 86_400;
 
+    /// <summary>The remaining share of an automatic certificate's lifetime. Renewal starts at a fifth at the latest.</summary>
+    public const double LifetimeLeftShare = 0.15;
+
     public static readonly TimeSpan LeaderChangesPeriod = TimeSpan.FromMinutes(15);
     public static readonly TimeSpan UntilFull = TimeSpan.FromDays(3);
     public static readonly TimeSpan UntilCertificateExpires = TimeSpan.FromDays(14);

@@ -22,6 +22,9 @@ internal sealed record ProxyDocument(
     public static ProxyDocument Empty { get; } = new(
         0, ImmutableDictionary.Create<string, ServicePolicy>(StringComparer.OrdinalIgnoreCase), [], []);
 
+    /// <summary>Gets the settings of automatic certificates; null for none.</summary>
+    public CertificateSettings? Certificates { get; init; }
+
     /// <summary>Unknown fields are errors, because only the proxy reads the document.</summary>
     private static readonly DocumentReader Reader = new(DocumentJson.Default, JsonUnmappedMemberHandling.Disallow);
 
@@ -67,10 +70,14 @@ internal sealed record ProxyDocument(
         List<Refusal> refusals = [];
         List<RouteDeclaration> routes = [];
         var services = Empty.Services.ToBuilder();
+        CertificateSettings? certificates = null;
         foreach (var member in document.Root.EnumerateObject())
         {
             switch (member.Name, member.Value.ValueKind)
             {
+                case ("certificates", _):
+                    certificates = CertificateReader.Read(() => Reader.Read<CertificatesEntry>(document, member.Value), source, refusals);
+                    break;
                 case ("services", JsonValueKind.Object):
                     ReadServices(document, member.Value, source, services, refusals);
                     break;
@@ -78,12 +85,13 @@ internal sealed record ProxyDocument(
                     ReadRoutes(document, member.Value, source, routes, refusals);
                     break;
                 default:
-                    refusals.Add(new Refusal(member.Name, source, "it is neither the object 'services' nor the list 'routes'."));
+                    refusals.Add(new Refusal(
+                        member.Name, source, "it is not the list 'routes', or the object 'services' or 'certificates'."));
                     break;
             }
         }
 
-        return new ProxyDocument(version, services.ToImmutable(), routes, refusals);
+        return new ProxyDocument(version, services.ToImmutable(), routes, refusals) { Certificates = certificates };
     }
 
     private static void ReadServices(

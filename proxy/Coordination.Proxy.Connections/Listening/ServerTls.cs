@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -41,27 +42,64 @@ internal sealed class ServerTls
         _certificates.Select(files => (files.Subject, files.Current, files.Problem));
 
     /// <summary>Enables TLS on a port.</summary>
-    public void UseOn(ListenOptions listen) => listen.UseHttps(new TlsHandshakeCallbackOptions
+    public void UseOn(ListenOptions listen)
     {
-        OnConnection = context => ValueTask.FromResult(OptionsFor(context.ClientHelloInfo.ServerName)),
-    });
+        if (listen.ApplicationServices.GetService<IAutomaticCertificates>() is not { } automatic)
+        {
+            listen.UseHttps(new TlsHandshakeCallbackOptions
+            {
+                OnConnection = context => ValueTask.FromResult(OptionsFor(Choose(context.ClientHelloInfo.ServerName))),
+            });
+            return;
+        }
 
-    /// <summary>
-    /// Returns the certificate for the server name that a client requested; the first certificate if none matches or no name was requested.
-    /// </summary>
-    public OwnCertificate Choose(string? name)
-    {
-        var all = _certificates.Select(files => files.Current);
-        name = name is null || Ascii.IsValid(name) ? name : new IdnMapping().GetAscii(name);
-        return (string.IsNullOrEmpty(name)
-            ? null
-            : all.FirstOrDefault(certificate => certificate.HasName(name))
-                ?? all.FirstOrDefault(certificate => certificate.HasWildcardFor(name))) ?? all.First();
+        listen.Use(next => connection => AcmeHandshake.MarkAsync(connection, next));
+        listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = context => ChooseOptionsAsync(context, automatic) });
+        listen.Use(next => connection => AcmeHandshake.CloseAsync(connection, next));
     }
 
-    private SslServerAuthenticationOptions OptionsFor(string? name)
+    /// <summary>
+    /// Returns the certificate for the server name that a client requested: a matching file, else an automatic certificate, else the first
+    /// file.
+    /// </summary>
+    /// <exception cref="AuthenticationException">There is no certificate. Kestrel then closes the connection.</exception>
+    public OwnCertificate Choose(string? name, IAutomaticCertificates? automatic = null)
     {
-        var options = new SslServerAuthenticationOptions { ServerCertificateContext = Choose(name).Context };
+        var all = _certificates.Select(files => files.Current);
+        var host = ToAscii(name);
+        var matching = host.Length == 0
+            ? null
+            : all.FirstOrDefault(certificate => certificate.HasName(host))
+                ?? all.FirstOrDefault(certificate => certificate.HasWildcardFor(host)) ?? automatic?.Find(host);
+        return matching ?? all.FirstOrDefault() ?? throw new AuthenticationException("The requested server name has no certificate.");
+    }
+
+    /// <summary>Returns a server name as certificates have it; empty if it is missing or invalid.</summary>
+    private static string ToAscii(string? name)
+    {
+        try
+        {
+            return name is null || Ascii.IsValid(name) ? name ?? string.Empty : new IdnMapping().GetAscii(name);
+        }
+        catch (ArgumentException)
+        {
+            return string.Empty;
+        }
+    }
+
+    private async ValueTask<SslServerAuthenticationOptions> ChooseOptionsAsync(
+        TlsHandshakeCallbackContext context, IAutomaticCertificates automatic)
+    {
+        var name = context.ClientHelloInfo.ServerName;
+        return AcmeHandshake.IsMarked(context.Connection)
+            ? AcmeHandshake.OptionsFor(await automatic.FindChallengeAsync(ToAscii(name), context.CancellationToken)
+                ?? throw new AuthenticationException("The requested server name has no pending challenge."))
+            : OptionsFor(Choose(name, automatic));
+    }
+
+    private SslServerAuthenticationOptions OptionsFor(OwnCertificate own)
+    {
+        var options = new SslServerAuthenticationOptions { ServerCertificateContext = own.Context };
         if (_clientAuthorities is not null)
         {
             options.ClientCertificateRequired = true;

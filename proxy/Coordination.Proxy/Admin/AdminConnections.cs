@@ -5,7 +5,11 @@ namespace Coordination.Proxy;
 /// <param name="Store">The members of the store's cluster, if connections are forwarded to them.</param>
 /// <param name="Certificates">The certificates of the proxy's own ports.</param>
 internal sealed record AdminConnections(
-    IReadOnlyList<AdminPort> Tcp, IReadOnlyList<AdminMember> Store, IReadOnlyList<AdminCertificate> Certificates);
+    IReadOnlyList<AdminPort> Tcp, IReadOnlyList<AdminMember> Store, IReadOnlyList<AdminCertificate> Certificates)
+{
+    /// <summary>Gets the hosts with automatic certificates; null if the proxy has no secret keys.</summary>
+    public IReadOnlyList<AutomaticCertificate>? AutomaticCertificates { get; init; }
+}
 
 /// <summary>A TCP port.</summary>
 /// <param name="Listen">The address.</param>

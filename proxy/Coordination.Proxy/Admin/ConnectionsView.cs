@@ -4,7 +4,8 @@ namespace Coordination.Proxy;
 
 /// <summary>Builds the part of the <c>/admin</c> report about connections. Any thread.</summary>
 internal sealed class ConnectionsView(
-    IOptions<CoordinationProxyOptions> options, TcpRelays relays, StoreMembers store, ServerTls? tls = null)
+    IOptions<CoordinationProxyOptions> options, TcpRelays relays, StoreMembers store, ServerTls? tls = null,
+    CertificateStatus? automatic = null)
 {
     public AdminConnections Report() => new(
         [
@@ -21,5 +22,8 @@ internal sealed class ConnectionsView(
         [
             .. (tls?.Certificates ?? []).Select(shown => new AdminCertificate(
                 shown.Subject, shown.Certificate.Names, shown.Certificate.Leaf.NotAfter.ToUniversalTime(), shown.Problem)),
-        ]);
+        ])
+    {
+        AutomaticCertificates = automatic?.Report(),
+    };
 }

@@ -19,6 +19,14 @@ internal static class ConnectionSettings
         ProxySetting.Text(
             "tls-client-ca", "FILE", "The authorities for client certificates, which are required then; not required by default.",
             (settings, text) => settings.TlsClientAuthorityFile = NullIfEmpty(text)),
+        ProxySetting.Text(
+            "secret-key-file", "FILE",
+            "Enables the automatic certificates of the document. The file has the keys that encrypt them in the store, the same on all "
+                + "proxies; create it with 'openssl rand -hex 32'.",
+            (settings, text) => settings.SecretKeyFile = NullIfEmpty(text)),
+        ProxySetting.Text(
+            "acme-ca", "FILE", "The trusted authorities for the server of a private ACME authority; those of the system by default.",
+            (settings, text) => settings.AcmeAuthorityFile = NullIfEmpty(text)),
         ProxySetting.Boolean(
             "http3", "Whether https URLs also support HTTP/3, if the machine has libmsquic; false by default.",
             (settings, isTaken) => settings.Http3 = isTaken),

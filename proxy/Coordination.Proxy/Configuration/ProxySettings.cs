@@ -39,6 +39,15 @@ internal sealed class ProxySettings
     /// <summary>Gets or sets the file with the trusted authorities for client certificates; null to require none.</summary>
     public string? TlsClientAuthorityFile { get; set; }
 
+    /// <summary>Gets or sets the file with the keys that encrypt automatic certificates; null to use no such certificates.</summary>
+    public string? SecretKeyFile { get; set; }
+
+    /// <summary>Gets or sets the file with the trusted authorities for the ACME server; null for those of the system.</summary>
+    public string? AcmeAuthorityFile { get; set; }
+
+    /// <summary>Gets or sets the timeout of a request to the ACME server.</summary>
+    public TimeSpan AcmeTimeout { get; set; } = TimeSpan.FromSeconds(30);
+
     /// <summary>Gets or sets a value that indicates whether <c>https</c> URLs also support HTTP/3.</summary>
     public bool Http3 { get; set; }
 

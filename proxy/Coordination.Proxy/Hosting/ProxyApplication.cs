@@ -34,6 +34,7 @@ internal static class ProxyApplication
         builder.Services.AddHostedService(services => services.GetRequiredService<AdminServer>());
         builder.Services.AddTransient<IOptionsFactory<CoordinationProxyOptions>, ProxyOptionsFactory>();
         builder.Services.AddCoordinationProxy(static _ => { });
+        AcmeService.AddTo(builder.Services, settings);
 
         // YARP registers authorization, and ASP.NET Core would then add its middleware. No route of the program has a policy.
         builder.Services.RemoveAll<IAuthorizationHandlerProvider>();
@@ -47,6 +48,7 @@ internal static class ProxyApplication
 
         configure?.Invoke(builder);
         var application = builder.Build();
+        AcmeService.UseChallenges(application);
         application.Use(new EdgeErrorResponses(settings).InvokeAsync);
         application.Use(application.Services.GetRequiredService<RegistryReadiness>().InvokeAsync);
         application.UseRouting();

@@ -21,13 +21,22 @@ internal sealed class StateFile(string path)
     public void Write(RegistrySnapshot snapshot)
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(StoredState.Of(snapshot), StateJson.Default.StoredState);
+        Replace(path, file =>
+        {
+            file.Write(Encoding.ASCII.GetBytes($"{Format}{Convert.ToHexStringLower(SHA256.HashData(body))}\n"));
+            file.Write(body);
+        });
+    }
+
+    /// <summary>Replaces any file atomically, with the same exceptions as <see cref="Write"/>.</summary>
+    public static void Replace(string path, Action<Stream> write)
+    {
         var temporary = $"{path}.new";
         try
         {
             using (var file = PrivateFile.Create(temporary))
             {
-                file.Write(Encoding.ASCII.GetBytes($"{Format}{Convert.ToHexStringLower(SHA256.HashData(body))}\n"));
-                file.Write(body);
+                write(file);
                 file.Flush(flushToDisk: true);
             }
 

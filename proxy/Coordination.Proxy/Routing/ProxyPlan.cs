@@ -16,4 +16,7 @@ internal sealed record ProxyPlan(
     IReadOnlyList<Refusal> Refusals)
 {
     public static ProxyPlan Empty { get; } = new(RegistrySnapshot.Empty, 0, [], [], []);
+
+    /// <summary>Gets the document's settings of automatic certificates; null for none.</summary>
+    public CertificateSettings? Certificates { get; init; }
 }

@@ -54,7 +54,10 @@ internal sealed class ProxyPlanner(RegistryNames names)
         var routes = _assembler.Assemble(declarations, refusals);
         return new ProxyPlan(
             snapshot, _document.Version, routes, [.. plans.Select(plan => plan.Cluster)],
-            [.. refusals.OrderBy(refusal => refusal.ToString(), StringComparer.Ordinal)]);
+            [.. refusals.OrderBy(refusal => refusal.ToString(), StringComparer.Ordinal)])
+        {
+            Certificates = _document.Certificates,
+        };
     }
 
     /// <summary>Returns the plan of a service; the previous one if its input has not changed.</summary>

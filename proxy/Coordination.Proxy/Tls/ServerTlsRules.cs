@@ -14,9 +14,28 @@ internal static class ServerTlsRules
         }
 
         var secured = settings.Listen.Concat(settings.Admin).Where(url => url.Scheme == Uri.UriSchemeHttps).ToList();
-        if (secured.Count > 0 && certificates == 0)
+        if (certificates == 0 && settings.Admin.FirstOrDefault(secured.Contains) is { } admin)
         {
-            yield return $"{secured[0]} needs a certificate: set --tls-cert and --tls-key.";
+            yield return $"{admin} needs a certificate: set --tls-cert and --tls-key.";
+        }
+        else if (certificates == 0 && secured.Count > 0 && settings.SecretKeyFile is null)
+        {
+            yield return $"{secured[0]} needs a certificate: set --tls-cert and --tls-key, or --secret-key-file for automatic ones.";
+        }
+
+        if (settings.SecretKeyFile is { } secrets && PemFiles.FindError(() => SecretKeys.Read(secrets)) is { } unusable)
+        {
+            yield return $"--secret-key-file: {unusable}";
+        }
+
+        if (settings.SecretKeyFile is not null && settings.Proxy.ConfigurationName.Length == 0)
+        {
+            yield return "--secret-key-file needs --configuration, because the document names the authority and the hosts.";
+        }
+
+        foreach (var error in new TlsFiles { AuthorityFile = settings.AcmeAuthorityFile }.FindErrors("--acme-ca"))
+        {
+            yield return error;
         }
 
         foreach (var error in settings.TlsCertificates.SelectMany(files => files.FindErrors("--tls-cert")))

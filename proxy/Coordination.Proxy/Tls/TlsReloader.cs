@@ -16,10 +16,12 @@ internal sealed partial class TlsReloader : BackgroundService
     /// <param name="meters">Creates the metric of certificate expiry.</param>
     /// <param name="time">The clock.</param>
     /// <param name="logger">The logger.</param>
+    /// <param name="acme">The files for automatic certificates; null without them.</param>
     public TlsReloader(
-        OutgoingTls outgoing, IMeterFactory meters, TimeProvider time, ILogger<TlsReloader> logger, ServerTls? incoming = null)
+        OutgoingTls outgoing, IMeterFactory meters, TimeProvider time, ILogger<TlsReloader> logger, ServerTls? incoming = null,
+        AcmeFiles? acme = null)
     {
-        _files = [.. outgoing.Files, .. incoming?.Files ?? []];
+        _files = [.. outgoing.Files, .. incoming?.Files ?? [], .. acme?.Files ?? []];
         _time = time;
         _logger = logger;
         if (incoming is not null)

@@ -74,6 +74,13 @@ internal sealed class ProxyProgram : IAsyncDisposable
         });
     }
 
+    /// <summary>Kills the process, and waits until it has ended.</summary>
+    public Task Kill()
+    {
+        Process.Kill();
+        return Process.Exit(Token);
+    }
+
     /// <summary>Sends the signal of Ctrl-C and returns the exit code.</summary>
     public async Task<int> Stop()
     {

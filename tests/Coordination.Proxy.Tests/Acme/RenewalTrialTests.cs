@@ -1,0 +1,159 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using Coordination.Proxy.Tests.EndToEnd;
+using Microsoft.AspNetCore.Http;
+
+namespace Coordination.Proxy.Tests.Acme;
+
+/// <summary>Three proxy processes renew a certificate for eight minutes, while they and the members of the store are killed.</summary>
+public sealed class RenewalTrialTests : IAsyncDisposable
+{
+    private const string Host = "shop.test";
+    private const int Renewals = 10;
+
+    /// <summary>The ordering proxy is killed after the authority has accepted one of these requests, before the response.</summary>
+    private static readonly string[] Steps = ["/my-order/", "/authZ/", "/chalZ/", Pebble.Finalization, "/certZ/"];
+
+    private readonly string _keyFile = Path.GetTempFileName();
+    private readonly int[] _tlsPorts = [ReservedPorts.Next(), ReservedPorts.Next(), ReservedPorts.Next()];
+    private readonly List<ProxyProgram> _proxies = [];
+    private readonly HttpClient _http = new();
+    private readonly ConcurrentDictionary<string, bool> _serials = new();
+    private readonly ConcurrentQueue<string> _failures = new();
+
+    /// <summary>For each proxy, a counter of three phases: it runs, it is being killed, it starts.</summary>
+    private readonly int[] _phases = new int[3];
+    private int _requests;
+    private int _challenges;
+    private volatile bool _isOver;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask DisposeAsync()
+    {
+        _isOver = true;
+        foreach (var proxy in _proxies)
+        {
+            await proxy.DisposeAsync();
+        }
+
+        _http.Dispose();
+        File.Delete(_keyFile);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Ten_renewals_under_load_need_ten_orders_and_no_handshake_fails_while_proxies_and_members_are_killed()
+    {
+        await using var balancer = await Backend.StartAsync("balancer", ForwardChallenge);
+        await using var pebble = new Pebble { HttpPort = balancer.Port, Lifetime = TimeSpan.FromMinutes(1), ReusesAuthorizations = false };
+        await pebble.InitializeAsync();
+        await using var cluster = new ServerCluster(ServerCommand.Coordinator, 3);
+        await cluster.StartAll(Token);
+        await using var backend = await Backend.StartAsync("shop");
+        await StartProxies(cluster, pebble, backend);
+        Task[] load = [.. Enumerable.Range(0, 6).Select(client => SendRequests(client % 3, pebble))];
+
+        for (var renewal = 1; renewal <= Renewals; renewal++)
+        {
+            var (step, member) = (Steps[renewal % Steps.Length], renewal % 3);
+            var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+
+            // Pebble sometimes reuses an authorization, and then the order has no challenge. The download is always there.
+            bool IsStep(string path) =>
+                path.StartsWith(step, StringComparison.Ordinal) || path.StartsWith(Steps[^1], StringComparison.Ordinal);
+            pebble.Accepted = context =>
+                IsStep(context.Request.Path) && reached.TrySetResult() ? Backend.NeverRespond(context) : Task.CompletedTask;
+            await reached.Task.WaitAsync(TimeSpan.FromMinutes(2), Token);
+            var ordering = await Eventually.Returns(() => Task.FromResult(_proxies.FindIndex(IsOrdering)), index => index >= 0);
+            Interlocked.Increment(ref _phases[ordering]);
+            await Task.WhenAll(_proxies[ordering].Kill(), cluster.Kill(member, Token));
+            Interlocked.Increment(ref _phases[ordering]);
+            await _proxies[ordering].Start();
+            Interlocked.Increment(ref _phases[ordering]);
+            await Eventually.Holds(() => _serials.Count > renewal, Describe);
+            await cluster.Restart(member, Token);
+            Write($"renewal {renewal}: killed proxy {ordering} at {step} and member {member}; {_requests} requests so far");
+        }
+
+        _isOver = true;
+        await Task.WhenAll(load);
+        var (orders, issued) = (pebble.PayloadsOf(Pebble.NewOrder).Length, pebble.PayloadsOf(Pebble.Finalization).Length);
+        Write($"{_requests} handshakes with a request, {_failures.Count} failed; {orders} orders, {_serials.Count} certificates");
+        Assert.Empty(_failures);
+        Assert.Equal((Renewals + 1, Renewals + 1, Renewals + 1), (orders, issued, _serials.Count));
+    }
+
+    private static void Write(string line) => TestContext.Current.TestOutputHelper!.WriteLine(line);
+
+    private static bool IsOrdering(ProxyProgram proxy) =>
+        proxy.Output.Split('\n').LastOrDefault(line => line.Contains($"a certificate for {Host}", StringComparison.Ordinal))
+            ?.Contains("ordering", StringComparison.Ordinal) ?? false;
+
+    private string Describe() => string.Join("\n\n", _proxies.Select(proxy => proxy.Output));
+
+    private async Task StartProxies(ServerCluster cluster, Pebble pebble, Backend backend)
+    {
+        await File.WriteAllTextAsync(_keyFile, AcmeSite.NewKey(), Token);
+        _proxies.AddRange(_tlsPorts.Select(port => new ProxyProgram(
+            cluster.Urls, $"--listen=https://127.0.0.1:{port}", $"--secret-key-file={_keyFile}", $"--acme-ca={pebble.AuthorityFile}")));
+        await using var client = new CoordinationClient(cluster.Urls);
+        await client.KeyValues.PutAsync(
+            "services/shop/1", $$$"""{"address":"127.0.0.1","port":{{{backend.Port}}},"metadata":{"proxy.host":"{{{Host}}}"}}""",
+            cancellationToken: Token);
+        await Task.WhenAll(_proxies.Select(proxy => proxy.Start()));
+        await new ConfigurationDocument(client.Root, "config/proxy").PublishAsync(
+            $$"""{ "certificates": { "authority": "{{pebble.DirectoryUrl}}", "hosts": ["{{Host}}"], "acceptTerms": true } }""", Token);
+        foreach (var port in _tlsPorts)
+        {
+            await Eventually.Succeeds(
+                async () => _serials[await AcmeSite.Handshake(port, Host, pebble.Root)] = true,
+                new WaitOptions { IsTransient = AcmeSite.IsRefusal }, Describe);
+        }
+    }
+
+    /// <summary>Sends the authority's requests to the proxies in rotation, and skips one that is down, as a load balancer does.</summary>
+    private async Task ForwardChallenge(HttpContext context)
+    {
+        var first = Interlocked.Increment(ref _challenges);
+        foreach (var proxy in Enumerable.Range(first, 3).Select(number => _proxies[number % 3]))
+        {
+            try
+            {
+                using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(proxy.Url, context.Request.Path.Value));
+                request.Headers.Host = context.Request.Host.Value;
+                using var response = await _http.SendAsync(request);
+                context.Response.StatusCode = (int)response.StatusCode;
+                await response.Content.CopyToAsync(context.Response.Body);
+                return;
+            }
+            catch (HttpRequestException)
+            {
+                // The next proxy gets the request.
+            }
+        }
+    }
+
+    /// <summary>Sends requests, each with a full handshake. A restarted proxy must succeed from its first connection.</summary>
+    private Task SendRequests(int proxy, Pebble pebble) => Eventually.Holds(
+        async () =>
+        {
+            var phase = Volatile.Read(ref _phases[proxy]);
+            try
+            {
+                _serials[await AcmeSite.Handshake(_tlsPorts[proxy], Host, pebble.Root, sendsRequest: true)] = true;
+                Interlocked.Increment(ref _requests);
+            }
+            catch (Exception failure)
+            {
+                var wasKilled = phase % 3 == 1 || (phase % 3 == 0 && Volatile.Read(ref _phases[proxy]) != phase);
+                var wasDown = phase % 3 == 2 && failure is SocketException;
+                if (!wasKilled && !wasDown && !_isOver)
+                {
+                    _failures.Enqueue($"{DateTime.UtcNow:T} proxy {proxy}: {failure.Message}");
+                }
+            }
+
+            return _isOver;
+        },
+        options: new WaitOptions { Limit = TimeSpan.FromMinutes(20), Pause = TimeSpan.FromMilliseconds(100) });
+}
