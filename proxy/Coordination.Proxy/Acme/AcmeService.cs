@@ -44,7 +44,7 @@ internal sealed class AcmeService(
         status.AddMetrics(meters.Create(ProxyMetrics.MeterName));
         served.Restore();
         await base.StartAsync(cancellationToken);
-        if (served.IsEmpty && applied.Plan.Certificates is not null)
+        if (!served.HasValid && applied.Plan.Certificates is not null)
         {
             // After a timeout, the proxy starts without certificates. The loop that reads the store logs the reason.
             await _loaded.Task.WaitAsync(settings.Proxy.StartupWait, time, cancellationToken)

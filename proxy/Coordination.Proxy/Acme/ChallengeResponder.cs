@@ -7,18 +7,19 @@ namespace Coordination.Proxy;
 
 /// <summary>Answers the challenges of the order in progress, whichever proxy has placed it. Thread-safe.</summary>
 internal sealed class ChallengeResponder(
-    CertificateStore store, ServedCertificates served, AllowedHosts allowed, AcmeFiles files, TimeProvider time) : IAutomaticCertificates
+    CertificateStore store, ServedCertificates served, AllowedHosts allowed, AcmeFiles files, TimeProvider time)
+    : IAutomaticCertificates, IDisposable
 {
     private const string AcmeIdentifier = "1.3.6.1.5.5.7.1.31";
 
-    /// <summary>Anyone can send these requests, so they must not become load on the store.</summary>
+    /// <summary>The limit of concurrent reads from the store, because anyone can send requests for challenges.</summary>
     private const int ReadsMax = 2;
 
     private static readonly PathString ChallengePath = "/.well-known/acme-challenge";
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
 
+    private readonly SemaphoreSlim _reads = new(ReadsMax);
     private volatile Tuple<string, OwnCertificate>? _lastCertificate;
-    private int _reads;
 
     /// <inheritdoc/>
     public OwnCertificate? Find(string host) => served.Find(host)?.Certificate;
@@ -42,6 +43,9 @@ internal sealed class ChallengeResponder(
             ? AnswerAsync(context, rest.Value[1..], next)
             : next(context);
 
+    /// <inheritdoc/>
+    public void Dispose() => _reads.Dispose();
+
     private async Task AnswerAsync(HttpContext context, string token, RequestDelegate next)
     {
         var host = new HostString(context.Request.Headers.Host.ToString()).Host.ToLowerInvariant();
@@ -62,27 +66,26 @@ internal sealed class ChallengeResponder(
         return files.Secrets.Find((record ?? store.Records?.GetValueOrDefault(host))?.Order?.Answer, AcmeFiles.AnswerPurpose(host));
     }
 
-    /// <summary>Reads the store, because the authority can be faster than the watch. Returns null if the copy must do.</summary>
+    /// <summary>Reads the store, because the authority can be faster than the watch. Returns null if the store is too slow.</summary>
     private async Task<StoredCertificate?> FindCurrentAsync(string host, CancellationToken cancellationToken)
     {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(ReadTimeout);
         try
         {
-            if (Interlocked.Increment(ref _reads) > ReadsMax)
+            await _reads.WaitAsync(limit.Token);
+            try
             {
-                return null;
+                return await store.ReadAsync(host, limit.Token);
             }
-
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(ReadTimeout);
-            return await store.ReadAsync(host, limit.Token);
+            finally
+            {
+                _reads.Release();
+            }
         }
         catch (Exception failure) when (failure is CoordinationException or OperationCanceledException)
         {
             return null;
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _reads);
         }
     }
 

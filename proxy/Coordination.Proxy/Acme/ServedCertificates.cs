@@ -19,7 +19,8 @@ internal sealed partial class ServedCertificates(
     private (object? Served, SecretKeys? Secrets) _saved;
     private string? _fileError;
 
-    public bool IsEmpty => _served.IsEmpty;
+    /// <summary>Gets a value that indicates whether any certificate in use is still valid.</summary>
+    public bool HasValid => _served.Values.Any(served => served.Issued.Expires > time.GetUtcNow());
 
     /// <summary>Returns the certificate in use for a host; null for none.</summary>
     public Served? Find(string host) => _served.GetValueOrDefault(host);
