@@ -19,7 +19,9 @@ internal sealed record ClientAddress(IPAddress Value)
         }
 
         // Each proxy appends its peer. Everything before the first stranger was written by that stranger.
-        var entries = context.Request.Headers.GetCommaSeparatedValues(ForwardedTransform.For);
+        // Quotes have no meaning here: an open quote from the client would otherwise hide the address that the trusted proxy appended.
+        var entries = context.Request.Headers[ForwardedTransform.For].ToString()
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         for (var i = entries.Length - 1; i >= 0 && IsTrusted(address, trusted) && IPEndPoint.TryParse(entries[i], out var peer); i--)
         {
             address = peer.Address;
