@@ -16,6 +16,19 @@ internal sealed partial class DocumentFollower(
     public async Task RunAsync(Action answered, CancellationToken cancellationToken)
     {
         await registry.CheckStoreAsync(cancellationToken);
+        try
+        {
+            await FollowAsync(answered, cancellationToken);
+        }
+        catch (RequestRefusedException denied) when (denied.Error == CoordinationError.PermissionDenied)
+        {
+            view.DenyDocument();
+            throw;
+        }
+    }
+
+    private async Task FollowAsync(Action answered, CancellationToken cancellationToken)
+    {
         await foreach (var found in NamedConfiguration.FollowAsync(root, name, cancellationToken))
         {
             answered();

@@ -35,10 +35,14 @@ internal sealed partial class PlanApplier(
         }
     }
 
-    /// <summary>Publishes the known state. It does nothing while only the document is known, since the start waits for routes.</summary>
-    private async Task ApplyAsync()
+    /// <summary>
+    /// Publishes the known state. It waits for both the instances and the document: without the document, the default routes of protected
+    /// services would be open.
+    /// </summary>
+    public async Task ApplyAsync()
     {
-        if (view.Known is not var (snapshot, isLive) || await FindPlanAsync(snapshot) is not { } plan)
+        if (view.Known is not var (snapshot, isLive) || snapshot is { IsDocumentKnown: false, IsDocumentDenied: false }
+            || await FindPlanAsync(snapshot) is not { } plan)
         {
             return;
         }

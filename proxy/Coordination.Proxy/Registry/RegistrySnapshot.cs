@@ -26,6 +26,9 @@ internal sealed record RegistrySnapshot(
     /// <summary>Gets a value that indicates whether it is known if a document exists.</summary>
     public bool IsDocumentKnown { get; init; }
 
+    /// <summary>Gets a value that indicates whether the proxy's user lacks the permission to read the document.</summary>
+    public bool IsDocumentDenied { get; init; }
+
     /// <summary>Gets a value that indicates whether all registries and the document are loaded, from the store or the state file.</summary>
     public bool IsComplete => IsDocumentKnown && Registries.Values.All(registry => registry.IsLive || registry.IsRestored);
 

@@ -194,6 +194,19 @@ internal sealed class RegistryView
         _changed.Writer.TryWrite(true);
     }
 
+    /// <summary>Records that the proxy's user lacks the permission to read the document.</summary>
+    public void DenyDocument()
+    {
+        lock (_lock)
+        {
+            if (!_snapshot.IsDocumentDenied)
+            {
+                _snapshot = _snapshot with { IsDocumentDenied = true };
+                _changed.Writer.TryWrite(true);
+            }
+        }
+    }
+
     /// <summary>Records that the newest version of the document is unreadable. The previous version stays in force.</summary>
     public void RefuseDocument(UnreadableDocument document)
     {
