@@ -6,4 +6,5 @@ namespace Coordination.Proxy;
 [JsonSerializable(typeof(CertificatesEntry))]
 [JsonSerializable(typeof(RouteEntry))]
 [JsonSerializable(typeof(ServiceEntry))]
+[JsonSerializable(typeof(HttpsEntry))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

@@ -25,6 +25,9 @@ internal sealed record ProxyDocument(
     /// <summary>Gets the settings of automatic certificates; null for none.</summary>
     public CertificateSettings? Certificates { get; init; }
 
+    /// <summary>Gets the redirect to HTTPS and HSTS; null for none.</summary>
+    public HttpsPolicy? Https { get; init; }
+
     /// <summary>Unknown fields are errors, because only the proxy reads the document.</summary>
     private static readonly DocumentReader Reader = new(DocumentJson.Default, JsonUnmappedMemberHandling.Disallow);
 
@@ -71,6 +74,8 @@ internal sealed record ProxyDocument(
         List<RouteDeclaration> routes = [];
         var services = Empty.Services.ToBuilder();
         CertificateSettings? certificates = null;
+        var protection = new ProtectedServices(source, refusals);
+        HttpsPolicy? https = null;
         foreach (var member in document.Root.EnumerateObject())
         {
             switch (member.Name, member.Value.ValueKind)
@@ -79,24 +84,42 @@ internal sealed record ProxyDocument(
                     certificates = CertificateReader.Read(() => Reader.Read<CertificatesEntry>(document, member.Value), source, refusals);
                     break;
                 case ("services", JsonValueKind.Object):
-                    ReadServices(document, member.Value, source, services, refusals);
+                    ReadServices(document, member.Value, source, services, refusals, protection);
                     break;
                 case ("routes", JsonValueKind.Array):
-                    ReadRoutes(document, member.Value, source, routes, refusals);
+                    ReadRoutes(document, member.Value, source, routes, refusals, protection);
+                    break;
+                case ("https", _):
+                    https = ReadHttps(document, member.Value, source, refusals);
                     break;
                 default:
                     refusals.Add(new Refusal(
-                        member.Name, source, "it is not the list 'routes', or the object 'services' or 'certificates'."));
+                        member.Name, source, "it is not the list 'routes', or the object 'services', 'https' or 'certificates'."));
+                    protection.NoteRejected(member.Value);
                     break;
             }
         }
 
-        return new ProxyDocument(version, services.ToImmutable(), routes, refusals) { Certificates = certificates };
+        return protection.Apply(
+            new ProxyDocument(version, services.ToImmutable(), routes, refusals) { Https = https, Certificates = certificates });
+    }
+
+    private static HttpsPolicy? ReadHttps(ParsedDocument document, JsonElement section, string source, List<Refusal> refusals)
+    {
+        try
+        {
+            return HttpsPolicy.Read(Reader.Read<HttpsEntry>(document, section), new FieldReader("https", source, refusals));
+        }
+        catch (JsonException unreadable)
+        {
+            refusals.Add(new Refusal("https", source, unreadable.Message));
+            return null;
+        }
     }
 
     private static void ReadServices(
         ParsedDocument document, JsonElement members, string source, ImmutableDictionary<string, ServicePolicy>.Builder services,
-        List<Refusal> refusals)
+        List<Refusal> refusals, ProtectedServices protection)
     {
         foreach (var member in members.EnumerateObject())
         {
@@ -110,22 +133,26 @@ internal sealed record ProxyDocument(
             catch (JsonException unreadable)
             {
                 refusals.Add(new Refusal($"service {member.Name}", source, unreadable.Message));
+                protection.NoteRejected(member.Value, member.Name);
             }
         }
     }
 
     private static void ReadRoutes(
-        ParsedDocument document, JsonElement members, string source, List<RouteDeclaration> routes, List<Refusal> refusals)
+        ParsedDocument document, JsonElement members, string source, List<RouteDeclaration> routes, List<Refusal> refusals,
+        ProtectedServices protection)
     {
         HashSet<string> names = new(StringComparer.Ordinal);
         var position = 0;
         foreach (var member in members.EnumerateArray())
         {
             var subject = $"route {++position}";
+            var accepted = routes.Count;
             try
             {
                 var entry = Reader.Read<RouteEntry>(document, member);
-                entry = entry with { Name = entry.Name?.Trim(), Service = entry.Service?.Trim() };
+                var service = entry.Service?.Trim() ?? (entry.Redirect is null ? null : RedirectReader.Service);
+                entry = entry with { Name = entry.Name?.Trim(), Service = service };
                 if (entry is not { Name.Length: > 0, Service.Length: > 0 })
                 {
                     refusals.Add(new Refusal(subject, source, "it has no name or no service."));
@@ -147,6 +174,11 @@ internal sealed record ProxyDocument(
             catch (JsonException unreadable)
             {
                 refusals.Add(new Refusal(subject, source, unreadable.Message));
+            }
+
+            if (routes.Count == accepted)
+            {
+                protection.NoteRejected(member);
             }
         }
     }

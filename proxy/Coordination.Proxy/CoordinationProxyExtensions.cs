@@ -63,6 +63,7 @@ public static class CoordinationProxyExtensions
         services.AddSingleton<ServiceLeaders>();
         services.AddSingleton<RoleMiddleware>();
         services.AddResilience();
+        RouteMiddleware.AddTo(services);
         services.AddSingleton<ProxyMetrics>();
         services.AddSingleton<RequestObserver>();
         services.AddSingleton<AdminView>();
@@ -79,7 +80,9 @@ public static class CoordinationProxyExtensions
     public static IEndpointConventionBuilder MapCoordinationProxy(this IEndpointRouteBuilder endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        return endpoints.MapReverseProxy(ProxyPipeline.Build);
+        var routes = endpoints.MapReverseProxy(ProxyPipeline.Build);
+        routes.Add(endpoints.ServiceProvider.GetRequiredService<RouteMiddleware>().Configure);
+        return routes;
     }
 
     /// <summary>

@@ -30,6 +30,12 @@ public sealed class CoordinationProxyOptions
     /// <value>The default is <c>proxy</c>.</value>
     public string ConfigurationName { get; set; } = ProxyDocument.NameDefault;
 
+    /// <summary>
+    /// Gets or sets a value that indicates whether only the routes of the configuration document apply. Default routes and routes that
+    /// instances declare are then ignored, so no service is exposed if the document is missing.
+    /// </summary>
+    public bool DocumentRoutesOnly { get; set; }
+
     /// <summary>Gets or sets the user name for the store; null to connect without one.</summary>
     /// <value>The default is null.</value>
     public string? UserName { get; set; }

@@ -86,6 +86,9 @@ internal sealed record ServicePolicy
     /// <summary>Gets a value that indicates whether TCP connections to an instance are closed when it becomes critical.</summary>
     public bool? CloseCritical { get; init; }
 
+    /// <summary>Gets the port names of its routes with access rules, empty for the main port; null if it is not protected.</summary>
+    public IReadOnlyList<string>? ProtectedPorts { get; init; }
+
     /// <summary>Returns a copy in which the settings of another policy replace these.</summary>
     public ServicePolicy OverriddenBy(ServicePolicy other) => new()
     {
@@ -116,5 +119,6 @@ internal sealed record ServicePolicy
         LeaderWait = other.LeaderWait ?? LeaderWait,
         CloseFormerLeader = other.CloseFormerLeader ?? CloseFormerLeader,
         CloseCritical = other.CloseCritical ?? CloseCritical,
+        ProtectedPorts = other.ProtectedPorts ?? ProtectedPorts,
     };
 }

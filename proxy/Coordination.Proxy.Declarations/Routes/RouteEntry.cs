@@ -38,4 +38,18 @@ internal sealed record RouteEntry
     public HeaderEntry? RequestHeaders { get; init; }
 
     public HeaderEntry? ResponseHeaders { get; init; }
+
+    public AccessEntry? Access { get; init; }
+
+    public RedirectEntry? Redirect { get; init; }
+
+    public bool? AddSlash { get; init; }
+
+    public CorsEntry? Cors { get; init; }
+
+    public bool? Compress { get; init; }
+
+    public CookieEntry? Cookies { get; init; }
+
+    public string? BodyMax { get; init; }
 }

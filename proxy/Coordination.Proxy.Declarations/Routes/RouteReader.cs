@@ -16,6 +16,7 @@ internal static class RouteReader
         [
             .. FindErrors(entry), .. HeaderChanges.FindErrors(entry.RequestHeaders, "requests"),
             .. HeaderChanges.FindErrors(entry.ResponseHeaders, "responses"),
+            .. AccessCheck.FindErrors(entry.Access), .. RedirectReader.FindErrors(entry), .. BrowserCheck.FindErrors(entry),
         ];
         if (errors.Length > 0)
         {
@@ -40,6 +41,13 @@ internal static class RouteReader
                 Mirror = ResilienceReader.ReadMirror(entry.Mirror, fields),
                 Role = entry.Role is null ? null : ServiceLeader.FindRole(entry.Role),
                 Port = entry.Port,
+                Access = entry.Access,
+                Redirect = RedirectReader.Read(entry.Redirect),
+                SlashPath = entry.AddSlash == true ? Normalize(entry.Path ?? "/") : null,
+                Cors = entry.Cors,
+                Compress = entry.Compress,
+                Cookies = entry.Cookies,
+                BodyMax = entry.BodyMax is null ? null : ByteSizes.FindAny(entry.BodyMax),
             },
             KeepsHost = entry.KeepHost ?? false,
             RewritesResponses = entry.Rewrite ?? true,

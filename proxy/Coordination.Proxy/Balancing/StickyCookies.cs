@@ -51,7 +51,8 @@ internal sealed class StickyCookies : ISessionAffinityPolicy
         // The instance in the cookie may have failed. Replace it with the one that responded.
         if (FindHash(context, cluster, config) != HashOf(destination))
         {
-            var cookie = new CookieOptions { Path = "/", HttpOnly = true, SameSite = SameSiteMode.Lax };
+            var sameSite = CookieAttributes.FindSameSite(context) ?? SameSiteMode.Lax;
+            var cookie = new CookieOptions { Path = "/", HttpOnly = true, SameSite = sameSite, Secure = HttpsRedirect.IsEnforced(context) };
             context.Response.Cookies.Append(config.AffinityKeyName, HashOf(destination), cookie);
         }
     }

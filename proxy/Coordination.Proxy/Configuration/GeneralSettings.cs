@@ -60,6 +60,10 @@ internal static class GeneralSettings
         ProxySetting.Boolean(
             "publish-status", "Whether the proxy publishes its state for draining instances and the web console; true by default.",
             (settings, isPublished) => settings.Proxy.PublishesStatus = isPublished),
+        ProxySetting.Boolean(
+            "document-routes-only",
+            "Whether only the routes of the configuration document apply, so that no service is exposed without it; false by default.",
+            (settings, isOnly) => settings.Proxy.DocumentRoutesOnly = isOnly),
         ProxySetting.Text(
             "configuration", "NAME", "The name of the configuration document with routes and settings; proxy by default, empty for none.",
             (settings, text) => settings.Proxy.ConfigurationName = text),

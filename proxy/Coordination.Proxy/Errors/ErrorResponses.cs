@@ -26,11 +26,13 @@ internal static class ErrorResponses
         }
     }
 
+    public static bool IsGrpc(HttpRequest request) => request.ContentType?.StartsWith(Grpc, StringComparison.OrdinalIgnoreCase) is true;
+
     public static Task WriteAsync(HttpContext context, ErrorResponse answer)
     {
         var headers = context.Response.Headers;
         headers[StatusHeader] = $"{ProxyName}; error={answer.Error}";
-        if (context.Request.ContentType?.StartsWith(Grpc, StringComparison.OrdinalIgnoreCase) is true)
+        if (IsGrpc(context.Request))
         {
             // Without a body, gRPC clients read the status from the headers ("Trailers-Only" in the gRPC protocol).
             context.Response.StatusCode = StatusCodes.Status200OK;
@@ -73,6 +75,7 @@ internal static class ErrorResponses
         StatusCodes.Status401Unauthorized => 16,
         StatusCodes.Status403Forbidden => 7,
         StatusCodes.Status404NotFound => 12,
+        StatusCodes.Status413PayloadTooLarge => 8,
         StatusCodes.Status429TooManyRequests or StatusCodes.Status502BadGateway or StatusCodes.Status503ServiceUnavailable
             or StatusCodes.Status504GatewayTimeout => 14,
         _ => 2,

@@ -24,6 +24,8 @@ internal static class ForwarderErrorResponses
             ForwarderError.Request => OfConnection(failure.Exception, service),
             ForwarderError.RequestTimedOut =>
                 (ProxyError.ResponseTimeout, $"The service '{service}' did not respond in time."),
+            ForwarderError.RequestBodyClient when context.Response.StatusCode == StatusCodes.Status413PayloadTooLarge =>
+                (ProxyError.RequestDenied, BodyLimit.Text),
             ForwarderError.RequestBodyClient =>
                 (ProxyError.RequestError, "The body of the request did not arrive completely, or not in time."),
             ForwarderError.RequestCreation => (ProxyError.RequestError, "The request cannot be forwarded as it is."),

@@ -18,4 +18,5 @@ internal static class ProxyError
     public const string ResponseTimeout = "http_response_timeout";
     public const string UpgradeFailed = "http_upgrade_failed";
     public const string Protocol = "http_protocol_error";
+    public const string Configuration = "proxy_configuration_error";
 }

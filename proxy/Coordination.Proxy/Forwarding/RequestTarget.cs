@@ -30,6 +30,14 @@ internal static class RequestTarget
         return At(address.GetLeftPart(UriPartial.Authority), path + RestoreQuery(address.Query, request.QueryString));
     }
 
+    /// <summary>Returns path and query of a request as the client sent them, with dot segments resolved, for use in a header.</summary>
+    public static string Of(HttpRequest request)
+    {
+        var path = request.PathBase.Add(request.Path).ToUriComponent();
+        var target = request.HttpContext.Features.Get<IHttpRequestFeature>()?.RawTarget;
+        return (string.IsNullOrEmpty(target) ? path : RestorePath(path, PathOf(target))) + Escape(request.QueryString.ToUriComponent());
+    }
+
     /// <summary>Makes an address whose path and query stay as they are written.</summary>
     /// <param name="authority">Scheme, host and port.</param>
     /// <param name="pathAndQuery">The rest, from its slash.</param>
@@ -105,7 +113,7 @@ internal static class RequestTarget
         sent.HasValue && query == new Uri($"http://localhost/{sent.ToUriComponent()}").Query ? Escape(sent.Value!) : query;
 
     /// <summary>Encodes what would end a request line or a path. HTTP/2 allows it in a path, and HTTP/1.1 does not.</summary>
-    private static string Escape(string text) => text.All(IsAllowed)
+    public static string Escape(string text) => text.All(IsAllowed)
         ? text
         : string.Concat(text.EnumerateRunes().Select(rune =>
             rune.IsBmp && IsAllowed((char)rune.Value) ? rune.ToString() : Uri.EscapeDataString(rune.ToString())));

@@ -21,6 +21,7 @@ internal static class ProxyPipeline
         proxy.Use(ErrorResponses.InvokeAsync);
         proxy.Use(proxy.ApplicationServices.GetRequiredService<RequestObserver>().InvokeAsync);
         proxy.Use(PathTraversalCheck.InvokeAsync);
+        proxy.Use(proxy.ApplicationServices.GetRequiredService<RouteMiddleware>().Wrap);
         proxy.UseWhen(IsLimitedOrCopied, limited =>
         {
             limited.Use(limited.ApplicationServices.GetRequiredService<RateLimits>().InvokeAsync);

@@ -11,4 +11,10 @@ internal enum RefusalCause
 
     /// <summary>The circuits of all instances are open.</summary>
     Breaker = 2,
+
+    /// <summary>The access rules of the route.</summary>
+    Access = 3,
+
+    /// <summary>The access rules could not be checked.</summary>
+    AccessUnavailable = 4,
 }

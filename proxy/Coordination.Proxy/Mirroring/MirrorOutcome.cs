@@ -20,4 +20,7 @@ internal enum MirrorOutcome
 
     /// <summary>The original request ended before it could be copied.</summary>
     Incomplete = 5,
+
+    /// <summary>The target is a protected service, and the original request has passed no access rules.</summary>
+    Protected = 6,
 }

@@ -52,6 +52,14 @@ internal sealed class Mirroring(IProxyStateLookup state, ServiceBalancer balance
             return null;
         }
 
+        var route = context.GetReverseProxyFeature().Route;
+        if (target != route.Cluster && ClusterPolicy.Of(target.Model.Config).ProtectedPorts is not null
+            && !AccessCheck.IsRestricted(RoutePolicy.Of(route.Config).Access))
+        {
+            obstacle = MirrorOutcome.Protected;
+            return null;
+        }
+
         if (context.Request.ContentLength > rule.BodyMax)
         {
             obstacle = MirrorOutcome.TooLarge;

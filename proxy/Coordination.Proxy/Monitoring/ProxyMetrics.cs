@@ -45,7 +45,7 @@ internal sealed class ProxyMetrics : IClusterChangeListener
         _hedges = meter.CreateCounter<long>("coordination_proxy_hedges_total", null, "Requests that hedging sent to another instance.");
         _refusals = meter.CreateCounter<long>(
             "coordination_proxy_refusals_total", null,
-            "Requests that the proxy rejected because of a rate, a concurrency limit or open circuits.");
+            "Requests that the proxy rejected because of a rate, a concurrency limit, open circuits or access rules.");
         _breaks = meter.CreateCounter<long>("coordination_proxy_breaks_total", null, "Opened circuits of instances.");
         _mirrored = meter.CreateCounter<long>(
             "coordination_proxy_mirrored_total", null, "Requests to be mirrored, by result.");
@@ -101,6 +101,8 @@ internal sealed class ProxyMetrics : IClusterChangeListener
     {
         RefusalCause.Rate => "rate",
         RefusalCause.Concurrency => "concurrency",
+        RefusalCause.Access => "access",
+        RefusalCause.AccessUnavailable => "access_unavailable",
         _ => "breaker",
     };
 
@@ -111,6 +113,7 @@ internal sealed class ProxyMetrics : IClusterChangeListener
         MirrorOutcome.NoInstance => "no_instance",
         MirrorOutcome.Busy => "busy",
         MirrorOutcome.TooLarge => "too_large",
+        MirrorOutcome.Protected => "protected",
         _ => "incomplete",
     };
 }

@@ -26,7 +26,7 @@ internal sealed class PlanValidator(IConfigValidator validator)
 
         var names = clusters.Select(cluster => cluster.ClusterId).ToHashSet(StringComparer.OrdinalIgnoreCase);
         List<RouteConfig> routes = [];
-        foreach (var route in plan.Routes.Where(route => names.Contains(route.ClusterId!)))
+        foreach (var route in plan.Routes.Where(route => names.Contains(route.ClusterId!) || route.ClusterId == RedirectReader.Service))
         {
             if (await IsValidAsync(route, () => validator.ValidateRouteAsync(route), $"route {route.RouteId}", refusals))
             {

@@ -15,6 +15,9 @@ internal sealed record ProxyPlan(
     IReadOnlyList<ClusterConfig> Clusters,
     IReadOnlyList<Refusal> Refusals)
 {
+    /// <summary>Gets the redirect to HTTPS and HSTS; null for none.</summary>
+    public HttpsPolicy? Https { get; init; }
+
     public static ProxyPlan Empty { get; } = new(RegistrySnapshot.Empty, 0, [], [], []);
 
     /// <summary>Gets the document's settings of automatic certificates; null for none.</summary>

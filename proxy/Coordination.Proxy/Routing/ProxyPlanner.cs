@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Microsoft.Extensions.Options;
 using Yarp.ReverseProxy.Configuration;
 
 namespace Coordination.Proxy;
@@ -6,7 +7,7 @@ namespace Coordination.Proxy;
 /// <summary>
 /// Turns the state of the registries into a plan. Unchanged parts are the same objects as in the previous plan. One thread.
 /// </summary>
-internal sealed class ProxyPlanner(RegistryNames names)
+internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationProxyOptions>? options = null)
 {
     private readonly RouteAssembler _assembler = new();
     private ImmutableDictionary<string, Planned> _services = ImmutableDictionary.Create<string, Planned>(StringComparer.OrdinalIgnoreCase);
@@ -23,7 +24,8 @@ internal sealed class ProxyPlanner(RegistryNames names)
 
         List<Refusal> refusals = [.. _document.Refusals, .. UnreadableRefusals.Of(snapshot)];
         var services = _services.Clear().ToBuilder();
-        var inDocument = _document.Routes.Select(route => route.Service).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var inDocument = _document.Routes.Where(route => route.Rules.Redirect is null)
+            .Select(route => route.Service).ToHashSet(StringComparer.OrdinalIgnoreCase);
         foreach (var service in snapshot.Services.GroupBy(service => service.Key, StringComparer.OrdinalIgnoreCase))
         {
             // YARP and request paths are case-insensitive, so these names are one service.
@@ -50,6 +52,7 @@ internal sealed class ProxyPlanner(RegistryNames names)
         _services = services.ToImmutable();
         ServicePlan[] plans = [.. _services.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => pair.Value.Plan)];
         refusals.AddRange(plans.SelectMany(plan => plan.Refusals));
+        refusals.AddRange(ProtectedPorts.FindRefusals(_document, options?.Value.TcpRoutes ?? []));
         var declarations = plans.SelectMany(plan => plan.Routes).Concat(_document.Routes);
         var routes = _assembler.Assemble(declarations, refusals);
         return new ProxyPlan(
@@ -57,6 +60,7 @@ internal sealed class ProxyPlanner(RegistryNames names)
             [.. refusals.OrderBy(refusal => refusal.ToString(), StringComparer.Ordinal)])
         {
             Certificates = _document.Certificates,
+            Https = _document.Https,
         };
     }
 
@@ -73,6 +77,7 @@ internal sealed class ProxyPlanner(RegistryNames names)
     private ServicePlan MakePlan(string name, IReadOnlyList<ServiceInstance> instances, bool isDeparted, bool hasDocumentRoutes)
     {
         var policy = _document.Services.GetValueOrDefault(name, ServicePolicy.Default);
+        policy = options?.Value.DocumentRoutesOnly == true ? policy with { Expose = false } : policy;
         var plan = ServicePlanner.Plan(name, names.Split(name), instances, policy, hasDocumentRoutes);
         return isDeparted ? WithoutInstances(plan) : plan;
     }

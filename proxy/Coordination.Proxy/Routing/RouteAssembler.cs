@@ -74,6 +74,7 @@ internal sealed class RouteAssembler
     private static IEnumerable<RouteDeclaration> ByPrecedence(IEnumerable<RouteDeclaration> declarations) => declarations
         .OrderBy(route => route.IsRemoved)
         .ThenByDescending(route => route.IsFromDocument)
+        .ThenByDescending(route => AccessCheck.IsRestricted(route.Rules.Access))
         .ThenBy(route => route.Registry, StringComparer.Ordinal)
         .ThenByDescending(route => route.HasOwnPath)
         .ThenBy(route => route.Id, StringComparer.Ordinal);
@@ -113,6 +114,7 @@ internal sealed class RouteAssembler
             ClusterId = route.Service,
             Order = order,
             Metadata = RoutePolicy.Write(route.Rules),
+            MaxRequestBodySize = route.Rules.BodyMax,
             Match = new RouteMatch
             {
                 Path = route.Path == "/" ? "/{**rest}" : $"{route.Path}/{{**rest}}",

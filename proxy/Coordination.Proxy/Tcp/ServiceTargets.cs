@@ -56,7 +56,7 @@ internal sealed class ServiceTargets(
     }
 
     private InstanceTarget? FindTarget(ClusterState cluster, ServicePolicy policy, DestinationState destination, LeaderSearch? search) =>
-        DestinationTraits.FindAddress(destination, selection.Port) is { } url
+        DestinationTraits.FindAddress(destination, selection.Port) is { } url && !ProtectedPorts.Contains(policy, destination, url)
             ? new InstanceTarget(cluster, destination, url, connections.Of(destination), outliers)
             {
                 Search = search,

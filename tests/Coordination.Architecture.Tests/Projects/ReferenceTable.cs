@@ -221,7 +221,10 @@ internal static class ReferenceTable
                 "Coordination.Programs", "Coordination.Consul",
                 "Coordination.Proxy.Connections", "Coordination.Proxy.Declarations", "Coordination.Proxy.Etcd",
             ],
-            ["Yarp.", "Polly.", "YamlDotNet", "Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Hosting]),
+            [
+                "Yarp.", "Polly.", "YamlDotNet", "Microsoft.CodeAnalysis.PublicApiAnalyzers", "Microsoft.IdentityModel.JsonWebTokens",
+                .. Hosting,
+            ]),
     };
 
     /// <summary>Tests that do not belong to a single project of the same name, and an example with special references.</summary>

@@ -1,0 +1,138 @@
+using System.Collections.Frozen;
+using System.Net.Http.Headers;
+using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// Forward authentication with Traefik's protocol. The authentication service gets a GET request with the client's headers. Status 2xx
+/// admits the request, and the client gets any other response below 500, such as a redirect to a sign-in page. Any thread.
+/// </summary>
+internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService service, PublicScheme scheme, TimeProvider time)
+{
+    private const int BodyBytesMax = 64 * 1024;
+
+    private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(5);
+
+    /// <summary>Headers that describe a connection or a body. They are copied in neither direction.</summary>
+    private static readonly FrozenSet<string> NotCopied = FrozenSet.Create(
+        StringComparer.OrdinalIgnoreCase, "Alt-Svc", "Connection", "Content-Length", "Expect", "Host", "HTTP2-Settings", "Keep-Alive",
+        "Proxy-Authenticate", "Proxy-Authorization", "Proxy-Connection", "TE", "Trailer", "Transfer-Encoding", "Upgrade");
+
+    /// <summary>Authentication services read the original request from headers with these prefixes, so clients must not set them.</summary>
+    private static readonly string[] Described = ["X-Forwarded-", "X-Original-", "X-Real-IP", "Forwarded"];
+
+    private readonly TimeSpan _timeout = forward.Timeout is null ? TimeoutDefault : Durations.Find(forward.Timeout)!.Value;
+    private readonly string _path = new Uri(forward.Url ?? $"http://localhost{forward.Path}").PathAndQuery;
+
+    /// <summary>Returns the refusal of a request; null if the authentication service admits it.</summary>
+    public async ValueTask<AccessRefusal?> CheckAsync(HttpContext context)
+    {
+        if (!service.TryEnter())
+        {
+            return Fail($"{AuthenticationService.PendingMax} requests are already waiting for it");
+        }
+
+        HttpResponseMessage? response = null;
+        try
+        {
+            using var timeout = new CancellationTokenSource(_timeout, time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
+            response = await service.SendAsync(context, authority => CreateRequest(context, authority), either.Token);
+            if (response.IsSuccessStatusCode)
+            {
+                Admit(context, response.Headers.NonValidated);
+                return null;
+            }
+
+            if ((int)response.StatusCode is < StatusCodes.Status300MultipleChoices or >= StatusCodes.Status500InternalServerError)
+            {
+                return Fail($"it responded with status {(int)response.StatusCode}");
+            }
+
+            await response.Content.LoadIntoBufferAsync(BodyBytesMax, either.Token);
+            return CopyRefusal(context, response, await response.Content.ReadAsByteArrayAsync(either.Token));
+        }
+        catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
+        {
+            return context.RequestAborted.IsCancellationRequested
+                ? new AccessRefusal(StatusCodes.Status400BadRequest, "The client has disconnected.")
+                : Fail(failure is OperationCanceledException ? "it did not respond in time" : failure.GetBaseException().Message);
+        }
+        finally
+        {
+            response?.Dispose();
+            service.Leave();
+        }
+    }
+
+    private HttpRequestMessage CreateRequest(HttpContext context, string authority)
+    {
+        var original = context.Request;
+        var request = new HttpRequestMessage(HttpMethod.Get, authority + _path);
+        foreach (var (name, values) in original.Headers)
+        {
+            if (!NotCopied.Contains(name) && !Described.Any(prefix => IdentityHeaders.StartsWith(name, prefix)))
+            {
+                request.Headers.TryAddWithoutValidation(name, (IEnumerable<string?>)values);
+            }
+        }
+
+        var client = ClientAddress.Find(context);
+        var address = client is { IsIPv4MappedToIPv6: true } ? client.MapToIPv4() : client;
+        request.Headers.TryAddWithoutValidation(ForwardedTransform.For, address?.ToString());
+        request.Headers.TryAddWithoutValidation(ForwardedTransform.Proto, scheme.IsHttps(context) ? Uri.UriSchemeHttps : Uri.UriSchemeHttp);
+        request.Headers.TryAddWithoutValidation(ForwardedTransform.Host, original.Host.ToUriComponent());
+        request.Headers.TryAddWithoutValidation("X-Forwarded-Method", original.Method);
+
+        // The normalized path: otherwise "/public/../admin" or "/%61dmin" could pass a rule of the authentication service.
+        var path = original.PathBase.Add(original.Path).ToUriComponent();
+        request.Headers.TryAddWithoutValidation("X-Forwarded-Uri", path + RequestTarget.Escape(original.QueryString.ToUriComponent()));
+        return request;
+    }
+
+    private void Admit(HttpContext context, HttpHeadersNonValidated headers)
+    {
+        foreach (var name in forward.Headers ?? [])
+        {
+            context.Request.Headers[name] = headers.TryGetValues(name, out var values) ? new StringValues([.. values]) : StringValues.Empty;
+        }
+
+        if (forward.Cookies is { } names && headers.TryGetValues(HeaderNames.SetCookie, out var cookies))
+        {
+            var copied = cookies.Where(cookie => names.Contains(cookie.Split('=', 2)[0].Trim()));
+            context.Response.Headers.Append(HeaderNames.SetCookie, new StringValues([.. copied]));
+        }
+    }
+
+    /// <summary>Copies status and headers of the service's refusal to the response. gRPC clients get the proxy's error instead.</summary>
+    private static AccessRefusal CopyRefusal(HttpContext context, HttpResponseMessage response, byte[] body)
+    {
+        var status = (int)response.StatusCode;
+        if (ErrorResponses.IsGrpc(context.Request))
+        {
+            return new AccessRefusal(
+                status == StatusCodes.Status403Forbidden ? status : StatusCodes.Status401Unauthorized,
+                "The authentication service has refused the request.");
+        }
+
+        context.Response.StatusCode = status;
+        InstanceResponse.Set(context, status);
+        foreach (var (name, values) in response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated))
+        {
+            if (!NotCopied.Contains(name))
+            {
+                context.Response.Headers[name] = new StringValues([.. values]);
+            }
+        }
+
+        return new AccessRefusal(status, Text: null) { Body = body };
+    }
+
+    private AccessRefusal Fail(string reason)
+    {
+        service.ReportFailure(reason);
+        return AccessRefusal.Unavailable("The request cannot be checked, because the authentication service is not available.");
+    }
+}

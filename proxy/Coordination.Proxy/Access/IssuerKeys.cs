@@ -1,0 +1,104 @@
+using Microsoft.IdentityModel.Tokens;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// Caches the signing keys of one issuer. Requests trigger the downloads: one at a time, with a pause between them, so that tokens with
+/// invented key ids cannot flood the issuer. Requests never wait for an issuer whose last download failed. IdentityModel's
+/// <c>ConfigurationManager</c> is not used, because it queues all requests behind a first download that fails. Any thread.
+/// </summary>
+internal sealed partial class IssuerKeys(
+    string issuer, Func<CancellationToken, Task<IReadOnlyList<SecurityKey>>> download, TimeProvider time, ILogger logger)
+{
+    /// <summary>The age at which keys are refreshed in the background.</summary>
+    public static readonly TimeSpan RefreshAge = TimeSpan.FromMinutes(5);
+
+    /// <summary>The age at which requests wait for the refresh. Only the keys of a rarely used route get so old.</summary>
+    public static readonly TimeSpan StaleAge = TimeSpan.FromMinutes(15);
+
+    /// <summary>The age at which keys are no longer used, because the issuer may have revoked them.</summary>
+    public static readonly TimeSpan AgeMax = TimeSpan.FromHours(24);
+
+    /// <summary>The time after the start of a download during which requests wait for it.</summary>
+    public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
+
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan DownloadMax = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private volatile State _state = new([], null, null, HasFailed: false);
+    private Task _download = Task.CompletedTask;
+    private Task _wait = Task.CompletedTask;
+
+    /// <summary>Returns the keys that may have signed a token; null if the issuer's keys are not available.</summary>
+    /// <param name="keyId">The key id in the token; empty for none.</param>
+    public async ValueTask<SecurityKey[]?> FindAsync(string keyId)
+    {
+        var state = _state;
+        var age = Since(state.LoadedAt);
+        var keys = Select(state, keyId);
+        if (keys is not { Length: > 0 } || age >= RefreshAge)
+        {
+            var wait = RefreshAsync();
+            if (!state.HasFailed && (keys is not { Length: > 0 } || age >= StaleAge))
+            {
+                await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return Select(_state, keyId);
+            }
+        }
+
+        return keys;
+    }
+
+    private SecurityKey[]? Select(State state, string keyId) => Since(state.LoadedAt) >= AgeMax
+        ? null
+        : [.. state.Keys.Where(key => keyId.Length == 0 || string.IsNullOrEmpty(key.KeyId) || key.KeyId == keyId)];
+
+    /// <summary>Starts a download if one is due. Returns a task that ends with the download, or after <see cref="WaitMax"/>.</summary>
+    private Task RefreshAsync()
+    {
+        lock (_lock)
+        {
+            if (_download.IsCompleted && Since(_state.TriedAt) >= Pause)
+            {
+                // The download outlasts the request, so it must not belong to the request's trace.
+                using (ExecutionContext.SuppressFlow())
+                {
+                    _download = Task.Run(DownloadAsync);
+                }
+
+                _wait = _download.WaitAsync(WaitMax, time);
+            }
+
+            return _wait;
+        }
+    }
+
+    private async Task DownloadAsync()
+    {
+        using var limit = new CancellationTokenSource(DownloadMax, time);
+        try
+        {
+            var keys = await download(limit.Token);
+            var now = time.GetTimestamp();
+            _state = new State(keys, now, now, HasFailed: false);
+        }
+        catch (Exception failure)
+        {
+            // The issuer can send anything, and the parsers throw many types. In every case, the previous keys stay in use.
+            _state = _state with { TriedAt = time.GetTimestamp(), HasFailed = true };
+            Log.Failed(logger, issuer, limit.IsCancellationRequested ? "it did not respond in time" : failure.GetBaseException().Message);
+        }
+    }
+
+    private TimeSpan Since(long? timestamp) => timestamp is null ? TimeSpan.MaxValue : time.GetElapsedTime(timestamp.Value);
+
+    private sealed record State(IReadOnlyList<SecurityKey> Keys, long? LoadedAt, long? TriedAt, bool HasFailed);
+
+    private static partial class Log
+    {
+        [LoggerMessage(EventId = 7550, Level = LogLevel.Warning, Message = "cannot load the keys of the issuer {Issuer}: {Reason}")]
+        public static partial void Failed(ILogger logger, string issuer, string reason);
+    }
+}

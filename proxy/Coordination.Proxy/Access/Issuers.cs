@@ -1,0 +1,13 @@
+using System.Collections.Concurrent;
+
+namespace Coordination.Proxy;
+
+/// <summary>The keys of all issuers. Routes share them, and they outlast changes of the document. Any thread.</summary>
+internal sealed class Issuers(TimeProvider time, ILogger<Issuers> logger)
+{
+    private readonly ConcurrentDictionary<(string Issuer, string? Url), IssuerKeys> _keys = [];
+
+    public IssuerKeys GetKeys(JwtEntry jwt) => _keys.GetOrAdd(
+        (jwt.Issuer!, jwt.Keys),
+        source => new IssuerKeys(source.Issuer, token => KeyDownload.GetAsync(source.Issuer, source.Url, token), time, logger));
+}

@@ -1,0 +1,136 @@
+using System.Buffers.Text;
+using System.Text.Json;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Coordination.Proxy;
+
+/// <summary>Validates the bearer token of a request (RFC 6750), and sets the identity headers from its claims. Any thread.</summary>
+internal sealed class TokenCheck(JwtEntry jwt, IssuerKeys issuerKeys, TimeProvider time)
+{
+    public const int LengthMax = 16 * 1024;
+
+    private const string Scheme = "Bearer ";
+
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(1);
+
+    /// <summary>Only asymmetric algorithms: with HMAC, a client could use the issuer's public key as the secret.</summary>
+    private static readonly string[] Algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"];
+
+    private static readonly JsonWebTokenHandler Handler = new();
+
+    private static readonly AccessRefusal Missing = new(StatusCodes.Status401Unauthorized, "This route requires a bearer token.", "Bearer");
+
+    private static readonly AccessRefusal Insufficient = new(
+        StatusCodes.Status403Forbidden, "The token lacks a claim that this route requires.", "Bearer error=\"insufficient_scope\"");
+
+    /// <summary>Returns the refusal of a request; null if its token is accepted.</summary>
+    public async ValueTask<AccessRefusal?> CheckAsync(HttpContext context)
+    {
+        // With several headers, the instance could read another token than the proxy.
+        if (context.Request.Headers.Authorization is not [{ } header] || !header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase))
+        {
+            return Missing;
+        }
+
+        if (header.Length - Scheme.Length > LengthMax)
+        {
+            return Invalid($"is longer than {LengthMax} bytes");
+        }
+
+        if (Parse(header.AsMemory(Scheme.Length).TrimStart(' ')) is not var (token, keyId))
+        {
+            return Invalid("is not a JWT with an RSA or ECDSA signature");
+        }
+
+        if (await issuerKeys.FindAsync(keyId) is not { } keys)
+        {
+            return AccessRefusal.Unavailable("The token cannot be checked, because the keys of its issuer are not available.");
+        }
+
+        if (keys.Length == 0)
+        {
+            return Invalid("is signed with an unknown key");
+        }
+
+        var result = await Handler.ValidateTokenAsync(token, RulesWith(keys));
+        return result.IsValid ? CheckClaims(token, context.Request.Headers) : Invalid(result.Exception switch
+        {
+            SecurityTokenInvalidLifetimeException => "has expired, is not valid yet, or has no expiry",
+            SecurityTokenInvalidAudienceException => "is for another audience",
+            SecurityTokenInvalidIssuerException => "is from another issuer",
+            SecurityTokenInvalidSignatureException => "has an invalid signature",
+            _ => "is not valid",
+        });
+    }
+
+    private static (JsonWebToken Token, string KeyId)? Parse(ReadOnlyMemory<char> text)
+    {
+        try
+        {
+            // Encrypted tokens have four dots. "crit" lists extensions that a validator must understand (RFC 7515, section 4.1.11).
+            return text.Span.Count('.') == 2 && new JsonWebToken(text) is { IsSigned: true } token && Algorithms.Contains(token.Alg)
+                && !token.TryGetHeaderValue<object>("crit", out _)
+                ? (token, token.Kid)
+                : null;
+        }
+        catch (Exception malformed) when (malformed is not OutOfMemoryException)
+        {
+            // The parser throws many types for malformed input. The request is refused in every case.
+            return null;
+        }
+    }
+
+    private TokenValidationParameters RulesWith(SecurityKey[] keys) => new()
+    {
+        IssuerSigningKeys = keys,
+        ValidAlgorithms = Algorithms,
+        ValidIssuer = jwt.Issuer,
+        ValidAudiences = jwt.Audience,
+        IgnoreTrailingSlashWhenValidatingAudience = false,
+        LifetimeValidator = IsCurrent,
+    };
+
+    private bool IsCurrent(DateTime? begin, DateTime? end, SecurityToken token, TokenValidationParameters rules)
+    {
+        var now = time.GetUtcNow().UtcDateTime;
+        return end > now - ClockSkew && (begin is null || begin <= now + ClockSkew);
+    }
+
+    private AccessRefusal? CheckClaims(JsonWebToken token, IHeaderDictionary headers)
+    {
+        if (jwt is { Claims: null, Headers: null })
+        {
+            return null;
+        }
+
+        try
+        {
+            using var payload = JsonDocument.Parse(Base64Url.DecodeFromChars(token.EncodedPayload));
+            if (jwt.Claims?.All(claim => TokenClaims.Find(payload.RootElement, claim.Key).Any(claim.Value.Contains)) == false)
+            {
+                return Insufficient;
+            }
+
+            foreach (var (name, claim) in jwt.Headers ?? Enumerable.Empty<KeyValuePair<string, string>>())
+            {
+                var value = string.Join(',', TokenClaims.Find(payload.RootElement, claim));
+                if (value.Any(char.IsControl))
+                {
+                    return Invalid($"has a control character in the claim for the header {name}");
+                }
+
+                headers[name] = value.Length > 0 ? value : null;
+            }
+
+            return null;
+        }
+        catch (Exception unreadable) when (unreadable is JsonException or FormatException or InvalidOperationException)
+        {
+            return Invalid("has unreadable claims");
+        }
+    }
+
+    private static AccessRefusal Invalid(string problem) =>
+        new(StatusCodes.Status401Unauthorized, $"The token {problem}.", "Bearer error=\"invalid_token\"");
+}

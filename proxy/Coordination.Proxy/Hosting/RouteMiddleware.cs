@@ -1,0 +1,66 @@
+using System.Runtime.CompilerServices;
+using Yarp.ReverseProxy.Configuration;
+using Yarp.ReverseProxy.Model;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// Runs the middleware for redirects, access rules and browsers. Each route gets a pipeline with only the parts that it configures, which
+/// is built for its first request. Any thread.
+/// </summary>
+internal sealed class RouteMiddleware(HttpsRedirect https, RouteAccess access, IServiceProvider services, ILoggerFactory loggers)
+{
+    public static void AddTo(IServiceCollection services)
+    {
+        services.AddSingleton<RouteMiddleware>();
+        services.AddSingleton<PublicScheme>();
+        services.AddSingleton<HttpsRedirect>();
+        services.AddSingleton<RouteAccess>();
+        services.AddSingleton<Issuers>();
+        services.AddSingleton<AuthenticationServices>();
+    }
+
+    /// <summary>Adjusts the endpoint that YARP has created for a route.</summary>
+    public void Configure(EndpointBuilder endpoint)
+    {
+        var route = endpoint.Metadata.OfType<RouteModel>().First().Config;
+        var rules = RoutePolicy.Of(route);
+        if (rules.Redirect is { } redirect)
+        {
+            // YARP's pipeline requires a cluster, and this route has none.
+            RequestDelegate respond = new FixedRedirect(route, redirect).InvokeAsync;
+            endpoint.RequestDelegate = context => ErrorResponses.InvokeAsync(context, same => https.InvokeAsync(same, respond));
+        }
+
+        if (rules.Cors is not null && route.Match.Methods is { } methods)
+        {
+            // Preflight requests then match by the method that they announce.
+            endpoint.Metadata.Add(new HttpMethodMetadata(methods, acceptCorsPreflight: true));
+        }
+    }
+
+    /// <summary>Returns the middleware in front of the rest of the pipeline.</summary>
+    public RequestDelegate Wrap(RequestDelegate next)
+    {
+        ConditionalWeakTable<RouteConfig, RequestDelegate> pipelines = [];
+        ConditionalWeakTable<RouteConfig, RequestDelegate>.CreateValueCallback build = route => Build(RoutePolicy.Of(route), next);
+        return context =>
+        {
+            var route = context.GetReverseProxyFeature().Route.Config;
+            return https.InvokeAsync(context, route.Metadata is null ? next : pipelines.GetValue(route, build));
+        };
+    }
+
+    /// <summary>Builds the pipeline from its end, so the last part here is the first one to get a request.</summary>
+    private RequestDelegate Build(RouteRules rules, RequestDelegate next)
+    {
+        next = rules.Compress == true ? Compression.Wrap(services, next) : next;
+        next = rules.SlashPath is { } path ? new SlashRedirect(path, next).InvokeAsync : next;
+        next = rules.BodyMax is { } bodyMax ? new BodyLimit(bodyMax, next).InvokeAsync : next;
+        next = rules.Protection is { } protection ? access.Wrap(rules.Access, protection, next) : next;
+        next = rules.Cookies is { } cookies ? new CookieAttributes(cookies, next).InvokeAsync : next;
+
+        // Preflight requests have no credentials, and scripts can only read a refusal that has CORS headers.
+        return rules.Cors is { } cors ? new RouteCors(cors, loggers, next).InvokeAsync : next;
+    }
+}
