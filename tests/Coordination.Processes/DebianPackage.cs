@@ -48,7 +48,8 @@ public static class DebianPackage
         }
     }
 
-    private static string? FindOnPath(string command) =>
+    /// <summary>Returns the path of an installed command; null if it is missing.</summary>
+    public static string? FindOnPath(string command) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
             .Append("/usr/bin")
             .Select(directory => Path.Combine(directory, command))

@@ -5,8 +5,8 @@ using Coordination.Benchmarks.Load.Reporting;
 namespace Coordination.Benchmarks.Proxies;
 
 /// <summary>
-/// The "proxies" command: compares the discovery proxy with plain YARP, nginx and HAProxy in one run. All of them forward to the same
-/// instances.
+/// The "proxies" command: compares the discovery proxy with plain YARP, nginx, HAProxy, Traefik and Caddy in one run. All of them forward
+/// to the same instances.
 /// </summary>
 internal static class ProxiesCommand
 {
@@ -25,7 +25,8 @@ internal static class ProxiesCommand
         {
             await Console.Error.WriteLineAsync(
                 "usage: proxies PROXY COORDINATOR [SECONDS [ROUNDS [WORKLOAD]]]\n"
-                + "The published programs; 8 seconds and 5 rounds unless given. WORKLOAD is the beginning of a name, such as gRPC.");
+                + "The published programs; 8 seconds and 5 rounds unless given. WORKLOAD is the beginning of a name, such as gRPC.\n"
+                + "Traefik and Caddy take part if they are on the PATH.");
             return 2;
         }
 

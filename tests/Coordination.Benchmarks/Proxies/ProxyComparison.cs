@@ -30,9 +30,11 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
         ProxyPort Port() => new(certificate, workload.IsGrpc);
         await using var nginx = Nginx.StartProxy(programs.Nginx, Port(), services);
         await using var haproxy = Haproxy.StartProxy(programs.Haproxy, Port(), services);
+        await using var traefik = programs.Traefik is null ? null : Traefik.StartProxy(programs.Traefik, Port(), services);
+        await using var caddy = programs.Caddy is null ? null : Caddy.StartProxy(programs.Caddy, Port(), services);
         await using var yarp = PlainYarp.StartProxy(Port(), services);
         await using var discovery = await DiscoveryProxy.StartAsync(programs.Proxy, programs.Coordinator, Port(), services, cancellation);
-        Contender[] proxies = [nginx, haproxy, yarp, discovery.Contender];
+        Contender[] proxies = [nginx, haproxy, .. new[] { traefik, caddy }.OfType<Contender>(), yarp, discovery.Contender];
         string[] paths = [.. services.Select(service => $"/{service.Name}{workload.Path}")];
         foreach (var proxy in proxies)
         {
@@ -45,7 +47,7 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
         {
             await Console.Error.WriteLineAsync($"{workload.Name}: {proxy.Name}");
             figures.Add(new ProxyFigures(proxy.Name, await proxy.RestartAsync(paths[^1], cancellation), proxy.ReadUsage().PrivateBytes));
-            await LoadAsync(proxy, paths, proxy == nginx || proxy == haproxy ? time : WarmUp, cancellation);
+            await LoadAsync(proxy, paths, proxy == yarp || proxy == discovery.Contender ? WarmUp : time, cancellation);
         }
 
         for (var round = 0; round < rounds; round++)
