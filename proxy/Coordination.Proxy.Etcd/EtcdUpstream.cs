@@ -71,7 +71,7 @@ internal sealed class EtcdUpstream : IDisposable
     private static async ValueTask<Stream> ConnectAsync(
         TargetConnector connector, SslClientAuthenticationOptions? tls, Version version, CancellationToken cancellationToken)
     {
-        if (await connector.ConnectAsync(IPAddress.Loopback, cancellationToken) is not var (member, socket))
+        if (await connector.ConnectAsync(IPAddress.Loopback, header: null, cancellationToken) is not var (member, socket))
         {
             throw new IOException("No endpoint accepts connections.");
         }

@@ -19,6 +19,9 @@ internal interface IRelayTarget
     /// </summary>
     CancellationToken FailureToken { get; }
 
+    /// <summary>Gets the version of the PROXY header that it expects, 1 or 2; 0 for none.</summary>
+    int ProxyProtocol => 0;
+
     /// <summary>Records whether it accepted a connection.</summary>
     void Report(bool isConnected);
 }

@@ -13,6 +13,9 @@ internal sealed record RelayListener(IPEndPoint EndPoint, string? Service, TimeS
     /// </summary>
     public TimeSpan SilenceMax { get; init; }
 
+    /// <summary>Gets the receiver of PROXY headers from load balancers; null if the protocol is off.</summary>
+    public ProxyHeaderReceiver? ProxyHeaders { get; init; }
+
     /// <summary>Gets the name of the target for messages.</summary>
     public string Purpose => Service ?? "the store";
 }

@@ -13,13 +13,17 @@ internal sealed partial class TargetConnector(RelayListener listener, ITargetSou
     private readonly LogThrottle _throttle = new(logger, time);
 
     /// <summary>Returns a connection to the first target that accepts; null if none accepts in time, or if it is cancelled.</summary>
-    public async Task<(IRelayTarget Target, Socket Socket)?> ConnectAsync(IPAddress client, CancellationToken cancellationToken)
+    /// <param name="client">The address of the client.</param>
+    /// <param name="header">The header for targets that expect the PROXY protocol; null if no target does.</param>
+    /// <param name="cancellationToken">Cancels the attempts.</param>
+    public async Task<(IRelayTarget Target, Socket Socket)?> ConnectAsync(
+        IPAddress client, ProxyHeader? header, CancellationToken cancellationToken)
     {
         List<IRelayTarget> tried = [];
         var begin = time.GetTimestamp();
         while (time.GetElapsedTime(begin) < TotalMax && await targets.ChooseAsync(client, tried, cancellationToken) is { } target)
         {
-            var (socket, failure) = await TryAsync(target, cancellationToken);
+            var (socket, failure) = await TryAsync(target, header, cancellationToken);
             if (cancellationToken.IsCancellationRequested)
             {
                 // A cancellation says nothing about the target.
@@ -63,7 +67,8 @@ internal sealed partial class TargetConnector(RelayListener listener, ITargetSou
     private static string ReasonOf(Exception failure) =>
         failure is SocketException ? failure.Message : $"no response within {TryMax}";
 
-    private async Task<(Socket? Socket, Exception? Failure)> TryAsync(IRelayTarget target, CancellationToken cancellationToken)
+    private async Task<(Socket? Socket, Exception? Failure)> TryAsync(
+        IRelayTarget target, ProxyHeader? header, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(TryMax, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
@@ -74,6 +79,11 @@ internal sealed partial class TargetConnector(RelayListener listener, ITargetSou
             await SystemResolver.ConnectAsync(socket, target.Address, either.Token);
             Prepare(socket);
             UpstreamSocket.LimitSilence(socket, listener.SilenceMax);
+            if (header is not null && target.ProxyProtocol > 0)
+            {
+                await socket.SendAsync(header.Write(target.ProxyProtocol), either.Token);
+            }
+
             return (socket, null);
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException)

@@ -168,12 +168,12 @@ internal sealed partial class TcpRelay(
             // Return to the accept loop immediately.
             await Task.Yield();
             TargetConnector.Prepare(client);
-            var address = ((IPEndPoint)client.RemoteEndPoint!).Address;
-            if (await _connector.ConnectAsync(address, _closing.Token) is var (target, socket))
+            if (await FindAddressesAsync(client) is { } addresses
+                && await _connector.ConnectAsync(addresses.Source.Address, addresses, _closing.Token) is var (target, socket))
             {
                 using (socket)
                 {
-                    await RelayAsync(client, address, target, socket);
+                    await RelayAsync(client, addresses.Source.Address, target, socket);
                 }
             }
             else
@@ -193,6 +193,19 @@ internal sealed partial class TcpRelay(
             _places.Release();
             Leave();
         }
+    }
+
+    /// <summary>Returns the addresses of the client's connection; null if a required PROXY header is missing or invalid.</summary>
+    private async ValueTask<ProxyHeader?> FindAddressesAsync(Socket client)
+    {
+        var addresses = new ProxyHeader((IPEndPoint)client.RemoteEndPoint!, (IPEndPoint)client.LocalEndPoint!);
+        if (listener.ProxyHeaders is not { } receiver || !receiver.IsRequired(addresses))
+        {
+            return addresses;
+        }
+
+        await using var stream = new NetworkStream(client, ownsSocket: false);
+        return await receiver.ReceiveAsync(stream, addresses, _closing.Token);
     }
 
     private void Leave()

@@ -44,6 +44,13 @@ internal static class PolicyReader
             Rate = ResilienceReader.ReadRate(entry.Rate, fields),
             Mirror = ResilienceReader.ReadMirror(entry.Mirror, fields),
             TlsName = ReadHost("tlsName", entry.TlsName, fields),
+            ProxyProtocol = fields.Read<int>("proxyProtocol", entry.ProxyProtocol, "is not 'v1', 'v2' or 'none'", text => text switch
+            {
+                "none" => 0,
+                "v1" => 1,
+                "v2" => 2,
+                _ => null,
+            }),
             Role = fields.Read("role", entry.Role, RoleProblem, ServiceLeader.FindRole),
             Reads = fields.Read("reads", entry.Reads, RoleProblem, ServiceLeader.FindRole),
             LeaderWait = fields.Read("leaderWait", entry.LeaderWait, Durations.Problem, Durations.Find),

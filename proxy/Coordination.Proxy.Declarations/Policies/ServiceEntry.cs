@@ -43,6 +43,8 @@ internal sealed record ServiceEntry
 
     public string? TlsName { get; init; }
 
+    public string? ProxyProtocol { get; init; }
+
     public string? Role { get; init; }
 
     public string? Reads { get; init; }

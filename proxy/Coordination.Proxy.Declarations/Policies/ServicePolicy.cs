@@ -77,6 +77,9 @@ internal sealed record ServicePolicy
     /// <summary>Gets the instances that get GET and HEAD requests instead.</summary>
     public InstanceRole? Reads { get; init; }
 
+    /// <summary>Gets the version of the PROXY header that begins TCP connections to instances, 1 or 2; 0 for none.</summary>
+    public int? ProxyProtocol { get; init; }
+
     /// <summary>Gets how long a request or connection waits for a leader.</summary>
     public TimeSpan? LeaderWait { get; init; }
 
@@ -116,6 +119,7 @@ internal sealed record ServicePolicy
         TlsName = other.TlsName ?? TlsName,
         Role = other.Role ?? Role,
         Reads = other.Reads ?? Reads,
+        ProxyProtocol = other.ProxyProtocol ?? ProxyProtocol,
         LeaderWait = other.LeaderWait ?? LeaderWait,
         CloseFormerLeader = other.CloseFormerLeader ?? CloseFormerLeader,
         CloseCritical = other.CloseCritical ?? CloseCritical,

@@ -37,6 +37,15 @@ internal static class ConnectionSettings
             "is not a list of networks such as 10.0.0.0/8", text => FindNetwork(text) is { } network ? new Boxed(network) : null,
             (settings, networks) => ProxySetting.Replace(settings.Proxy.TrustedProxies, networks.Select(boxed => boxed.Network))),
         ProxySetting.List(
+            "proxy-protocol-from", "NETWORK",
+            "Networks of load balancers whose connections must begin with a header of the PROXY protocol, version 1 or 2; none by default.",
+            "is not a list of networks such as 10.0.0.0/8", text => FindNetwork(text) is { } network ? new Boxed(network) : null,
+            (settings, networks) => settings.ProxyProtocolFrom = [.. networks.Select(boxed => boxed.Network)]),
+        ProxySetting.List(
+            "proxy-protocol-ports", "PORT", "The ports that require this header; all of --listen, --listen-http2 and --tcp by default.",
+            "is not a list of ports such as 80,443", text => FindEndPoint($"{AnyAddress}:{text}"),
+            (settings, endPoints) => settings.ProxyProtocolPorts = [.. endPoints.Select(endPoint => endPoint.Port)]),
+        ProxySetting.List(
             "tcp", "HOST:PORT=SERVICE",
             "Ports whose TCP connections are forwarded to the instances of a service. SERVICE/role=follower selects a role, and "
                 + "SERVICE/port=NAME a named port.",

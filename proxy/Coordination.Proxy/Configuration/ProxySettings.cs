@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Coordination.Proxy;
 
 /// <summary>The settings of the program: the options of the proxy, and those of its process and ports.</summary>
@@ -16,6 +18,12 @@ internal sealed class ProxySettings
 
     /// <summary>Gets or sets the URLs for HTTP/2 without TLS, which gRPC uses.</summary>
     public IReadOnlyList<Uri> ListenHttp2 { get; set; } = [];
+
+    /// <summary>Gets or sets the networks of load balancers that send a PROXY header.</summary>
+    public IReadOnlyList<IPNetwork> ProxyProtocolFrom { get; set; } = [];
+
+    /// <summary>Gets or sets the ports that require this header; empty for all.</summary>
+    public IReadOnlyList<int> ProxyProtocolPorts { get; set; } = [];
 
     /// <summary>Gets or sets the maximum number of concurrent requests on one HTTP/2 connection.</summary>
     public int Http2Streams { get; set; } = Http2StreamsDefault;

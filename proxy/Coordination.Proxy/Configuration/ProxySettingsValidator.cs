@@ -19,6 +19,15 @@ internal sealed class ProxySettingsValidator : IValidateOptions<ProxySettings>
                     + "proxy needs at least one port.");
         }
 
+        if (options is { ProxyProtocolPorts.Count: > 0, ProxyProtocolFrom.Count: 0 })
+        {
+            errors.Add("--proxy-protocol-ports needs --proxy-protocol-from: name the networks of the load balancers.");
+        }
+
+        var ports = options.Listen.Concat(options.ListenHttp2).Select(url => url.Port)
+            .Concat(options.Proxy.TcpRoutes.Select(route => route.Listen.Port));
+        errors.AddRange(options.ProxyProtocolPorts.Except(ports)
+            .Select(port => $"--proxy-protocol-ports has {port}, which is not a port of --listen, --listen-http2 or --tcp."));
         errors.AddRange(ServerTlsRules.FindErrors(options));
         return errors.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(errors);
     }

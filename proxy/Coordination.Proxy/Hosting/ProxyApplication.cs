@@ -41,6 +41,12 @@ internal static class ProxyApplication
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = settings.DrainTime);
         builder.WebHost.UseKestrel(kestrel => Configure(kestrel, settings, tls));
         LimitedTransport.AddTo(builder.Services);
+        if (settings.ProxyProtocolFrom.Count > 0)
+        {
+            builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<ProxyHeaderReceiver>(
+                services, settings.ProxyProtocolFrom, settings.ProxyProtocolPorts));
+        }
+
         if (settings.Listen.Count + settings.ListenHttp2.Count == 0)
         {
             builder.Services.AddSingleton<IServer, IdleServer>();
@@ -89,6 +95,11 @@ internal static class ProxyApplication
         // Bodies may pause. The idle timeout of the service applies.
         kestrel.Limits.MinRequestBodyDataRate = null;
         EdgeLimits.Set(kestrel.Limits, settings);
+        if (kestrel.ApplicationServices.GetService<ProxyHeaderReceiver>() is { } proxyHeaders)
+        {
+            kestrel.ConfigureEndpointDefaults(listen => listen.Use(next => connection => proxyHeaders.InvokeAsync(connection, next)));
+        }
+
         foreach (var url in settings.Listen)
         {
             ListenAddress.Listen(kestrel, url, HttpProtocols.Http1, tls, settings.Http3);

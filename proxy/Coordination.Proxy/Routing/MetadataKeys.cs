@@ -62,6 +62,7 @@ internal static class MetadataKeys
     public const string LeaderWait = "proxy.leader-wait";
     public const string CloseFormerLeader = "proxy.close.former-leader";
     public const string CloseCritical = "proxy.close.critical";
+    public const string ProxyProtocol = "proxy.proxy-protocol";
 
     /// <summary>Applies to the single instance, so it may differ between the instances of a service.</summary>
     public const string Scheme = "proxy.scheme";
@@ -72,6 +73,7 @@ internal static class MetadataKeys
         HealthTimeout, EjectAfter, Retries, TryTimeout, Timeout, IdleTimeout, Scheme, HealthTcp, HealthGrpc, Hedge, Breaker,
         BreakerWindow, BreakerRequests, BreakerTime, Concurrency, InstanceConcurrency, Queue, QueueTime, Rate, RateBurst, RateBy, Mirror,
         MirrorVersion, MirrorShare, MirrorBody,
+        ProxyProtocol,
         TlsName, KeepHost, Rewrite, RequestSet, RequestAppend, RequestRemove, ResponseSet, ResponseAppend, ResponseRemove,
         Port, GrpcPort, Role, Reads, LeaderWait, CloseFormerLeader, CloseCritical,
     };

@@ -91,6 +91,7 @@ internal sealed class MetadataReader
                 BodyMax = reader.Number(MetadataKeys.MirrorBody),
             },
             TlsName = metadata.GetValueOrDefault(MetadataKeys.TlsName),
+            ProxyProtocol = metadata.GetValueOrDefault(MetadataKeys.ProxyProtocol),
             Role = metadata.GetValueOrDefault(MetadataKeys.Role),
             Reads = metadata.GetValueOrDefault(MetadataKeys.Reads),
             LeaderWait = metadata.GetValueOrDefault(MetadataKeys.LeaderWait),

@@ -19,6 +19,9 @@ internal sealed class InstanceTarget(
     /// <inheritdoc/>
     public CancellationToken FailureToken { get; init; }
 
+    /// <inheritdoc/>
+    public int ProxyProtocol { get; init; }
+
     /// <summary>Gets the search that has found this leader, for the next attempt of the same connection; null for other roles.</summary>
     public LeaderSearch? Search { get; init; }
 

@@ -60,6 +60,7 @@ internal sealed class ServiceTargets(
             ? new InstanceTarget(cluster, destination, url, connections.Of(destination), outliers)
             {
                 Search = search,
+                ProxyProtocol = policy.ProxyProtocol ?? 0,
                 FailureToken = closer.GetToken(
                     cluster.ClusterId, destination.DestinationId, untilNextLeader: search is not null && policy.CloseFormerLeader != false,
                     untilCritical: policy.CloseCritical == true),

@@ -22,7 +22,8 @@ internal sealed class TcpRelays : IHostedService, IDisposable
         StoreMembers store,
         TcpMetrics metrics,
         TimeProvider time,
-        ILoggerFactory loggers)
+        ILoggerFactory loggers,
+        ProxyHeaderReceiver? proxyHeaders = null)
     {
         var log = loggers.CreateLogger<TcpRelay>();
         var accessLog = loggers.CreateLogger(RequestObserver.AccessLog);
@@ -33,7 +34,11 @@ internal sealed class TcpRelays : IHostedService, IDisposable
         All =
         [
             .. options.Value.TcpRoutes.Select(route => (route.Listen, To: TcpSelection.Find(route.Service)!)).Select(route => new TcpRelay(
-                new RelayListener(route.Listen, route.To.Service, idleMax) { SilenceMax = options.Value.UpstreamSilenceTimeout },
+                new RelayListener(route.Listen, route.To.Service, idleMax)
+                {
+                    SilenceMax = options.Value.UpstreamSilenceTimeout,
+                    ProxyHeaders = proxyHeaders,
+                },
                 targetsOf(route.To), metrics, time, log, accessLog)),
 
             // Watches can be idle for any time.
