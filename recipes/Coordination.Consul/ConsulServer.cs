@@ -60,10 +60,12 @@ internal sealed partial class ConsulServer(ConsulOptions options, ILoggerFactory
     }
 
     /// <inheritdoc/>
-    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        // If a takeover fails, the previous process must keep the registration of the node.
+        await Programs.SharedSockets.MayAccept.WaitAsync(stoppingToken);
         var port = EndPoints is [var first, ..] ? first.Port : 0;
-        return Task.WhenAll(
+        await Task.WhenAll(
             RepeatAsync("register the node", token => Node.RunAsync(port, token)),
             options.ChecksLoopback ? RepeatAsync("run local checks", new LocalChecks(_catalog, options).RunAsync) : Task.CompletedTask,
             RepeatAsync("follow the registry", _catalog.FollowAsync),

@@ -41,7 +41,7 @@ internal sealed class PlainHttpServer : IAsyncDisposable
         setLimits(options.Limits);
 
         // The handlers never block, and to wake a further thread for each request and response costs more than most of them.
-        var sockets = new SocketTransportOptions { UnsafePreferInlineScheduling = true };
+        var sockets = new SocketTransportOptions { UnsafePreferInlineScheduling = true, CreateBoundListenSocket = SharedSockets.BindTcp };
         var transport = new SocketTransportFactory(Options.Create(sockets), loggers);
         var server = new KestrelServer(Options.Create(options), transport, loggers);
         try

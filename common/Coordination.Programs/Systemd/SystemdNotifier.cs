@@ -44,6 +44,13 @@ internal sealed class SystemdNotifier : IDisposable
     public void ExtendTimeout(TimeSpan time) =>
         Send(string.Create(CultureInfo.InvariantCulture, $"EXTEND_TIMEOUT_USEC={(long)time.TotalMicroseconds}"));
 
+    /// <summary>Makes another process the main process of the service. Later reports of this process are dropped.</summary>
+    public void HandOver(int processId)
+    {
+        Send(string.Create(CultureInfo.InvariantCulture, $"MAINPID={processId}"));
+        Dispose();
+    }
+
     /// <summary>The service is alive.</summary>
     public void KeepAlive() => Send("WATCHDOG=1");
 

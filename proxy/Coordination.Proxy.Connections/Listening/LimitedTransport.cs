@@ -12,9 +12,11 @@ internal sealed partial class LimitedTransport(SocketTransportFactory sockets, C
     : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     /// <summary>Makes the server of an application use it.</summary>
-    public static void AddTo(IServiceCollection services) => services.AddSingleton<IConnectionListenerFactory>(
-        static provider => new LimitedTransport(
-            ActivatorUtilities.CreateInstance<SocketTransportFactory>(provider), ConnectionPlaces.Clients,
+    /// <param name="services">The services of the application.</param>
+    /// <param name="places">The limit; null for that of all clients.</param>
+    public static void AddTo(IServiceCollection services, ConnectionPlaces? places = null) =>
+        services.AddSingleton<IConnectionListenerFactory>(provider => new LimitedTransport(
+            ActivatorUtilities.CreateInstance<SocketTransportFactory>(provider), places ?? ConnectionPlaces.Clients,
             provider.GetRequiredService<ILogger<LimitedTransport>>()));
 
     /// <inheritdoc/>
@@ -33,6 +35,7 @@ internal sealed partial class LimitedTransport(SocketTransportFactory sockets, C
     private sealed class Listener(IConnectionListener socket, ConnectionPlaces places, ILogger logger) : IConnectionListener
     {
         private readonly LogThrottle _throttle = new(logger, TimeProvider.System);
+        private readonly TaskCompletionSource _unbound = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         /// <inheritdoc/>
         public EndPoint EndPoint => socket.EndPoint;
@@ -40,6 +43,11 @@ internal sealed partial class LimitedTransport(SocketTransportFactory sockets, C
         /// <inheritdoc/>
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
         {
+            if (!SharedSockets.MayAccept.IsCompleted)
+            {
+                await Task.WhenAny(SharedSockets.MayAccept, _unbound.Task);
+            }
+
             for (var refused = 0; await socket.AcceptAsync(cancellationToken) is { } connection; refused++)
             {
                 if (places.TryEnter())
@@ -62,7 +70,12 @@ internal sealed partial class LimitedTransport(SocketTransportFactory sockets, C
         }
 
         /// <inheritdoc/>
-        public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => socket.UnbindAsync(cancellationToken);
+        public ValueTask UnbindAsync(CancellationToken cancellationToken = default)
+        {
+            var unbinding = socket.UnbindAsync(cancellationToken);
+            _unbound.TrySetResult();
+            return unbinding;
+        }
 
         /// <inheritdoc/>
         public ValueTask DisposeAsync() => socket.DisposeAsync();

@@ -45,20 +45,15 @@ internal sealed partial class TcpRelay(
     /// <exception cref="IOException">The port is not available.</exception>
     public void Start()
     {
-        var socket = new Socket(EndPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        Socket? socket = null;
         try
         {
-            if (EndPoint.Address.Equals(IPAddress.IPv6Any))
-            {
-                socket.DualMode = true;
-            }
-
-            socket.Bind(EndPoint);
+            socket = SharedSockets.BindTcp(EndPoint);
             socket.Listen();
         }
         catch (SocketException refused)
         {
-            socket.Dispose();
+            socket?.Dispose();
             throw new IOException($"{EndPoint} for {listener.Purpose}: {refused.Message}.", refused);
         }
 
@@ -114,6 +109,7 @@ internal sealed partial class TcpRelay(
     {
         try
         {
+            await SharedSockets.MayAccept.WaitAsync(_stopping.Token);
             while (!_stopping.IsCancellationRequested)
             {
                 await _places.WaitAsync(_stopping.Token);

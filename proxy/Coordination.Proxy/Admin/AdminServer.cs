@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Coordination.Metrics;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Coordination.Proxy;
 
@@ -43,7 +44,15 @@ internal sealed class AdminServer(
                 ListenAddress.Listen(kestrel, url, HttpProtocols.Http1, tls);
             }
         });
+        if (settings.TakeoverSocket is not null)
+        {
+            // This transport accepts nothing before the takeover, so /readyz of a starting process stays hidden from load balancers.
+            LimitedTransport.AddTo(builder.Services, new ConnectionPlaces(int.MaxValue));
+            builder.Services.Configure<SocketTransportOptions>(static sockets => sockets.CreateBoundListenSocket = SharedSockets.BindTcp);
+        }
+
         _application = builder.Build();
+        _application.Use(lifetime.CloseIfReplacedAsync);
         _application.UseRouting();
         AdminEndpoints.MapReport(_application, view);
         AdminEndpoints.MapMetrics(_application, exporter);

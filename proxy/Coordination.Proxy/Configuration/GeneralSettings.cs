@@ -90,6 +90,11 @@ internal static class GeneralSettings
         ProxySetting.Duration(
             "drain-time", "How long pending requests may take to finish when the process stops; 20s by default.",
             (settings, time) => settings.DrainTime = time),
+        ProxySetting.Text(
+            "takeover-socket", "FILE",
+            "A Unix socket for restarts without downtime, on Linux. A new process with the same path takes over the ports, and the old "
+                + "one stops; none by default.",
+            (settings, text) => settings.TakeoverSocket = text.Length == 0 ? null : text),
         ProxySetting.Of<LogLevel>(
             "log-level", "LEVEL", "debug, information, warning or error; information by default.",
             "is not debug, information, warning or error", FindLevel, (settings, level) => settings.LogLevel = level),

@@ -79,5 +79,8 @@ internal sealed class ProxySettings
     /// <summary>Gets or sets how long pending requests may take to finish when the process stops.</summary>
     public TimeSpan DrainTime { get; set; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>Gets or sets the path of the Unix socket through which a new process takes over the ports; null for none.</summary>
+    public string? TakeoverSocket { get; set; }
+
     public LogLevel LogLevel { get; set; } = LogLevel.Information;
 }

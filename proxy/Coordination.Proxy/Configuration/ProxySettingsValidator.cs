@@ -19,6 +19,11 @@ internal sealed class ProxySettingsValidator : IValidateOptions<ProxySettings>
                     + "proxy needs at least one port.");
         }
 
+        if (options.TakeoverSocket is not null && !OperatingSystem.IsLinux())
+        {
+            errors.Add("--takeover-socket works only on Linux: remove it.");
+        }
+
         if (options is { ProxyProtocolPorts.Count: > 0, ProxyProtocolFrom.Count: 0 })
         {
             errors.Add("--proxy-protocol-ports needs --proxy-protocol-from: name the networks of the load balancers.");

@@ -2,6 +2,7 @@ using Coordination.Metrics;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging.Console;
 using Microsoft.Extensions.Options;
@@ -41,6 +42,7 @@ internal static class ProxyApplication
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = settings.DrainTime);
         builder.WebHost.UseKestrel(kestrel => Configure(kestrel, settings, tls));
         LimitedTransport.AddTo(builder.Services);
+        builder.Services.Configure<SocketTransportOptions>(static sockets => sockets.CreateBoundListenSocket = SharedSockets.BindTcp);
         if (settings.ProxyProtocolFrom.Count > 0)
         {
             builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<ProxyHeaderReceiver>(
@@ -54,6 +56,11 @@ internal static class ProxyApplication
 
         configure?.Invoke(builder);
         var application = builder.Build();
+        if (settings.TakeoverSocket is not null)
+        {
+            application.Use(application.Services.GetRequiredService<ProxyLifetime>().CloseIfReplacedAsync);
+        }
+
         AcmeService.UseChallenges(application);
         application.Use(new EdgeErrorResponses(settings).InvokeAsync);
         application.Use(application.Services.GetRequiredService<RegistryReadiness>().InvokeAsync);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace Coordination.Proxy;
 
@@ -16,12 +17,35 @@ internal sealed partial class ProxyLifetime(
     private PosixSignalRegistration[] _signals = [];
     private long _askedAt;
     private int _stops;
+    private volatile bool _isReplaced;
 
     /// <summary>Records a readiness request, and returns whether the program is stopping.</summary>
     public bool AskIsStopping()
     {
         Volatile.Write(ref _askedAt, time.GetTimestamp());
-        return Volatile.Read(ref _stops) > 0 || application.ApplicationStopping.IsCancellationRequested;
+        return !_isReplaced && (Volatile.Read(ref _stops) > 0 || application.ApplicationStopping.IsCancellationRequested);
+    }
+
+    /// <summary>
+    /// Stops the program after a new process has taken over the ports. Kestrel closes idle connections when it stops, also those whose
+    /// request is still on the way. The delay lets their clients send that request, and move to the new process after the response.
+    /// </summary>
+    public async Task StopAfterTakeoverAsync()
+    {
+        _isReplaced = true;
+        await Task.Delay(settings.StopDelay, time);
+        application.StopApplication();
+    }
+
+    /// <summary>The middleware that ends a connection with its next response after a takeover.</summary>
+    public Task CloseIfReplacedAsync(HttpContext context, RequestDelegate next)
+    {
+        if (_isReplaced)
+        {
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        }
+
+        return next(context);
     }
 
     /// <inheritdoc/>
@@ -44,7 +68,7 @@ internal sealed partial class ProxyLifetime(
 
     private async Task StopLaterAsync()
     {
-        if (Interlocked.Increment(ref _stops) == 1 && settings.StopDelay > TimeSpan.Zero
+        if (Interlocked.Increment(ref _stops) == 1 && !_isReplaced && settings.StopDelay > TimeSpan.Zero
             && Volatile.Read(ref _askedAt) is > 0 and var asked && time.GetElapsedTime(asked) < SilenceMax)
         {
             Log.Stopping(logger, settings.StopDelay.TotalSeconds);

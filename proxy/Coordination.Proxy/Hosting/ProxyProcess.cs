@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 
 namespace Coordination.Proxy;
 
@@ -14,10 +15,32 @@ internal static partial class ProxyProcess
     public static Task<int> RunAsync(IReadOnlyList<string> arguments) =>
         CommandLine.Read(arguments, EnvironmentVariables.Read(), File.ReadAllText).FollowAsync(RunAsync);
 
-    /// <summary>
-    /// Runs until SIGTERM or Ctrl-C. Then no new connections are accepted, and pending requests have the drain time to finish.
-    /// </summary>
     private static async Task<int> RunAsync(CommandLineResult<ProxySettings>.Run run)
+    {
+        if (run.Options.TakeoverSocket is not { } path || !OperatingSystem.IsLinux())
+        {
+            return await ServeAsync(run, takeover: null);
+        }
+
+        using var takeover = new Takeover(path);
+        try
+        {
+            takeover.Begin();
+        }
+        catch (IOException failure)
+        {
+            return await FailAsync(failure.Message);
+        }
+
+        return takeover.HasPrevious && run.Options.Http3 && ListenAddress.HasHttp3
+            ? await FailAsync("The proxy cannot take over ports with HTTP/3. Stop the running proxy first.")
+            : await ServeAsync(run, takeover);
+    }
+
+    /// <summary>
+    /// Runs until SIGTERM, Ctrl-C or a takeover. Then no new connections are accepted, and pending requests have the drain time to finish.
+    /// </summary>
+    private static async Task<int> ServeAsync(CommandLineResult<ProxySettings>.Run run, Takeover? takeover)
     {
         var settings = run.Options;
         var environment = SystemdEnvironment.Take();
@@ -37,14 +60,27 @@ internal static partial class ProxyProcess
         {
             await application.StartAsync();
         }
-        catch (IOException taken)
+        catch (Exception taken) when (taken is IOException or SocketException)
         {
-            await Console.Error.WriteLineAsync(
+            return await FailAsync(
                 $"The proxy cannot listen: {taken.Message.TrimEnd('.')}. Stop what uses the port, or give another URL to listen on.");
-            return Failed;
         }
 
-        StopLimit.StartOnSignals(settings.StopDelay + settings.DrainTime + StopMax);
+        var stopMax = settings.StopDelay + settings.DrainTime + StopMax;
+        StopLimit.StartOnSignals(stopMax);
+        if (takeover is not null && OperatingSystem.IsLinux())
+        {
+            if (takeover.HasPrevious && !application.Services.GetRequiredService<AdminView>().IsReady)
+            {
+                return await FailAsync("The proxy has no routes, so the running one keeps the ports. Check the connection to the store.");
+            }
+
+            takeover.Complete(application.Logger);
+            _ = takeover.OfferAsync(
+                process => HandOver(application.Services, systemd, process, stopMax), application.Logger,
+                application.Lifetime.ApplicationStopping);
+        }
+
         var urls = application.Urls.Count > 0 ? string.Join(", ", application.Urls) : "no port";
         var admin = application.Services.GetRequiredService<AdminServer>().Urls;
         Log.Ready(application.Logger, urls, admin.Count > 0 ? string.Join(", ", admin) : "no port");
@@ -55,6 +91,26 @@ internal static partial class ProxyProcess
         using var stopping = application.Lifetime.ApplicationStopping.Register(() => systemd.Stopping("waiting for pending requests"));
         await application.WaitForShutdownAsync();
         return Stopped;
+    }
+
+    private static void HandOver(IServiceProvider services, SystemdNotifier systemd, int process, TimeSpan stopMax)
+    {
+        systemd.HandOver(process);
+        StopLimit.Start(stopMax);
+        services.GetRequiredService<StatePersistence>().Release();
+        foreach (var relay in services.GetRequiredService<TcpRelays>().All)
+        {
+            relay.StopAccepting();
+        }
+
+        SharedSockets.StopAccepting();
+        _ = services.GetRequiredService<ProxyLifetime>().StopAfterTakeoverAsync();
+    }
+
+    private static async Task<int> FailAsync(string message)
+    {
+        await Console.Error.WriteLineAsync(message);
+        return Failed;
     }
 
     private static partial class Log

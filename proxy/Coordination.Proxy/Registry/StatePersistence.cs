@@ -17,6 +17,7 @@ internal sealed partial class StatePersistence(
     private readonly Channel<RegistrySnapshot> _newest = Channel.CreateBounded<RegistrySnapshot>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
     private RegistrySnapshot? _written;
+    private volatile bool _isReleased;
 
     /// <summary>Returns the state of the last run, or null.</summary>
     public RegistrySnapshot? Find()
@@ -41,6 +42,9 @@ internal sealed partial class StatePersistence(
     /// <summary>Schedules a write of the current state. A newer state replaces it.</summary>
     public void Keep(RegistrySnapshot snapshot) => _newest.Writer.TryWrite(snapshot);
 
+    /// <summary>Stops writing, because another process now uses the file.</summary>
+    public void Release() => _isReleased = true;
+
     /// <summary>Writes until it is cancelled, and then the last scheduled state.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -64,7 +68,7 @@ internal sealed partial class StatePersistence(
     /// <summary>Writes the state if it differs from the file.</summary>
     private void Write(RegistrySnapshot snapshot)
     {
-        if (_file is null || snapshot.IsSame(_written))
+        if (_file is null || _isReleased || snapshot.IsSame(_written))
         {
             return;
         }

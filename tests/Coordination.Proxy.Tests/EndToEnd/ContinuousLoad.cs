@@ -22,12 +22,14 @@ internal sealed class ContinuousLoad : IAsyncDisposable
     /// <param name="url">The URL of the requests.</param>
     /// <param name="isGentle">Whether each client pauses between two requests.</param>
     /// <param name="clients">The number of clients.</param>
-    public ContinuousLoad(Uri url, bool isGentle = false, int clients = 8)
+    /// <param name="reconnects">Whether each request has a new connection.</param>
+    public ContinuousLoad(Uri url, bool isGentle = false, int clients = 8, bool reconnects = false)
     {
         _doneOf = new long[clients];
         _url = url;
         _isGentle = isGentle;
         _client = new HttpClient(new SocketsHttpHandler { MaxConnectionsPerServer = clients }) { Timeout = TimeSpan.FromSeconds(30) };
+        _client.DefaultRequestHeaders.ConnectionClose = reconnects;
         _running = Task.WhenAll(Enumerable.Range(0, clients).Select(client => Task.Run(() => RunAsync(client))));
     }
 

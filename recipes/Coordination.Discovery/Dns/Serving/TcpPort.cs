@@ -37,15 +37,15 @@ internal sealed class TcpPort : IDisposable
     public TcpPort(IPEndPoint endPoint, DnsResponder responder, TimeSpan stepMax)
     {
         (_responder, _stepMax) = (responder, stepMax);
-        _listener = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        _listener = SharedSockets.Bind(endPoint, SocketType.Stream, static socket =>
+        {
+            if (socket.AddressFamily == AddressFamily.InterNetworkV6)
+            {
+                socket.DualMode = false;
+            }
+        });
         try
         {
-            if (endPoint.AddressFamily == AddressFamily.InterNetworkV6)
-            {
-                _listener.DualMode = false;
-            }
-
-            _listener.Bind(endPoint);
             _listener.Listen(Backlog);
             EndPoint = (IPEndPoint)_listener.LocalEndPoint!;
         }

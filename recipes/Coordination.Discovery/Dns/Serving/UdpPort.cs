@@ -31,8 +31,14 @@ internal sealed class UdpPort : IDisposable
     /// <summary>How long a reply may wait while the system still looks for the machines of other clients. Then it is dropped.</summary>
     private static readonly TimeSpan SendMax = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>
+    /// How often the thread of a shared socket checks whether the port is closed. Interrupting its wait would affect the other process.
+    /// </summary>
+    private static readonly TimeSpan SharedReceiveMax = TimeSpan.FromSeconds(1);
+
     private readonly DnsResponder _responder;
     private readonly Socket _socket;
+    private readonly Thread _thread;
     private readonly IPEndPoint _local;
     private readonly ConcurrentDictionary<IPAddress, UdpPort> _specific = [];
     private readonly DnsReply _reply = new(new byte[DnsResponder.UdpReplyMax]);
@@ -41,50 +47,53 @@ internal sealed class UdpPort : IDisposable
 
     /// <exception cref="SocketException">The address cannot be used.</exception>
     public UdpPort(IPEndPoint endPoint, DnsResponder responder)
-        : this(endPoint, responder, IsForAll(endPoint.Address))
+        : this(SharedSockets.Bind(endPoint, SocketType.Dgram, socket => Prepare(socket, IsForAll(endPoint.Address))), responder)
     {
     }
 
-    private UdpPort(IPEndPoint endPoint, DnsResponder responder, bool isShared)
+    private UdpPort(Socket socket, DnsResponder responder)
     {
-        _responder = responder;
-        _socket = new Socket(endPoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-        try
+        (_socket, _responder, _local) = (socket, responder, (IPEndPoint)socket.LocalEndPoint!);
+        _thread = new Thread(Run, StackSize) { IsBackground = true, Name = "DNS" };
+        socket.SendTimeout = (int)SendMax.TotalMilliseconds;
+        if (SharedSockets.IsShared(socket))
         {
-            if (endPoint.AddressFamily == AddressFamily.InterNetworkV6)
-            {
-                _socket.DualMode = false;
-            }
-
-            if (isShared)
-            {
-                _socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
-            }
-
-            _socket.ReceiveBufferSize = ReceiveBufferSize;
-            _socket.SendTimeout = (int)SendMax.TotalMilliseconds;
-            _socket.Bind(endPoint);
-            _local = (IPEndPoint)_socket.LocalEndPoint!;
-        }
-        catch
-        {
-            _socket.Dispose();
-            throw;
+            socket.ReceiveTimeout = (int)SharedReceiveMax.TotalMilliseconds;
         }
     }
 
     /// <summary>Answers packets until the port is disposed.</summary>
-    public void Start() => new Thread(Run, StackSize) { IsBackground = true, Name = "DNS" }.Start();
+    public void Start() => _thread.Start();
 
     /// <inheritdoc/>
     public void Dispose()
     {
         _isClosed = true;
+        if (SharedSockets.IsShared(_socket) && _thread.IsAlive)
+        {
+            _thread.Join();
+        }
+
         _socket.Dispose();
         foreach (var port in _specific.Values)
         {
             port.Dispose();
         }
+    }
+
+    private static void Prepare(Socket socket, bool reusesAddress)
+    {
+        if (socket.AddressFamily == AddressFamily.InterNetworkV6)
+        {
+            socket.DualMode = false;
+        }
+
+        if (reusesAddress)
+        {
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
+        }
+
+        socket.ReceiveBufferSize = ReceiveBufferSize;
     }
 
     private static bool IsForAll(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
@@ -101,7 +110,7 @@ internal sealed class UdpPort : IDisposable
             catch (SocketException failure) when (!_isClosed)
             {
                 // Some systems report here that a reply could not be delivered, or that a packet was too long. Clients can cause both.
-                if (failure.SocketErrorCode is not (SocketError.ConnectionReset or SocketError.MessageSize))
+                if (failure.SocketErrorCode is not (SocketError.ConnectionReset or SocketError.MessageSize or SocketError.TimedOut))
                 {
                     Thread.Sleep(FailurePause);
                 }
@@ -117,7 +126,7 @@ internal sealed class UdpPort : IDisposable
     private void Answer()
     {
         var client = new SocketAddress(_local.AddressFamily);
-        while (true)
+        while (!_isClosed)
         {
             var length = _socket.ReceiveFrom(_packet, SocketFlags.None, client);
             var reply = _responder.AnswerPacket(_packet.AsSpan(0, length), _reply, ClientNetwork.Of(client), _local.Address);
@@ -198,7 +207,9 @@ internal sealed class UdpPort : IDisposable
 
         try
         {
-            var port = new UdpPort(new IPEndPoint(server, _local.Port), _responder, isShared: true);
+            var port = new UdpPort(
+                SharedSockets.Create(new IPEndPoint(server, _local.Port), SocketType.Dgram, static socket => Prepare(socket, true)),
+                _responder);
             _specific[server] = port;
             port.Start();
             if (_isClosed)
