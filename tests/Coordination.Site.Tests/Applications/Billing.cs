@@ -14,7 +14,7 @@ internal sealed class Billing(Journal journal)
     private readonly FencedResource _long = new("locks/long", journal);
     private readonly FencedResource _election = new("elections/billing", journal);
     private volatile TaskCompletionSource _stepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Dictionary<string, List<Key>> _queues = [];
+    private Dictionary<string, List<string>> _queues = [];
 
     public IEnumerable<FencedResource> Resources => [_busy, _long, _election];
 
@@ -104,14 +104,16 @@ internal sealed class Billing(Journal journal)
         }
     }
 
-    private async Task<Dictionary<string, List<Key>>> ReadQueues(CoordinationClient root)
+    private async Task<Dictionary<string, List<string>>> ReadQueues(CoordinationClient root)
     {
-        Dictionary<string, List<Key>> queues = [];
+        Dictionary<string, List<string>> queues = [];
         foreach (var name in Resources.Select(static resource => resource.Name))
         {
             var keys = (await Wait.For(() => root.KeyValues.GetRangeAsync(KeyRange.Prefix($"{name}/")))).KeyValues;
             Assert.Distinct(keys.Select(static key => key.CreateRevision));
-            queues[name] = [.. keys.OrderBy(static key => key.CreateRevision).Select(static key => key.Key)];
+
+            // A client reuses its lease, and so its key, for the next acquisition. The value has the time at which a waiter joined.
+            queues[name] = [.. keys.OrderBy(static key => key.CreateRevision).Select(static key => $"{key.Key} {key.Value}")];
         }
 
         return queues;
