@@ -12,6 +12,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, Journ
     private readonly Background _background = new(journal);
     private readonly Billing _billing = new(journal);
     private readonly Orders _orders = new(journal);
+    private readonly Reports _reports = new(journal);
     private readonly Dictionary<Ledger, KeyCache> _caches = [];
 
     /// <summary>Gets the time to live of registrations, locks and leaderships.</summary>
@@ -25,12 +26,13 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, Journ
 
     private OrleansApplication Orleans => field ??= new OrleansApplication(cluster, certificates, _billing, journal);
 
-    public Task Register() => _orders.Register(Connect("orders"), Root);
+    public Task Register() => Task.WhenAll(_orders.Register(Connect("orders"), Root), _reports.Register(Root));
 
     public async Task Start(Uri proxy)
     {
         var shop = Connect("shop");
         await _orders.Use(shop, proxy, _background);
+        await _reports.Use(proxy, _background);
         foreach (var ledger in Ledgers)
         {
             _caches[ledger] = await Wait.For(() => shop.OpenCacheAsync(KeyRange.Prefix(ledger.Prefix)));
@@ -84,6 +86,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, Journ
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_background.DisposeAsync().AsTask(), _orders.DisposeAsync().AsTask(), Orleans.DisposeAsync().AsTask());
+        await _reports.DisposeAsync();
         await Task.WhenAll(_caches.Values.Select(static cache => cache.DisposeAsync().AsTask()));
         await Task.WhenAll(_hosts.Select(static host => host.DisposeAsync().AsTask()));
     }
