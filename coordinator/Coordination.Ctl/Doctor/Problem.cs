@@ -28,6 +28,8 @@ internal enum Problem
     ProxyRequestsFail,
     ProxyRegistryLostInstances,
     ProxyCertificateExpires,
+    ProxyCertificateIsNotRenewed,
+    ProxyCertificateOrderFails,
 
     // Only the doctor finds these.
     MajorityIsLost,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Coordination.WebConsole.Api;
 using Coordination.WebConsole.Components;
+using Coordination.WebConsole.Proxies;
 
 namespace Coordination.WebConsole.Cluster;
 
@@ -100,9 +101,11 @@ internal static class ClusterConcerns
                 certificate.Until > now ? "warning" : "bad", $"The certificate {certificate.File} of {owner} {when}. Replace it.", page);
         }
 
+        var automatic = AutomaticCertificate.Merge(state.Proxies.SelectMany(static proxy => proxy.AutomaticCertificates), now);
         return Concern.Limit(
             state.Figures.Certificates.Select(certificate => Find(certificate, state.NameOf(state.Status.Header.MemberId), "#members"))
-                .Concat(state.Proxies.Select(proxy => Find(proxy.Certificate, $"proxy {proxy.Name}", "proxy"))).OfType<Concern>(),
+                .Concat(state.Proxies.Select(proxy => Find(proxy.Certificate, $"proxy {proxy.Name}", "proxy")))
+                .Concat(automatic.Select(certificate => certificate.FindConcern(now))).OfType<Concern>(),
             "certificates that expire", "proxy");
     }
 }

@@ -24,6 +24,8 @@ public sealed class ProxyStatus
 
     public ProxyRefusal[] Refusals { get; set; } = [];
 
+    public AutomaticCertificate[] AutomaticCertificates { get; set; } = [];
+
     /// <summary>Gets or sets the revision of its key.</summary>
     [JsonIgnore]
     public long Revision { get; set; }

@@ -24,6 +24,8 @@ internal sealed class ProxySummary
 
     public CertificateExpiry? Certificate { get; set; }
 
+    public AutomaticCertificate[] AutomaticCertificates { get; set; } = [];
+
     /// <summary>Reads the value of a key, or returns null if a proxy did not write it.</summary>
     public static ProxySummary? Find(KeyValue key, string name)
     {

@@ -123,6 +123,20 @@ tests:
           - { labels: 'ALERTS{alertname="CoordinatorAuditLogIsIncomplete",alertstate="firing",job="c",instance="a",severity="critical"}', value: 1 }
           - { labels: 'ALERTS{alertname="CoordinatorCertificateExpires",alertstate="firing",job="c",instance="a",file="node.pem",severity="warning"}', value: 1 }
 
+  # The renewal of one of two automatic certificates fails, for changing reasons.
+  - interval: 1m
+    input_series:
+      - { series: 'coordination_proxy_acme_lifetime_left_ratio{job="p",instance="a",host="shop"}', values: 0.1x20 }
+      - { series: 'coordination_proxy_acme_lifetime_left_ratio{job="p",instance="a",host="blog"}', values: 0.3x20 }
+      - { series: 'coordination_proxy_acme_failures{job="p",instance="a",host="shop",reason="timeout"}', values: 1x9 stale }
+      - { series: 'coordination_proxy_acme_failures{job="p",instance="a",host="shop",reason="dns"}', values: _x10 2x10 }
+    promql_expr_test:
+      - eval_time: 18m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="ProxyCertificateIsNotRenewed",alertstate="firing",job="p",host="shop",severity="critical"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ProxyCertificateOrderFails",alertstate="firing",job="p",host="shop",severity="warning"}', value: 1 }
+
   # A tenth of the requests to one of two services fails.
   - interval: 1m
     input_series:

@@ -187,3 +187,17 @@ groups:
         annotations:
           summary: "The certificate {{ $labels.certificate }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
           description: "Replace the file. The proxy loads it without a restart."
+      - alert: ProxyCertificateIsNotRenewed
+        expr: min by (job, host) (coordination_proxy_acme_lifetime_left_ratio) < 0.15
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The certificate of {{ $labels.host }} is missing or about to expire: {{ $value | humanizePercentage }} of its lifetime is left."
+          description: "The console's page Proxy and the page /admin of a proxy show the error: docs/certificates.md."
+      - alert: ProxyCertificateOrderFails
+        expr: max by (job, host) (coordination_proxy_acme_failures) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The proxies cannot get or use a new certificate for {{ $labels.host }}."
+          description: "The console's page Proxy and the page /admin of a proxy show the error: docs/certificates.md."

@@ -13,7 +13,11 @@ namespace Coordination.Proxy;
 /// <param name="Refusals">The rejected declarations.</param>
 internal sealed record StatusDocument(
     string? Document, long Version, double Seconds, bool Complete, IReadOnlyList<StatusRoute> Routes,
-    IReadOnlyList<StatusService> Services, IReadOnlyList<StatusRefusal> Refusals);
+    IReadOnlyList<StatusService> Services, IReadOnlyList<StatusRefusal> Refusals)
+{
+    /// <summary>Gets the hosts with automatic certificates, the most urgent first; null for none.</summary>
+    public IReadOnlyList<AutomaticCertificate>? AutomaticCertificates { get; init; }
+}
 
 /// <summary>The short form of the state, which changes about once in a minute.</summary>
 /// <param name="Requests">The number of requests in each minute of the last hour, the oldest first.</param>
@@ -23,7 +27,11 @@ internal sealed record StatusDocument(
 /// <param name="Certificate">The certificate that expires first; null without TLS.</param>
 internal sealed record StatusSummary(
     IReadOnlyList<long> Requests, IReadOnlyList<long> Errors, int Refused, IReadOnlyList<StatusRefusal> Refusals,
-    StatusCertificate? Certificate);
+    StatusCertificate? Certificate)
+{
+    /// <summary>Gets the most urgent hosts with automatic certificates; null for none.</summary>
+    public IReadOnlyList<AutomaticCertificate>? AutomaticCertificates { get; init; }
+}
 
 /// <summary>A <see cref="Refusal"/>.</summary>
 internal sealed record StatusRefusal(string Subject, string Source, string Reason, string? Service);

@@ -16,6 +16,7 @@ internal sealed class StatusWriter(AdminView view, RequestWindow requests, Reque
     private const int GroupsMax = 20;
 
     private const int SummaryRefusalsMax = 3;
+    private const int SummaryCertificatesMax = 3;
     private const int ReasonLengthMax = 300;
     private const string AnyRest = "/{**rest}";
 
@@ -47,7 +48,10 @@ internal sealed class StatusWriter(AdminView view, RequestWindow requests, Reque
             DescribeRefusals(report, SummaryRefusalsMax),
             report.Connections.Certificates.MinBy(certificate => certificate.Until) is { } first
                 ? new StatusCertificate(first.Subject, first.Until)
-                : null),
+                : null)
+        {
+            AutomaticCertificates = DescribeCertificates(report, SummaryCertificatesMax),
+        },
         StatusJson.Default.StatusSummary);
 
     private static StatusDocument Create(
@@ -69,8 +73,14 @@ internal sealed class StatusWriter(AdminView view, RequestWindow requests, Reque
             report.DocumentKey, report.DocumentVersion, seconds,
             report.Routes.Count <= membersMax && report.Services.Count <= membersMax && report.Refusals.Count <= membersMax
                 && services.All(service => service.Instances.Count == service.Total),
-            [.. report.Routes.Take(membersMax).Select(Describe)], services, DescribeRefusals(report, membersMax));
+            [.. report.Routes.Take(membersMax).Select(Describe)], services, DescribeRefusals(report, membersMax))
+        {
+            AutomaticCertificates = DescribeCertificates(report, membersMax),
+        };
     }
+
+    private static AutomaticCertificate[]? DescribeCertificates(AdminReport report, int max) =>
+        report.Connections.AutomaticCertificates is { Count: > 0 } all ? [.. all.Take(max)] : null;
 
     /// <summary>Rejected routes come first, since they cost requests.</summary>
     private static StatusRefusal[] DescribeRefusals(AdminReport report, int max) =>

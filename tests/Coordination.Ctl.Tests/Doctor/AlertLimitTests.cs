@@ -25,6 +25,7 @@ public sealed class AlertLimitTests
         { nameof(Problem.CoordinatorBackupIsOld), $"+ {BackupIntervalSeconds})" },
         { nameof(Problem.CoordinatorSignInsFail), $"> {FailedSignInsPerSecond}" },
         { nameof(Problem.ProxyRequestsFail), $"> {FailedShare}" },
+        { nameof(Problem.ProxyCertificateIsNotRenewed), $"< {LifetimeLeftShare}" },
         { nameof(Problem.ProxyCertificateExpires), $"< {UntilCertificateExpires.TotalDays} * 24 * 3600" },
     };
 

@@ -43,6 +43,8 @@ public sealed partial class DiagnosisTests
         ["ProxyRequestsFail"] = ("""coordination_proxy_requests_total{service="web",code="503"} 2""", "2 of 2 requests for web"),
         ["ProxyRegistryLostInstances"] = ("""coordination_proxy_kept_instances{registry="main"} 3""", "3 instances"),
         ["ProxyCertificateExpires"] = ("""coordination_proxy_certificate_expiry_seconds{certificate="shop"} 1086400""", "expires in 1d"),
+        ["ProxyCertificateIsNotRenewed"] = ("""coordination_proxy_acme_lifetime_left_ratio{host="shop"} 0.1""", "only 10 % of its"),
+        ["ProxyCertificateOrderFails"] = ("""coordination_proxy_acme_failures{host="shop",reason="dns"} 2""", "for shop (dns)"),
     };
 
     public static TheoryData<string> AlertNames => [.. Alerts.Keys];

@@ -2,9 +2,11 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
 using Coordination.Proxy.Tests.EndToEnd;
 using Coordination.Proxy.Tests.Tls;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Proxy.Tests.Acme;
 
@@ -161,6 +163,8 @@ public sealed class AcmeTests(TestStore store, Pebble pebble) : IClassFixture<Te
         Assert.Single(pebble.PayloadsOf(Pebble.NewOrder));
         Assert.EndsWith("responded with 429. too many", (await StateOf(second)).Error, StringComparison.Ordinal);
         Assert.Contains("""acme_failures{host="shop.test",reason="rateLimited"} 1""", await MetricsOf(second), StringComparison.Ordinal);
+        var summary = JsonNode.Parse(second.Services.GetRequiredService<StatusWriter>().Summarize())!["automaticCertificates"]![0]!;
+        Assert.Equal((Host, failure.Message), ((string?)summary["host"], (string?)summary["error"]));
     }
 
     [Fact]
