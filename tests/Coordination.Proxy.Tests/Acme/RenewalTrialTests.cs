@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coordination.Proxy.Tests.Acme;
 
-/// <summary>Three proxy processes renew a certificate for eight minutes, while they and the members of the store are killed.</summary>
+/// <summary>Three proxy processes renew a certificate for several minutes, while they and the members of the store are killed.</summary>
 public sealed class RenewalTrialTests : IAsyncDisposable
 {
     private const string Host = "shop.test";
@@ -18,13 +18,15 @@ public sealed class RenewalTrialTests : IAsyncDisposable
     private readonly int[] _tlsPorts = [ReservedPorts.Next(), ReservedPorts.Next(), ReservedPorts.Next()];
     private readonly List<ProxyProgram> _proxies = [];
     private readonly HttpClient _http = new();
-    private readonly ConcurrentDictionary<string, bool> _serials = new();
+    private readonly ConcurrentDictionary<string, DateTime> _serials = new();
+    private readonly ConcurrentDictionary<int, string> _held = new();
     private readonly ConcurrentQueue<string> _failures = new();
 
     /// <summary>For each proxy, a counter of three phases: it runs, it is being killed, it starts.</summary>
     private readonly int[] _phases = new int[3];
     private int _requests;
     private int _challenges;
+    private int _kills;
     private volatile bool _isOver;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -45,8 +47,11 @@ public sealed class RenewalTrialTests : IAsyncDisposable
     public async Task Ten_renewals_under_load_need_ten_orders_and_no_handshake_fails_while_proxies_and_members_are_killed()
     {
         await using var balancer = await Backend.StartAsync("balancer", ForwardChallenge);
-        await using var pebble = new Pebble { HttpPort = balancer.Port, Lifetime = TimeSpan.FromMinutes(1), ReusesAuthorizations = false };
+        await using var pebble = new Pebble { HttpPort = balancer.Port, Lifetime = TimeSpan.FromMinutes(2), ReusesAuthorizations = false };
         await pebble.InitializeAsync();
+        pebble.OffersRenewalInfo = true;
+        pebble.Intercept = context => SuggestRenewal(context, pebble);
+        pebble.Accepted = context => HoldUntilKilled(context, pebble);
         await using var cluster = new ServerCluster(ServerCommand.Coordinator, 3);
         await cluster.StartAll(Token);
         await using var backend = await Backend.StartAsync("shop");
@@ -55,31 +60,27 @@ public sealed class RenewalTrialTests : IAsyncDisposable
 
         for (var renewal = 1; renewal <= Renewals; renewal++)
         {
-            var (step, member) = (Steps[renewal % Steps.Length], renewal % 3);
-            var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-
-            // Pebble sometimes reuses an authorization, and then the order has no challenge. The download is always there.
-            bool IsStep(string path) =>
-                path.StartsWith(step, StringComparison.Ordinal) || path.StartsWith(Steps[^1], StringComparison.Ordinal);
-            pebble.Accepted = context =>
-                IsStep(context.Request.Path) && reached.TrySetResult() ? Backend.NeverRespond(context) : Task.CompletedTask;
-            await reached.Task.WaitAsync(TimeSpan.FromMinutes(2), Token);
+            var member = renewal % 3;
+            await Eventually.Holds(() => _held.ContainsKey(renewal), Describe);
             var ordering = await Eventually.Returns(() => Task.FromResult(_proxies.FindIndex(IsOrdering)), index => index >= 0);
             Interlocked.Increment(ref _phases[ordering]);
             await Task.WhenAll(_proxies[ordering].Kill(), cluster.Kill(member, Token));
+            var killedAt = DateTime.UtcNow;
+            Volatile.Write(ref _kills, renewal);
             Interlocked.Increment(ref _phases[ordering]);
             await _proxies[ordering].Start();
             Interlocked.Increment(ref _phases[ordering]);
             await Eventually.Holds(() => _serials.Count > renewal, Describe);
             await cluster.Restart(member, Token);
-            Write($"renewal {renewal}: killed proxy {ordering} at {step} and member {member}; {_requests} requests so far");
+            Write($"renewal {renewal}: killed proxy {ordering} at {_held[renewal]} and member {member}; "
+                + $"the new certificate was served {(_serials.Values.Order().ElementAt(renewal) - killedAt).TotalSeconds:f1} s later");
         }
 
         _isOver = true;
         await Task.WhenAll(load);
         var (orders, issued) = (pebble.PayloadsOf(Pebble.NewOrder).Length, pebble.PayloadsOf(Pebble.Finalization).Length);
         Write($"{_requests} handshakes with a request, {_failures.Count} failed; {orders} orders, {_serials.Count} certificates");
-        Assert.Empty(_failures);
+        Assert.True(_failures.IsEmpty, $"{string.Join('\n', _failures.Take(20))}\n{Describe()}");
         Assert.Equal((Renewals + 1, Renewals + 1, Renewals + 1), (orders, issued, _serials.Count));
     }
 
@@ -87,7 +88,35 @@ public sealed class RenewalTrialTests : IAsyncDisposable
 
     private static bool IsOrdering(ProxyProgram proxy) =>
         proxy.Output.Split('\n').LastOrDefault(line => line.Contains($"a certificate for {Host}", StringComparison.Ordinal))
-            ?.Contains("ordering", StringComparison.Ordinal) ?? false;
+            ?.Contains($"{Host} at https:", StringComparison.Ordinal) ?? false;
+
+    /// <summary>Asks for each renewal after 15 seconds, so that the trial does not wait for two thirds of every lifetime.</summary>
+    private static async Task<bool> SuggestRenewal(HttpContext context, Pebble pebble)
+    {
+        if (!context.Request.Path.StartsWithSegments("/ari", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var start = DateTimeOffset.UtcNow.AddSeconds(pebble.PayloadsOf(Pebble.NewOrder).Length <= Renewals ? 15 : 3600);
+        await context.Response.WriteAsJsonAsync(new { suggestedWindow = new { start, end = start.AddSeconds(1) } });
+        return true;
+    }
+
+    /// <summary>Withholds the response at a renewal's step. An order can lack a challenge, so the download is a step of all.</summary>
+    private Task HoldUntilKilled(HttpContext context, Pebble pebble)
+    {
+        var renewal = pebble.PayloadsOf(Pebble.NewOrder).Length - 1;
+        var step = new[] { Steps[Math.Max(renewal, 0) % Steps.Length], Steps[^1] }
+            .FirstOrDefault(prefix => context.Request.Path.Value!.StartsWith(prefix, StringComparison.Ordinal));
+        if (step is null || renewal <= Volatile.Read(ref _kills))
+        {
+            return Task.CompletedTask;
+        }
+
+        _held[renewal] = step;
+        return Backend.NeverRespond(context);
+    }
 
     private string Describe() => string.Join("\n\n", _proxies.Select(proxy => proxy.Output));
 
@@ -106,7 +135,7 @@ public sealed class RenewalTrialTests : IAsyncDisposable
         foreach (var port in _tlsPorts)
         {
             await Eventually.Succeeds(
-                async () => _serials[await AcmeSite.Handshake(port, Host, pebble.Root)] = true,
+                async () => _serials.TryAdd(await AcmeSite.Handshake(port, Host, pebble.Root), DateTime.UtcNow),
                 new WaitOptions { IsTransient = AcmeSite.IsRefusal }, Describe);
         }
     }
@@ -140,7 +169,7 @@ public sealed class RenewalTrialTests : IAsyncDisposable
             var phase = Volatile.Read(ref _phases[proxy]);
             try
             {
-                _serials[await AcmeSite.Handshake(_tlsPorts[proxy], Host, pebble.Root, sendsRequest: true)] = true;
+                _serials.TryAdd(await AcmeSite.Handshake(_tlsPorts[proxy], Host, pebble.Root, sendsRequest: true), DateTime.UtcNow);
                 Interlocked.Increment(ref _requests);
             }
             catch (Exception failure)
