@@ -59,6 +59,7 @@ internal static class Commands
             QueuesCommand.Command,
             RoleCommands.Command,
             RunCommand.Command,
+            SecretCommands.Command,
             ServicesCommand.Command,
             SizeCommand.Command,
             SnapshotCommands.Command,

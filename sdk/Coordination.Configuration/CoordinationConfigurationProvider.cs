@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.Configuration;
 
 namespace Coordination.Configuration;
@@ -18,6 +19,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
     private CoordinationClient? _client;
     private ProblemReport? _problems;
     private long? _revision;
+    private Dictionary<string, string?> _stored = [];
     private int _isFollowing;
     private VersionReport? _report;
 
@@ -33,7 +35,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
             var found = Blocking.Wait(() => _client.KeyValues.GetRangeAsync(Range, cancellationToken: _stopping.Token));
             Publish(Convert(found.KeyValues), found.Revision, isLatest: !source.ReloadOnChange);
         }
-        catch (Exception failure) when (failure is CoordinationException or FormatException && HasValues(failure))
+        catch (Exception failure) when (failure is CoordinationException or FormatException or CryptographicException && HasValues(failure))
         {
             _problems.Add(failure);
         }
@@ -65,7 +67,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
     /// <summary>Returns whether the application can start or continue: with known values, those of the file, or none.</summary>
     private bool HasValues(Exception failure)
     {
-        if (_revision is null && _file?.Find() is { } values)
+        if (_revision is null && FindCached() is { } values)
         {
             Publish(values, RevisionOfFile, isLatest: false);
         }
@@ -73,7 +75,20 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
         return _revision is not null || (source.IsOptional && failure is CoordinationException);
     }
 
-    private Dictionary<string, string?> Convert(IReadOnlyList<KeyValue> found)
+    private LoadedValues? FindCached()
+    {
+        try
+        {
+            return _file?.Find() is { } stored ? LoadedValues.Decrypt(stored, source.SecretKeyFile, []) : null;
+        }
+        catch (CryptographicException failure)
+        {
+            _problems!.Add(failure);
+            return null;
+        }
+    }
+
+    private LoadedValues Convert(IReadOnlyList<KeyValue> found)
     {
         List<string> problems = [];
         Dictionary<string, string?> values;
@@ -96,6 +111,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
             }
         }
 
+        var loaded = LoadedValues.Decrypt(values, source.SecretKeyFile, problems);
         if (problems.Count > 0)
         {
             _problems!.Add(new FormatException(string.Join(' ', problems)));
@@ -105,7 +121,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
             _problems!.Clear();
         }
 
-        return values;
+        return loaded;
     }
 
     /// <summary>Sets the values. Returns false if they are the known ones, or older.</summary>
@@ -114,7 +130,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
     /// <param name="isLatest">
     /// Whether they replace values of any revision: a store can come back from a backup, with lower revisions.
     /// </param>
-    private bool Publish(Dictionary<string, string?> values, long revision, bool isLatest)
+    private bool Publish(LoadedValues values, long revision, bool isLatest)
     {
         lock (_lock)
         {
@@ -123,19 +139,19 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
                 return false;
             }
 
-            var isKnown = _revision is not null && HasSame(values);
+            var isKnown = _revision is not null && HasSame(values.Stored);
             _revision = revision;
             if (isKnown)
             {
                 return false;
             }
 
-            Data = values;
+            (Data, _stored) = (values.Plain, values.Stored);
         }
 
         try
         {
-            _file?.Save(values);
+            _file?.Save(values.Stored);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -146,7 +162,7 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
     }
 
     private bool HasSame(Dictionary<string, string?> values) =>
-        Data.Count == values.Count && values.All(pair => Data.TryGetValue(pair.Key, out var known) && known == pair.Value);
+        _stored.Count == values.Count && values.All(pair => _stored.TryGetValue(pair.Key, out var known) && known == pair.Value);
 
     /// <summary>No failure ends the reloads: the cluster is away, or refuses the user, who can get the permission later.</summary>
     private Task FollowAsync() => new Backoff(Pause, TimeProvider.System).RunAsync(ApplyUpdatesAsync, _problems!.Add, _stopping.Token);
@@ -184,9 +200,10 @@ internal sealed class CoordinationConfigurationProvider(CoordinationConfiguratio
                 report.Set(VersionedDocument.FindNumber(version, source.Prefix) ?? 0);
             }
         }
-        catch (Exception failure)
+        catch (Exception failure) when (failure is not CryptographicException)
         {
             // The application cannot use the values: OnReload throws the exceptions of its callbacks. The next change can correct that.
+            // A missing secret key restarts the loop instead, because the key file can be corrected without a change in the store.
             _problems!.Add(failure);
         }
     }

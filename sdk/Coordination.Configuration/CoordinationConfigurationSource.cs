@@ -37,6 +37,13 @@ public sealed class CoordinationConfigurationSource : IConfigurationSource
     /// </summary>
     public string? CacheFile { get; set; }
 
+    /// <summary>
+    /// Gets or sets the file with the keys that decrypt the values from <c>coordctl secret encrypt</c>; null to leave them encrypted. If a
+    /// value cannot be decrypted, the known values stay in use; without any, loading throws a
+    /// <see cref="System.Security.Cryptography.CryptographicException"/>.
+    /// </summary>
+    public string? SecretKeyFile { get; set; }
+
     /// <summary>Gets or sets <see cref="CacheFile"/>.</summary>
     [Obsolete("Use CacheFile.")]
     public string? BackupFile { get => CacheFile; set => CacheFile = value; }

@@ -187,7 +187,7 @@ internal static class ReferenceTable
         ["Coordination.AspNetCore"] = new("sdk", ["Coordination.Client", "Coordination.Recipes"], Hosted),
         ["Coordination.Caching"] = new("sdk", ["Coordination.Client"], Hosted),
         ["Coordination.Configuration"] = new(
-            "sdk", ["Coordination.Client", "Coordination.Client.Hosting", "Coordination.Recipes"], Hosted),
+            "sdk", ["Coordination.Client", "Coordination.Client.Hosting", "Coordination.Recipes", "Coordination.Certificates"], Hosted),
         ["Coordination.DataProtection"] = new("sdk", ["Coordination.Client"], Hosted),
         ["Coordination.DistributedLock"] = new(
             "sdk", ["Coordination.Client", "Coordination.Recipes"], ["DistributedLock.Core", .. Hosted]),
