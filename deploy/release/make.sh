@@ -10,8 +10,8 @@ deploy/release/make.sh [OPTION...] [PART...]
 
 Parts (all by default):
   packages             NuGet packages, .NET tools and templates
-  programs             coordinator and coordctl, compiled natively for Linux, as archives and Debian packages; needs dpkg-deb,
-                       and gcc for each architecture
+  programs             coordinator, coordctl and the proxy, compiled natively for Linux, as archives and Debian packages; needs
+                       dpkg-deb, and gcc for each architecture
   windows              coordinator, coordctl and the proxy for Windows on x64, with .NET in them, as an archive
   images               container images of the coordinator, coordctl and the proxy, as files for `docker load`
 
@@ -67,14 +67,14 @@ make_programs() {
             linker=("-p:CppCompilerAndLinker=$(tools_of "$architecture")-gcc" "-p:ObjCopyName=$(tools_of "$architecture")-objcopy")
         fi
 
-        for project in Coordination.Server Coordination.Ctl; do
-            dotnet publish "coordinator/$project" "${build[@]}" --runtime "linux-$architecture" --property:Native=true "${linker[@]}" \
-                --output "$work/$project-$architecture"
+        for project in coordinator/Coordination.Server coordinator/Coordination.Ctl proxy/Coordination.Proxy; do
+            dotnet publish "$project" "${build[@]}" --runtime "linux-$architecture" --property:Native=true "${linker[@]}" \
+                --output "$work/${project#*/}-$architecture"
         done
 
         mkdir "$work/$name"
         cp LICENSE "$work/Coordination.Server-$architecture"/{coordinator,librocksdb.so} "$work/Coordination.Ctl-$architecture/coordctl" \
-            "$work/$name"
+            "$work/Coordination.Proxy-$architecture/coordination-proxy" "$work/$name"
         archive "$name" programs
         deploy/packaging/debian/make.sh "$work/$name" "$version" "$output/programs"
     done

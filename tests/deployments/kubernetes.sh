@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Tests the manifests with a real API server, scheduler and controllers, which store their data in a coordinator. No kubelet runs: the test
 # starts the server with the variables, files, user and probes of each pod, and reports its state. Under load, it upgrades the members,
-# replaces one whose volume is lost, and upgrades them while one is down.
+# replaces one whose volume is lost, and upgrades them while one is down. It also installs and upgrades the proxy.
 set -euo pipefail
 if [ $# -ne 1 ]; then echo "usage: kubernetes.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$repository/tests/deployments/network.sh"
 programs=$(realpath "$1") packaging=$repository/deploy/packaging
-for program in kube-apiserver kube-controller-manager kube-scheduler kubectl jq curl openssl; do
+for program in kube-apiserver kube-controller-manager kube-scheduler kubectl jq curl openssl dig haproxy; do
     command -v $program > /dev/null || fail "Install $program. conda-forge has Kubernetes as kubernetes-server and kubernetes-client."
 done
 
@@ -34,7 +34,8 @@ kube-apiserver --etcd-servers=http://127.0.0.1:2379 --cert-dir=api --bind-addres
 } > /dev/null
 eventually kubectl get --raw /readyz
 kube-controller-manager --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false --use-service-account-credentials \
-    --controllers=statefulset,serviceaccount,disruption,endpointslice,persistentvolume-binder,pvc-protection &> controllers.log &
+    --controllers=statefulset,serviceaccount,disruption,endpointslice,persistentvolume-binder,pvc-protection,deployment,replicaset,daemonset \
+    &> controllers.log &
 kube-scheduler --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false &> scheduler.log &
 
 # A small cluster: two machines for pods, and a control plane.
@@ -53,15 +54,16 @@ done
 follow() { source <(sed -n "/^$1/,/^\`\`\`\$/p" "$repository/docs/deployment.md" | sed '1,/^```sh/d; $d'); }
 
 echo "== The commands of the manual"
-mkdir coordinator && mv packaging coordinator
+mkdir deploy && mv packaging deploy
 follow '## Kubernetes'
 export ETCDCTL_CACERT=certificates/ca.pem ETCDCTL_CERT=certificates/root.pem ETCDCTL_KEY=certificates/root.key
 ETCDCTL_ENDPOINTS=$(sed 's|.* \(.*\)|https://\1:2379|' hosts | paste -sd ,)
 export ETCDCTL_ENDPOINTS
+echo 10.77.0.1 coordinator.coordination.svc >> hosts
 
 # The variables of a pod, with the references between them resolved.
 variables_of() {
-    for map in $(jq -r '.spec.containers[0].envFrom[].configMapRef.name' "$1"); do
+    for map in $(jq -r '.spec.containers[0].envFrom[].configMapRef.name // empty' "$1"); do
         kubectl get configmap "$map" --ignore-not-found -o json
     done |
         jq -rs --slurpfile pod "$1" '
@@ -158,6 +160,8 @@ for n in 0 2 1; do replace_pod $n; done
 stop_writing coordctl
 kubectl rollout status statefulset/coordinator --timeout=2m
 ! grep -h 'unrecognized\|no effect' member-*.log || fail "The server does not know these settings."
+
+source "$repository/tests/deployments/kubernetes-proxy.sh"
 
 echo "== All members can be stopped on purpose"
 kubectl scale statefulset/coordinator --replicas=0

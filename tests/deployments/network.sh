@@ -53,3 +53,11 @@ stop_writing() {
     [ -s $work/acknowledged ] || fail "No write was acknowledged."
     ! grep -vxFf $work/stored $work/acknowledged || fail "These acknowledged keys are lost."
 }
+
+# Starts an HTTP server on port 9000 that responds with "hello", and registers it as the service "web" through a command.
+start_instance() {
+    printf '%s\n' global 'maxconn 1000' 'frontend web' 'mode http' 'timeout client 10m' 'bind 10.77.0.254:9000' \
+        'http-request return status 200 content-type text/plain string hello' > $work/instance.cfg
+    haproxy -db -f $work/instance.cfg &> $work/instance.log &
+    eventually "$@" put services/web/1 '{"address":"10.77.0.254","port":9000}'
+}
