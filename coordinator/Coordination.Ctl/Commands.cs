@@ -10,6 +10,7 @@ using Coordination.Ctl.Members;
 using Coordination.Ctl.Migration;
 using Coordination.Ctl.Overview;
 using Coordination.Ctl.Partitioning;
+using Coordination.Ctl.Rollouts;
 using Coordination.Ctl.Running;
 using Coordination.Ctl.Sizing;
 using Coordination.Ctl.Ui;
@@ -58,6 +59,7 @@ internal static class Commands
             PutCommand.Command,
             QueuesCommand.Command,
             RoleCommands.Command,
+            RolloutCommand.Command,
             RunCommand.Command,
             SecretCommands.Command,
             ServicesCommand.Command,

@@ -18,6 +18,7 @@ builder.Services.AddSingleton(new HttpApi(new HttpClient { BaseAddress = server,
 builder.Services.AddSingleton<EtcdApi>();
 builder.Services.AddSingleton<RecipeApi>();
 builder.Services.AddSingleton<ProxyApi>();
+builder.Services.AddSingleton<RolloutApi>();
 builder.Services.AddSingleton<KeyFolders>();
 builder.Services.AddSingleton<Session>();
 builder.Services.AddSingleton<PageVisibility>();

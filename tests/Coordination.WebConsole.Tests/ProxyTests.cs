@@ -42,6 +42,34 @@ public sealed class ProxyTests(ConsoleServer server)
         await page.WaitForTextAsync(".fact", " ms");
     }
 
+    [Fact]
+    public async Task Rollout_is_started_aborted_and_cleared()
+    {
+        await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);
+        await using var client = new CoordinationClient(node.ClientUrl.ToString());
+        await using var shop = await ProxiedShop.StartAsync(client, node.ClientUrl);
+        await using var page = await server.OpenAsync("services/shop", node.ClientUrl);
+
+        await page.PressAsync("Roll out…");
+        await page.FillAsync(".mud-dialog input", " 2 ");
+        await page.PressAsync("Start");
+        await page.WaitForTextAsync("#rollout", "Step 1 of 3: version 2 gets 5 %, and version 1 gets 95 %");
+        await page.WaitForTextAsync("#rollout", "Too few requests: version 2 has had");
+
+        await page.PressAsync("Abort");
+        await page.PressAsync("Go back now");
+        await page.WaitForTextAsync("#rollout", "An operator sent all requests back to version 1.");
+        await page.FollowAsync("proxy");
+        await page.WaitForTextAsync("#rollouts", "Version 2 gets 0 %");
+        await page.WaitUntilAsync("document.querySelector('#canaries') === null");
+
+        await page.ClickAsync("#rollouts a");
+        await page.PressAsync("Clear");
+        await page.PressAsync("Clear now");
+        await page.WaitForMessageAsync("The rollout was removed.");
+        Assert.Null((await client.KeyValues.GetAsync("services-rollouts/shop", cancellationToken: Cancelled)).KeyValue);
+    }
+
     private static async Task<string> ReadAsync(ProxiedShop shop) =>
         (await shop.Document.FindAsync(cancellationToken: Cancelled))!.Content.ToString();
 }

@@ -29,6 +29,9 @@ internal sealed record ServicePolicy
     /// <summary>Gets the traffic split.</summary>
     public IReadOnlyList<SplitShare>? Split { get; init; }
 
+    /// <summary>Gets the version that a rollout has rolled back. Sessions do not stay with its instances.</summary>
+    public string? RolledBack { get; init; }
+
     /// <summary>Gets the probe.</summary>
     public Probe? Probe { get; init; }
 
@@ -103,6 +106,7 @@ internal sealed record ServicePolicy
         SlowStart = other.SlowStart ?? SlowStart,
         Panic = other.Panic ?? Panic,
         Split = other.Split ?? Split,
+        RolledBack = other.RolledBack ?? RolledBack,
         Probe = other.Probe ?? Probe,
         HealthInterval = other.HealthInterval ?? HealthInterval,
         HealthTimeout = other.HealthTimeout ?? HealthTimeout,

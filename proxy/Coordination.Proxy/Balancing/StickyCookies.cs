@@ -34,9 +34,10 @@ internal sealed class StickyCookies : ISessionAffinityPolicy
             return new AffinityResult(null, AffinityStatus.AffinityKeyNotSet);
         }
 
+        var rolledBack = ClusterPolicy.Of(cluster.Model.Config).RolledBack;
         foreach (var destination in DrainingReserve.Preferred(destinations))
         {
-            if (HashOf(destination) == hash)
+            if (HashOf(destination) == hash && (rolledBack is null || DestinationTraits.FindVersion(destination) != rolledBack))
             {
                 return new AffinityResult(destination, AffinityStatus.OK);
             }

@@ -37,6 +37,7 @@ internal static class ProxyPipeline
         var guard = proxy.ApplicationServices.GetRequiredService<InstanceGuard>();
         proxy.UseWhen(IsSelective, selective =>
         {
+            selective.Use(selective.ApplicationServices.GetRequiredService<RolloutCounters>().InvokeAsync);
             selective.Use(selective.ApplicationServices.GetRequiredService<TrafficSplit>().InvokeAsync);
             selective.Use(guard.SelectOpenAsync);
             selective.Use(selective.ApplicationServices.GetRequiredService<HedgeSelection>().InvokeAsync);

@@ -25,6 +25,10 @@ internal static class ResilienceServices
         services.AddSingleton<RequestHistory>();
         services.AddSingleton<StatusWriter>();
         services.AddHostedService<StatusPublisher>();
+        services.AddSingleton<RolloutCounters>();
+        services.AddSingleton<RolloutFollower>();
+        services.AddHostedService<RolloutDriver>();
+        services.AddHostedService<RolloutSupersession>();
         services.AddSingleton<IClusterChangeListener, MovedInstances>();
         services.AddSingleton<IClusterChangeListener>(static provider => provider.GetRequiredService<ProxyMetrics>());
         services.AddSingleton<MirrorSender>();

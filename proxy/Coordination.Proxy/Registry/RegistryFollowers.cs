@@ -4,10 +4,10 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// Follows all registries independently, so that an unavailable one does not affect the rest, and passes their changes to the view. Also
-/// follows the configuration document of the first registry.
+/// follows the configuration document and the rollouts of the first registry.
 /// </summary>
 internal sealed partial class RegistryFollowers(
-    RegistrySet registries, RegistryView view, IOptions<CoordinationProxyOptions> options, TimeProvider time,
+    RegistrySet registries, RegistryView view, RolloutFollower rollouts, IOptions<CoordinationProxyOptions> options, TimeProvider time,
     ILogger<RegistryFollowers> logger)
 {
     private readonly LogThrottle _throttle = new(logger, time);
@@ -19,6 +19,11 @@ internal sealed partial class RegistryFollowers(
     private IEnumerable<Task> Follow(ServedRegistry registry, CancellationToken cancellationToken)
     {
         var follower = new RegistryFollower(view.CopyOf(registry.Name), registry.Root, time, logger);
+        if (registry.Name == RegistryNames.First)
+        {
+            yield return rollouts.RunAsync(registry, follower, cancellationToken);
+        }
+
         yield return follower.RunAsync(cancellationToken);
         yield return new RetryLoop($"apply the changes of {registry.Label}", advice: "", logger, time)
             .RunAsync(token => UpdateViewAsync(registry, token), cancellationToken);

@@ -20,6 +20,13 @@ internal sealed record RegistrySnapshot(
     public ImmutableSortedDictionary<string, RemovedService> RemovedServices { get; init; } =
         ImmutableSortedDictionary.Create<string, RemovedService>(StringComparer.Ordinal);
 
+    /// <summary>Gets the splits of rollouts by service. They replace those of the document.</summary>
+    public ImmutableSortedDictionary<string, RolloutSplit> Rollouts { get; init; } =
+        ImmutableSortedDictionary.Create<string, RolloutSplit>(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Gets a value that indicates whether the first read of the rollouts is pending.</summary>
+    public bool LacksRollouts { get; init; }
+
     /// <summary>Gets the newest version of the document if it is unreadable; null if <see cref="Document"/> is the newest one.</summary>
     public UnreadableDocument? UnreadableDocument { get; init; }
 
@@ -30,11 +37,12 @@ internal sealed record RegistrySnapshot(
     public bool IsDocumentDenied { get; init; }
 
     /// <summary>Gets a value that indicates whether all registries and the document are loaded, from the store or the state file.</summary>
-    public bool IsComplete => IsDocumentKnown && Registries.Values.All(registry => registry.IsLive || registry.IsRestored);
+    public bool IsComplete =>
+        IsDocumentKnown && !LacksRollouts && Registries.Values.All(registry => registry.IsLive || registry.IsRestored);
 
     /// <summary>Returns whether another snapshot is the same, ignoring the revisions of the stores.</summary>
     public bool IsSame(RegistrySnapshot? other) => other is not null && ReferenceEquals(Services, other.Services)
-        && Document == other.Document
+        && Document == other.Document && Rollouts.Values.SequenceEqual(other.Rollouts.Values)
         && Registries.Values.All(status => other.Registries.GetValueOrDefault(status.Name)?.KeepsUntil == status.KeepsUntil);
 
     /// <summary>Returns a copy in which some services have the instances that they have in a registry.</summary>
@@ -66,6 +74,10 @@ internal sealed record RegistrySnapshot(
 
         return this with { RemovedServices = removed.ToImmutable() };
     }
+
+    /// <summary>Returns a copy with the splits of these rollouts. Of several for one service, the last one applies.</summary>
+    public RegistrySnapshot WithRollouts(IEnumerable<RolloutSplit> splits) =>
+        this with { Rollouts = Rollouts.Clear().SetItems(splits.Select(static split => KeyValuePair.Create(split.Service, split))) };
 
     /// <summary>Returns a copy with the same document and only these instances.</summary>
     public RegistrySnapshot WithInstances(IEnumerable<ServiceInstance> instances) => this with

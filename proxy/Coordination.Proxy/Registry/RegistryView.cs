@@ -26,6 +26,9 @@ internal sealed class RegistryView
     private bool _isDocumentKept;
     private bool _isComplete;
 
+    /// <summary>The splits in the store while those that it has lost are kept in addition; otherwise null.</summary>
+    private RolloutSplit[]? _rolloutsAfterLoss;
+
     public RegistryView(
         RegistryNames names, IOptions<CoordinationProxyOptions> options, TimeProvider time, ILogger<ServiceRegistry>? logger = null)
     {
@@ -124,6 +127,7 @@ internal sealed class RegistryView
         lock (_lock)
         {
             _snapshot = _snapshot with { Document = _snapshot.Document ?? snapshot.Document, IsDocumentKnown = true };
+            _snapshot = _snapshot.WithRollouts(snapshot.Rollouts.Values);
         }
     }
 
@@ -142,6 +146,12 @@ internal sealed class RegistryView
             if (_routeKeep > TimeSpan.Zero)
             {
                 snapshot = snapshot.WithRemovedServices(_snapshot, isOwn[true], _time.GetUtcNow() + _routeKeep);
+            }
+
+            if (_rolloutsAfterLoss is { } stored && _copies[RegistryNames.First].Current.KeepsUntil is null)
+            {
+                (snapshot, _rolloutsAfterLoss) = (snapshot.WithRollouts(stored), null);
+                _changed.Writer.TryWrite(true);
             }
 
             // The update can be older than the data loss.
@@ -205,6 +215,36 @@ internal sealed class RegistryView
                 _changed.Writer.TryWrite(true);
             }
         }
+    }
+
+    /// <summary>Sets whether the start waits for the rollouts, so that a version that was rolled back gets no requests.</summary>
+    public void ExpectRollouts(bool isExpected = true)
+    {
+        lock (_lock)
+        {
+            if (_snapshot.LacksRollouts && !isExpected)
+            {
+                _changed.Writer.TryWrite(true);
+            }
+
+            _snapshot = _snapshot with { LacksRollouts = isExpected && !_registries[RegistryNames.First].IsRestored };
+        }
+    }
+
+    /// <summary>Sets the splits of all rollouts. If the registry has lost data, the previous ones are kept in addition.</summary>
+    public void SetRollouts(IEnumerable<RolloutSplit> splits)
+    {
+        RolloutSplit[] stored = [.. splits];
+        lock (_lock)
+        {
+            _rolloutsAfterLoss = _copies[RegistryNames.First].IsKeeping ? stored : null;
+            _snapshot = _snapshot.WithRollouts(_rolloutsAfterLoss is null ? stored : _snapshot.Rollouts.Values.Concat(stored)) with
+            {
+                LacksRollouts = false,
+            };
+        }
+
+        _changed.Writer.TryWrite(true);
     }
 
     /// <summary>Records that the newest version of the document is unreadable. The previous version stays in force.</summary>

@@ -64,6 +64,8 @@ internal sealed record DestinationTraits(int Weight, string? Zone, string? Versi
     public static string? FindAddress(DestinationState destination, string? port) =>
         port is null ? destination.Model.Config.Address : destination.Model.Config.Metadata?.GetValueOrDefault(PortPrefix + port);
 
+    public static string? FindVersion(DestinationState destination) => destination.Model.Config.Metadata?.GetValueOrDefault(VersionKey);
+
     public bool IsIn(SplitShare share) => share.Takes(Version, Tags);
 
     /// <summary>Returns whether a destination with these metadata is draining.</summary>

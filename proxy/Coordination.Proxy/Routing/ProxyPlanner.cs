@@ -13,6 +13,7 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
     private ImmutableDictionary<string, Planned> _services = ImmutableDictionary.Create<string, Planned>(StringComparer.OrdinalIgnoreCase);
     private StoredDocument? _stored;
     private ProxyDocument _document = ProxyDocument.Empty;
+    private ImmutableSortedDictionary<string, RolloutSplit> _rollouts = RegistrySnapshot.Empty.Rollouts;
 
     public ProxyPlan Plan(RegistrySnapshot snapshot)
     {
@@ -22,6 +23,7 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
             _document = ProxyDocument.ReadInForce(snapshot.Document);
         }
 
+        _rollouts = snapshot.Rollouts;
         List<Refusal> refusals = [.. _document.Refusals, .. UnreadableRefusals.Of(snapshot)];
         var services = _services.Clear().ToBuilder();
         var inDocument = _document.Routes.Where(route => route.Rules.Redirect is null)
@@ -70,14 +72,16 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
         HashSet<string> inDocument) =>
         _services.TryGetValue(name, out var planned) && planned.Plan.Cluster.ClusterId == name
         && planned.Instances.SequenceEqual(instances, ReferenceEqualityComparer.Instance) && ReferenceEquals(planned.Document, _document)
+        && planned.Rollout == _rollouts.GetValueOrDefault(name)
             ? planned
-            : new Planned(instances, _document, MakePlan(
+            : new Planned(instances, _document, _rollouts.GetValueOrDefault(name), MakePlan(
                 name, [.. instances.SelectMany(variant => variant.Values)], isDeparted, inDocument.Contains(name)));
 
     private ServicePlan MakePlan(string name, IReadOnlyList<ServiceInstance> instances, bool isDeparted, bool hasDocumentRoutes)
     {
         var policy = _document.Services.GetValueOrDefault(name, ServicePolicy.Default);
         policy = options?.Value.DocumentRoutesOnly == true ? policy with { Expose = false } : policy;
+        policy = _rollouts.GetValueOrDefault(name)?.ApplyTo(policy) ?? policy;
         var plan = ServicePlanner.Plan(name, names.Split(name), instances, policy, hasDocumentRoutes);
         return isDeparted ? WithoutInstances(plan) : plan;
     }
@@ -92,5 +96,6 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
 
     /// <summary>The plan of a service with its input.</summary>
     private sealed record Planned(
-        IReadOnlyList<ImmutableSortedDictionary<string, ServiceInstance>> Instances, ProxyDocument Document, ServicePlan Plan);
+        IReadOnlyList<ImmutableSortedDictionary<string, ServiceInstance>> Instances, ProxyDocument Document, RolloutSplit? Rollout,
+        ServicePlan Plan);
 }

@@ -313,7 +313,7 @@ internal static class ReferenceTable
                 "Coordination.Proxy", "Coordination.Client", "Coordination.Recipes", "Coordination.Server", "Coordination.Processes",
                 "Coordination.Certificates", "Coordination.Discovery", "Coordination.Programs", "Coordination.AspNetCore",
                 "Coordination.Proxy.Connections", "Coordination.Proxy.Declarations", "Coordination.Proxy.Etcd",
-                "Coordination.ServiceDiscovery",
+                "Coordination.ServiceDiscovery", "Coordination.Formats",
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Yarp.", .. Grpc]),
 

@@ -99,6 +99,22 @@ public sealed class RegistryViewTests
     }
 
     [Fact]
+    public void Lost_rollouts_are_kept_as_long_as_lost_instances()
+    {
+        _view.UpdateStore("", new StoreIdentity(7, 100));
+        _view.Load("", "orders/1");
+        _view.SetRollouts([new RolloutSplit("orders", "1", "2", 0)]);
+
+        _view.UpdateStore("", new StoreIdentity(7, 3));
+        _view.SetRollouts([new RolloutSplit("carts", "1", "2", 5)]);
+        _view.Load("");
+        Assert.Equal(["carts", "orders"], _view.Known!.Value.Snapshot.Rollouts.Keys);
+
+        _view.Change("", static copy => copy.EndKeeping(copy.Current.KeepsUntil!.Value));
+        Assert.Equal(["carts"], _view.Known!.Value.Snapshot.Rollouts.Keys);
+    }
+
+    [Fact]
     public void Lost_instances_are_kept_when_a_watch_finds_the_loss_although_the_revision_is_higher()
     {
         _view.UpdateStore("", new StoreIdentity(7, 100));

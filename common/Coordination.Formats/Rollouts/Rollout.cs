@@ -1,0 +1,78 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Coordination.Formats;
+
+/// <summary>The last rollout of a service, as it is stored. It replaces the service's split, also after it has ended. Immutable.</summary>
+/// <param name="Id">Distinguishes it from other rollouts of the service.</param>
+/// <param name="From">The old version.</param>
+/// <param name="To">The new version.</param>
+/// <param name="Settings">The steps and margins.</param>
+/// <param name="State">A <see cref="RolloutState"/>.</param>
+/// <param name="Step">The index of the current or last step.</param>
+/// <param name="Changed">When the step began, or the rollout ended. Only for display.</param>
+/// <param name="Reason">Why it has ended; null while it runs.</param>
+/// <param name="DocumentSplits">
+/// The split of the service at the start, by the name of the configuration document. Proxies add it, in order to detect changes.
+/// </param>
+internal sealed record Rollout(
+    string Id, string From, string To, RolloutSettings Settings, string State, int Step, string? Changed = null, string? Reason = null,
+    IReadOnlyDictionary<string, string>? DocumentSplits = null)
+{
+    [JsonIgnore]
+    public bool IsRunning => State == RolloutState.Running;
+
+    /// <summary>Gets the percentage of the requests for the new version; null if the configuration document decides.</summary>
+    [JsonIgnore]
+    public int? Percent => State switch
+    {
+        RolloutState.Running => Settings.Steps[Step],
+        RolloutState.Completed => 100,
+        RolloutState.Superseded => null,
+        _ => 0,
+    };
+
+    public static Rollout Start(string from, string to, RolloutSettings settings, DateTimeOffset now) =>
+        new(Guid.NewGuid().ToString("N"), from, to, settings, RolloutState.Running, 0, StoredTime.Write(now));
+
+    /// <summary>Reads a value. Returns null if it is invalid.</summary>
+    public static Rollout? Find(ReadOnlySpan<byte> value) =>
+        StoredJson.Find(value, RolloutJson.Default.Rollout) is { } found && RolloutState.IsKnown(found.State) && found.From != found.To
+        && found.Settings.FindError() is null && found.Step >= 0 && found.Step < found.Settings.Steps.Count
+            ? found
+            : null;
+
+    /// <summary>Returns the versions that a new rollout can start from. The user must choose if there are several.</summary>
+    /// <param name="previous">The last rollout of the service; null for none.</param>
+    /// <param name="versions">The versions of the instances.</param>
+    /// <param name="to">The new version.</param>
+    public static IReadOnlyList<string> FindOldVersions(Rollout? previous, IEnumerable<string> versions, string to)
+    {
+        string[] others = [.. versions.Where(version => version.Length > 0 && version != to).Distinct().Order(StringComparer.Ordinal)];
+        var serving = previous?.Percent switch { 0 => previous.From, 100 => previous.To, _ => null };
+        return serving is not null && others.Contains(serving) ? [serving] : others;
+    }
+
+    public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, RolloutJson.Default.Rollout);
+
+    public Rollout End(string state, string reason, DateTimeOffset now) =>
+        this with { State = state, Reason = reason, Changed = StoredTime.Write(now) };
+
+    public Rollout Abort(DateTimeOffset now) => End(RolloutState.Aborted, $"An operator sent all requests back to version {From}.", now);
+
+    /// <summary>Returns the rollout after a verdict; null if the step continues.</summary>
+    public Rollout? After(RolloutVerdict verdict, DateTimeOffset now) => verdict.Action switch
+    {
+        RolloutAction.RollBack => End(RolloutState.RolledBack, verdict.Text, now),
+        RolloutAction.Advance when Step == Settings.Steps.Count - 1 => End(RolloutState.Completed, verdict.Text, now),
+        RolloutAction.Advance => this with { Step = Step + 1, Changed = StoredTime.Write(now) },
+        _ => null,
+    };
+
+    /// <summary>Returns what a running rollout is waiting for, or why it has ended.</summary>
+    /// <param name="reports">The counts of all proxies in the current step.</param>
+    public string Describe(IReadOnlyList<StepCounts> reports) =>
+        !IsRunning ? Reason ?? string.Empty
+        : reports.Count == 0 ? "Waiting for the first report of a proxy."
+        : RolloutJudge.Decide(this, StepCounts.Sum(reports)).Text;
+}

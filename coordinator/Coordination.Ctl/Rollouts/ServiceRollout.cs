@@ -1,0 +1,108 @@
+using Coordination.Client;
+using Coordination.Ctl.CommandLine;
+using Coordination.Recipes;
+
+namespace Coordination.Ctl.Rollouts;
+
+/// <summary>Reads and changes the rollout of one service. A change is tried again if a proxy has written the key in the meantime.</summary>
+internal sealed class ServiceRollout(CoordinationClient client, string name)
+{
+    private readonly Key _key = RolloutKeys.Default.Prefix + name;
+    private readonly KeyRange _counts = KeyRange.Prefix(RolloutKeys.Default.CountsOf(name));
+
+    public string Name => name;
+
+    /// <summary>Returns the key, its value unless that is unreadable, and the counts of the proxies.</summary>
+    public async Task<(KeyValue? Key, Rollout? Rollout, IReadOnlyList<StepCounts> Reports)> ReadAsync()
+    {
+        var results = (await client.KeyValues.When().Then(Operation.Get(_key), Operation.GetRange(_counts)).CommitAsync()).Results;
+        var key = ((GetResult)results[0]).KeyValue;
+        var reports = ((RangeResult)results[1]).KeyValues.Select(static report => StepCounts.Find(report.Value.Bytes.Span));
+        return (key, key is null ? null : Rollout.Find(key.Value.Bytes.Span), [.. reports.OfType<StepCounts>()]);
+    }
+
+    /// <summary>Returns the rollout, or fails the command if there is none.</summary>
+    public async Task<Rollout> GetAsync()
+    {
+        var (key, rollout, _) = await ReadAsync();
+        return rollout ?? throw Missing(key);
+    }
+
+    /// <summary>Starts a rollout. One to the same version that is running or completed is kept, so that scripts can be repeated.</summary>
+    public async Task<Rollout> StartAsync(string? from, string to, RolloutSettings settings, Action<string> warn)
+    {
+        var instances = name.Length == 0 || name.Contains('/', StringComparison.Ordinal)
+            ? []
+            : await new ServiceRegistry(client.Root).GetInstancesAsync(name, InstanceFilter.All);
+        if (instances.Count == 0)
+        {
+            throw Refuse($"The service '{name}' has no instances. 'coordctl services' lists all services.");
+        }
+
+        string[] versions = [.. instances.Select(static instance => instance.Version).OfType<string>()];
+        var started = await ChangeAsync((_, previous) =>
+        {
+            if (previous is { Percent: > 0 } && previous.To == to)
+            {
+                warn($"A rollout to version {to} is already {previous.State}. It keeps its settings.");
+                return previous;
+            }
+
+            return previous is { IsRunning: true }
+                ? throw Refuse($"A rollout of '{name}' to version {previous.To} is running. Wait for it, or end it with --abort.")
+                : Rollout.Start(ChooseOld(previous, versions, from, to), to, settings, DateTimeOffset.UtcNow);
+        });
+        if (!versions.Contains(to))
+        {
+            warn($"No instance of '{name}' has the version '{to}' yet. The rollout waits for one.");
+        }
+
+        return started!;
+    }
+
+    public Task AbortAsync() => ChangeAsync((key, rollout) => rollout switch
+    {
+        null => throw Missing(key),
+        { Percent: null } => throw Refuse($"The rollout of '{name}' no longer applies. Change the split in the proxy's document."),
+        { Percent: 0 } => rollout,
+        _ => rollout.Abort(DateTimeOffset.UtcNow),
+    });
+
+    public Task ClearAsync() => ChangeAsync((_, rollout) =>
+        rollout is { IsRunning: true } ? throw Refuse($"The rollout of '{name}' is running. End it with --abort first.") : null);
+
+    private static CommandException Refuse(string message) => new(ExitCode.Error, message);
+
+    private CommandException Missing(KeyValue? key) => Refuse(key is null
+        ? $"The service '{name}' has no rollout. 'coordctl rollout' lists all rollouts."
+        : $"The rollout in {_key} cannot be read. Remove it with --clear.");
+
+    private string ChooseOld(Rollout? previous, string[] versions, string? from, string to)
+    {
+        var choices = Rollout.FindOldVersions(from is null ? previous : null, versions, to);
+        var names = string.Join(", ", choices);
+        return (choices, from) switch
+        {
+            ([], _) => throw Refuse($"No instance of '{name}' has a version other than '{to}'. A rollout compares two versions."),
+            ([var only], null) => only,
+            (_, null) => throw Refuse($"The service '{name}' has several other versions: {names}. Choose the old one with --from."),
+            _ => choices.Contains(from) ? from : throw Refuse($"--from must be one of the other versions of '{name}': {names}."),
+        };
+    }
+
+    /// <summary>Replaces the rollout with the result of a function; null deletes it.</summary>
+    private async Task<Rollout?> ChangeAsync(Func<KeyValue?, Rollout?, Rollout?> change)
+    {
+        while (true)
+        {
+            var (key, before, _) = await ReadAsync();
+            var after = change(key, before);
+            var write = client.KeyValues.When(Condition.ModRevision(_key, Comparison.Equal, key?.ModRevision ?? 0))
+                .Then(after is null ? Operation.Delete(_key) : Operation.Put(_key, after.Write()), Operation.DeleteRange(_counts));
+            if ((after is not null && ReferenceEquals(after, before)) || (await write.CommitAsync()).Succeeded)
+            {
+                return after;
+            }
+        }
+    }
+}
