@@ -40,6 +40,23 @@ public sealed class ServiceTests(ConsoleServer server)
     }
 
     [Fact]
+    public async Task Leader_has_the_greatest_token_also_outside_of_the_filter()
+    {
+        const string Former = """{"address":"10.0.0.1","election":"e","leaderToken":5,"ports":{"metrics":9090,"grpc":5001}}""";
+        await server.Client.KeyValues.PutAsync("services/led/former", Former, cancellationToken: Cancelled);
+        await server.Client.KeyValues.PutAsync(
+            "services/led/current", """{"address":"10.0.0.2","election":"e","leaderToken":9}""", cancellationToken: Cancelled);
+        await using var page = await server.OpenAsync("services/led?filter=former");
+
+        await page.WaitForTextAsync(".fact", "current");
+        await page.WaitForTextAsync("td", "grpc=5001, metrics=9090");
+        await page.WaitUntilAsync("document.querySelector('[data-leader]') === null");
+
+        await page.FillAsync(".filter input", string.Empty);
+        await page.WaitForTextAsync("[data-leader=current]", "leader");
+    }
+
+    [Fact]
     public async Task Unhealthy_instance_that_proxies_still_use_is_not_green()
     {
         const string State = """

@@ -2,6 +2,7 @@ using System.Globalization;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
 using Coordination.Protocol.V1;
+using ServiceLeader = Coordination.Recipes.ServiceLeader;
 
 namespace Coordination.Ctl.Overview;
 
@@ -69,17 +70,23 @@ internal static class ServicesCommand
         var response = await invocation.Connection.CallAsync(
             (server, call) => new Services.ServicesClient(server.Calls).QueryAsync(
                 new QueryRequest { Name = parsed[0], All = true }, call));
-        var listing = new Listing("id", "address", "status", "zone", "version", "weight", "tags", "note");
+        var listing = new Listing("id", "address", "status", "zone", "version", "weight", "tags", "note", "role", "ports");
+        var leader = response.Instances.Where(static instance => instance.LeaderToken > 0).MaxBy(static instance => instance.LeaderToken);
         foreach (var instance in response.Instances)
         {
+            var role = instance.Id == leader?.Id ? new Cell(ServiceLeader.LeaderName, CellColor.Green)
+                : instance.Election.Length > 0 || instance.LeaderToken > 0 ? ServiceLeader.FollowerName
+                : "";
+            var ports = instance.Ports.OrderBy(static port => port.Key, StringComparer.Ordinal).Select(port => $"{port.Key}={port.Value}");
             listing.Add(
                 instance.Id, $"{instance.Address}:{instance.Port}", StatusOf(instance), instance.Zone, instance.Version, instance.Weight,
-                string.Join(',', instance.Tags), instance.Note);
+                string.Join(',', instance.Tags), instance.Note, role, string.Join(',', ports));
         }
 
         foreach (var instance in response.Unreadable)
         {
-            listing.Add(instance.Id, null, new Cell("unreadable", CellColor.Red), null, null, new Cell(null), null, instance.Reason);
+            listing.Add(
+                instance.Id, null, new Cell("unreadable", CellColor.Red), null, null, new Cell(null), null, instance.Reason, null, null);
         }
 
         invocation.Output.Write(listing.ToReply($"The service '{parsed[0]}' has no instances. 'coordctl services' lists all services."));

@@ -56,6 +56,12 @@ internal sealed class Instance
     public bool Draining { get; set; }
 
     public long LeaseId { get; set; }
+
+    public Dictionary<string, int> Ports { get; set; } = [];
+
+    public string Election { get; set; } = string.Empty;
+
+    public long LeaderToken { get; set; }
 }
 
 internal sealed class UnreadableInstance

@@ -141,6 +141,25 @@ public sealed class OverviewTests(SharedServer server) : IClassFixture<SharedSer
     }
 
     [Fact]
+    public async Task Instances_are_listed_with_their_roles_and_named_ports()
+    {
+        await using var client = new CoordinationClient(Endpoint);
+        string[] fields = ["\"leaderToken\":5", "\"leaderToken\":9", "\"ports\":{\"metrics\":9090,\"grpc\":5001}"];
+        foreach (var (id, more) in fields.Index())
+        {
+            await client.KeyValues.PutAsync(
+                $"services/led/{id}", $$"""{"address":"10.0.0.7","election":"e",{{more}}}""",
+                cancellationToken: TestContext.Current.CancellationToken);
+        }
+
+        var lines = (await CtlProgram.Run(Endpoint, "services", "led")).TrimEnd().Split('\n');
+        await client.KeyValues.DeleteRangeAsync(KeyRange.Prefix("services/led/"), cancellationToken: TestContext.Current.CancellationToken);
+
+        Assert.Equal(
+            ["follower -", "leader -", "follower grpc=5001,metrics=9090"], lines.Select(line => string.Join(' ', line.Split('\t')[8..])));
+    }
+
+    [Fact]
     public async Task Instances_without_heartbeats_are_registered_and_removed()
     {
         await using var client = new CoordinationClient(Endpoint);
