@@ -78,7 +78,7 @@ internal sealed partial class RolloutDriver(
 
     private static partial class Log
     {
-        [LoggerMessage(EventId = 7651, Message = "rollout of {Service}: {State}, version {Version} gets {Percent} %. {Reason}")]
+        [LoggerMessage(EventId = 7681, Message = "rollout of {Service}: {State}, version {Version} gets {Percent} %. {Reason}")]
         public static partial void Decided(
             ILogger logger, LogLevel level, string service, string state, string version, int? percent, string reason);
     }

@@ -71,7 +71,7 @@ internal sealed partial class RolloutFollower(RegistryView view, RolloutCounters
     private static partial class Log
     {
         [LoggerMessage(
-            EventId = 7650, Level = LogLevel.Warning,
+            EventId = 7680, Level = LogLevel.Warning,
             Message = "ignored the rollout in {Key}, because it cannot be read; remove it with 'coordctl rollout SERVICE --clear'")]
         public static partial void Unreadable(ILogger logger, Key key);
     }

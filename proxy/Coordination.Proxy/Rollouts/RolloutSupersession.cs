@@ -108,7 +108,7 @@ internal sealed partial class RolloutSupersession(
     private static partial class Log
     {
         [LoggerMessage(
-            EventId = 7652, Level = LogLevel.Warning,
+            EventId = 7682, Level = LogLevel.Warning,
             Message = "the rollout of {Service} no longer applies, because its split was changed in the configuration document")]
         public static partial void Superseded(ILogger logger, string service);
     }
