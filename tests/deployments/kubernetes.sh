@@ -33,9 +33,9 @@ kube-apiserver --etcd-servers=http://127.0.0.1:2379 --cert-dir=api --bind-addres
     kubectl config use-context test
 } > /dev/null
 eventually kubectl get --raw /readyz
+controllers=statefulset,deployment,replicaset,daemonset,serviceaccount,disruption,endpointslice,persistentvolume-binder,pvc-protection
 kube-controller-manager --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false --use-service-account-credentials \
-    --controllers=statefulset,serviceaccount,disruption,endpointslice,persistentvolume-binder,pvc-protection,deployment,replicaset,daemonset \
-    &> controllers.log &
+    --controllers=$controllers &> controllers.log &
 kube-scheduler --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false &> scheduler.log &
 
 # A small cluster: two machines for pods, and a control plane.
