@@ -12,6 +12,7 @@ namespace Coordination.Site.Tests;
 internal sealed class TestSite : IAsyncDisposable
 {
     private readonly Service _proxy;
+    private readonly AcmeAuthority _acme;
     private bool _isStarted;
     private bool _hasFailed;
 
@@ -29,7 +30,8 @@ internal sealed class TestSite : IAsyncDisposable
         Cluster = new Cluster(Certificates);
         Operator = new Operator(Cluster, Certificates, Journal);
         Backups = new Backups(Folder, Operator);
-        Workload = new Workload(Cluster, Certificates, Journal);
+        _acme = new AcmeAuthority(Folder);
+        Workload = new Workload(Cluster, Certificates, _acme, Journal);
         _proxy = new Service("proxy", Folder);
     }
 
@@ -94,6 +96,7 @@ internal sealed class TestSite : IAsyncDisposable
     {
         await Task.WhenAll(Workload.DisposeAsync().AsTask(), _proxy.Kill(), Backups.Worker.Kill());
         await Task.WhenAll(Machines.Select(static machine => machine.DisposeAsync().AsTask()));
+        await _acme.DisposeAsync();
         await Resolver.DisposeAsync();
         Certificates.Dispose();
         if (!_hasFailed)
@@ -135,16 +138,15 @@ internal sealed class TestSite : IAsyncDisposable
         await CreatePartitions();
         await Workload.Register();
 
-        var proxy = $"http://127.0.0.1:{ReservedPorts.Next()}";
         _proxy.Start(
             new ServerCommand(Build.Named.Proxy),
             [
-                $"--coordinators={Cluster.Endpoints}", $"--listen={proxy}", "--admin=", "--startup-wait=60s",
+                $"--coordinators={Cluster.Endpoints}", .. await _acme.Start(), "--admin=", "--startup-wait=60s",
                 $"--coordinator-ca={Certificates.AuthorityFile}", $"--coordinator-cert={Certificates.CertificateFile("registry")}",
                 $"--coordinator-key={Certificates.KeyFile("registry")}",
             ]);
         Backups.StartWorker();
-        await Workload.Start(new Uri(proxy));
+        await Workload.Start(_acme.Http);
         await Backups.Saved();
     }
 }

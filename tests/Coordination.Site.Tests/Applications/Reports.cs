@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Coordination.Client;
 using Coordination.Recipes;
+using Coordination.Site.Tests.Deployment;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -11,14 +12,15 @@ using Microsoft.AspNetCore.Http;
 namespace Coordination.Site.Tests.Applications;
 
 /// <summary>
-/// A service behind access rules and redirects in the proxy's document. Its server is also the issuer and the authentication service. No
+/// A service behind an automatic certificate, access rules and redirects. Its server is also the issuer and the authentication service. No
 /// fault or procedure may open a protected route, or close it for its users.
 /// </summary>
-internal sealed class Reports(Journal journal) : IAsyncDisposable
+internal sealed class Reports(AcmeAuthority acme, Journal journal) : IAsyncDisposable
 {
     private const string Origin = "https://app.site.test";
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
+    private readonly HttpClient _http = new(
+        new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = false, SslOptions = acme.Trust })
     {
         Timeout = TimeSpan.FromSeconds(60),
     };
@@ -31,6 +33,7 @@ internal sealed class Reports(Journal journal) : IAsyncDisposable
 
     private string Document => $$"""
         {
+          "certificates": { "authority": "{{acme.DirectoryUrl}}", "acceptTerms": true, "hosts": ["www.site.test"] },
           "https": { "hosts": ["www.site.test"], "hsts": "365d" },
           "routes": [
             { "name": "api", "service": "reports", "path": "/api", "cors": { "origins": ["{{Origin}}"] }, "bodyMax": "1MB",
@@ -65,8 +68,10 @@ internal sealed class Reports(Journal journal) : IAsyncDisposable
             ("/site/1", "Cookie: session=ada", "200 ada a=1; path=/site; Secure"), ("/site/1", "X-User: root", "302 /login"),
             ("/site", "Cookie: session=ada", "308 /site/"), ("/office", token, "403"), ("/old/1", token, "301 /site/1"),
             ("/orders/1", "Host: www.site.test", "308 https://www.site.test/orders/1"),
+            ($"{acme.Https}old/1", "Host: www.site.test", "301 /site/1"),
         ];
         await Wait.While(() => Request(proxy, cases[0], TestContext.Current.CancellationToken));
+        await Wait.While(() => Request(proxy, cases[^1], TestContext.Current.CancellationToken));
         var turn = 0;
         background.Repeat("guarded requests", TimeSpan.FromMilliseconds(200), async stop =>
         {
@@ -89,6 +94,9 @@ internal sealed class Reports(Journal journal) : IAsyncDisposable
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(proxy, expected.Path)) { Headers = { { "Origin", Origin } } };
         var header = expected.Header.Split(": ", 2);
         request.Headers.Add(header[0], header[1]);
+
+        // Each request over HTTPS has its own handshake.
+        request.Headers.ConnectionClose = request.RequestUri!.Scheme == Uri.UriSchemeHttps;
         try
         {
             using var response = await _http.SendAsync(request, stop);

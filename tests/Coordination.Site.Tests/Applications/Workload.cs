@@ -6,13 +6,13 @@ using Microsoft.Extensions.Logging;
 namespace Coordination.Site.Tests.Applications;
 
 /// <summary>All applications of the site. Each has its own client and user, and runs through all steps without a restart.</summary>
-internal sealed class Workload(Cluster cluster, Certificates certificates, Journal journal) : IAsyncDisposable
+internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeAuthority acme, Journal journal) : IAsyncDisposable
 {
     private readonly List<ServiceProvider> _hosts = [];
     private readonly Background _background = new(journal);
     private readonly Billing _billing = new(journal);
     private readonly Orders _orders = new(journal);
-    private readonly Reports _reports = new(journal);
+    private readonly Reports _reports = new(acme, journal);
     private readonly Dictionary<Ledger, KeyCache> _caches = [];
 
     /// <summary>Gets the time to live of registrations, locks and leaderships.</summary>
