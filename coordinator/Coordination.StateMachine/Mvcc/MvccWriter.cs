@@ -157,7 +157,7 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
             (existing?.Version ?? 0) + 1,
             lease,
             newest,
-            values.Keep(value),
+            values.Keep(value, key.Length),
             Archive);
         leases.Move(version.Key, existing?.Lease ?? 0, lease);
         Set(slot, version);
@@ -187,8 +187,9 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
         var key = received.Key.ToArray();
         var slot = _tree.Locate(key);
         Invariant.Check(slot.Newest is null or { IsTombstone: true }, $"A key of revision {received.Revision} was received twice.");
+        var value = values.Keep(received.Value, key.Length);
         var version = new KeyVersion(
-            key, received.Revision, received.CreateRevision, received.Version, received.Lease, null, values.Keep(received.Value), Archive);
+            key, received.Revision, received.CreateRevision, received.Version, received.Lease, null, value, Archive);
         leases.Move(key, 0, received.Lease);
         _tree.Set(slot, version);
         changes.AddReceived(received with { Key = key });

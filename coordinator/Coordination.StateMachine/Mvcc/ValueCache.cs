@@ -20,7 +20,7 @@ internal sealed class ValueCache(IStateStore store, long bytesMax)
     /// <summary>Larger values are not kept when they are read, since that would save little of the time to send them.</summary>
     public const int ReadBytesMax = 64 << 10;
 
-    /// <summary>The approximate size of the rest of a command, which is in the same array as the value.</summary>
+    /// <summary>The approximate size of a command without key and value, which is in the same array as the value.</summary>
     public const int CommandBytes = 64;
 
     /// <summary>The cache does not shrink below this size, which is enough for watches and for reads right after a write.</summary>
@@ -45,7 +45,9 @@ internal sealed class ValueCache(IStateStore store, long bytesMax)
     public bool HasRoom => _bytes < BytesMax;
 
     /// <summary>Keeps a new value, which must not change, at least until the next commit. For the applying thread.</summary>
-    public ValuePlace Keep(ReadOnlyMemory<byte> value)
+    /// <param name="value">The value. Keeping it retains its whole array.</param>
+    /// <param name="keyBytes">The length of its key, if the array contains that, too.</param>
+    public ValuePlace Keep(ReadOnlyMemory<byte> value, int keyBytes = 0)
     {
         if (value.IsEmpty)
         {
@@ -59,8 +61,9 @@ internal sealed class ValueCache(IStateStore store, long bytesMax)
         }
 
         var block = _uncommitted[^1];
-        block.MemoryBytes += segment.Count + CommandBytes;
-        _bytes += segment.Count + CommandBytes;
+        var retained = segment.Count + keyBytes + CommandBytes;
+        block.MemoryBytes += retained;
+        _bytes += retained;
         return new ValuePlace(block, segment.Offset, segment.Count);
     }
 

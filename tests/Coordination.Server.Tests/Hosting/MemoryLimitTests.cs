@@ -60,6 +60,22 @@ public sealed class MemoryLimitTests
         await AssertHasAsync(channel, 1);
     }
 
+    /// <summary>A cached value retains the request that it came in, which is mostly keys here.</summary>
+    [Fact]
+    public async Task Small_values_of_long_keys_can_be_overwritten_more_often_than_the_memory_would_hold()
+    {
+        await using var cluster = new ServerCluster(Server, 1) { FlagsOf = static _ => [$"--memory-limit-bytes={MemoryLimit.BytesMin}"] };
+        await cluster.StartAll(Token);
+        using var channel = cluster.Ports[0].OpenChannel();
+
+        for (var written = 0L; written < MemoryLimit.HeapOf(MemoryLimit.BytesMin); written += KeyBytes * KeysPerTxn)
+        {
+            await PutAsync(channel, 0);
+        }
+
+        await AssertHasAsync(channel, 1);
+    }
+
     [Theory]
     [InlineData(256, "runs no Orleans silo")]
     [InlineData(512, "Orleans grains host the replicas")]
