@@ -99,6 +99,7 @@ public sealed class RolloutFigures(TestStore store, ITestOutputHelper output) : 
                 }
             }
 
+            // Paces the load at the scenario's rate.
             await Task.Delay(20, Token);
         }
 
@@ -115,6 +116,7 @@ public sealed class RolloutFigures(TestStore store, ITestOutputHelper output) : 
                 errors += isNew && drawn.HasFailed ? 1 : 0;
             }
 
+            // The latency that the scenario gives this response.
             await Task.Delay(TimeSpan.FromMilliseconds(drawn.Milliseconds), Token);
             context.Response.StatusCode = drawn.HasFailed ? StatusCodes.Status500InternalServerError : StatusCodes.Status200OK;
         }
