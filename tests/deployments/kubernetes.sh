@@ -2,6 +2,7 @@
 # Tests the manifests with a real API server, scheduler and controllers, which store their data in a coordinator. No kubelet runs: the test
 # starts the server with the variables, files, user and probes of each pod, and reports its state. Under load, it upgrades the members,
 # replaces one whose volume is lost, and upgrades them while one is down. It also installs and upgrades the proxy.
+# It needs Kubernetes 1.34 or later, whose API server can copy the zone of a node to its pods.
 set -euo pipefail
 if [ $# -ne 1 ]; then echo "usage: kubernetes.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -25,7 +26,8 @@ openssl genrsa -out accounts.key 2048
 echo secret,admin,admin,system:masters > tokens
 kube-apiserver --etcd-servers=http://127.0.0.1:2379 --cert-dir=api --bind-address=127.0.0.1 --advertise-address=10.77.0.254 \
     --token-auth-file=tokens --service-account-issuer=test --service-account-key-file=accounts.key \
-    --service-account-signing-key-file=accounts.key --service-cluster-ip-range=10.78.0.0/24 &> api.log &
+    --service-account-signing-key-file=accounts.key --service-cluster-ip-range=10.78.0.0/24 \
+    --feature-gates=PodTopologyLabelsAdmission=true &> api.log &
 {
     kubectl config set-cluster test --server=https://127.0.0.1:6443 --insecure-skip-tls-verify
     kubectl config set-credentials admin --token=secret
@@ -38,9 +40,10 @@ kube-controller-manager --kubeconfig=kubeconfig --secure-port=0 --leader-elect=f
     --controllers=$controllers &> controllers.log &
 kube-scheduler --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false &> scheduler.log &
 
-# A small cluster: two machines for pods, and a control plane.
+# A small cluster: two machines for pods, and a control plane. Each has its own zone.
 for name in worker-1 worker-2 control; do
-    jq -n --arg name $name '{ apiVersion: "v1", kind: "Node", metadata: { name: $name, labels: { "kubernetes.io/hostname": $name } },
+    jq -n --arg name $name '{ apiVersion: "v1", kind: "Node", metadata: { name: $name,
+        labels: { "kubernetes.io/hostname": $name, "topology.kubernetes.io/zone": "zone-of-\($name)" } },
         status: { capacity: { cpu: "8", memory: "16Gi", pods: "100" } } }' | kubectl create -f -
 done
 kubectl taint node control node-role.kubernetes.io/control-plane:NoSchedule
@@ -103,7 +106,17 @@ has() { [ "$(kubectl get "$1" -o "jsonpath=$2")" = "$3" ]; }
 
 for n in 0 1 2; do start_pod $n; done
 for n in 0 1 2; do await_probes $n; done
-coordctl doctor
+
+has_zones_of_nodes() {
+    diff <(coordctl members --write-out=json | jq -r '.[] | "\(.member) \(.zone)"' | sort) \
+        <(kubectl get pods -o json | jq -r '.items[] | "\(.metadata.name) zone-of-\(.spec.nodeName)"' | sort)
+}
+
+# Two of the three members share a zone. The doctor must warn of that, and of nothing else.
+is_healthy() { [ "$(coordctl doctor --write-out=json | tee /dev/stderr | jq -r '.findings[].problem')" = ZoneCannotFail ]; }
+
+eventually has_zones_of_nodes
+eventually is_healthy
 eventually has poddisruptionbudget/coordinator '{.status.disruptionsAllowed}' 1
 eventually has endpointslices '{.items[*].endpoints[*].conditions.ready}' 'true true true true true true'
 
@@ -147,7 +160,8 @@ eventually coordctl member add coordinator-0 --peer-urls=$peer
 follow '### A lost volume'
 replace_pod 0
 has statefulset/coordinator '{.status.updateRevision}' "$revision" || fail "These steps restart the other members."
-eventually coordctl doctor
+eventually has_zones_of_nodes
+eventually is_healthy
 
 echo "== An upgrade while a member is down"
 kubectl delete events --all > /dev/null
