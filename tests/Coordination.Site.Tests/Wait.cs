@@ -25,9 +25,5 @@ internal static class Wait
     public static Task<T> For<T>(Func<Task<T>> call) => Eventually.Returns(call, static _ => true, options: Options);
 
     /// <summary>Lets a fault last for a time.</summary>
-    public static async Task Lasting(TimeSpan time)
-    {
-        using var timer = new PeriodicTimer(time);
-        await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-    }
+    public static Task Lasting(TimeSpan time) => Pace.Take(time, TestContext.Current.CancellationToken);
 }

@@ -45,8 +45,7 @@ internal static partial class TidyRules
         "tests/Coordination.WebConsole.Tests/ProxiedShop.cs",
 
         // A fault lasts for a time that is part of the scenario.
-        "tests/Coordination.Faults.Tests/Load/Pace.cs",
-        "tests/Coordination.Site.Tests/Wait.cs",
+        "tests/Coordination.Processes/Pace.cs",
 
         // Measurements, whose resolution is the period of their timer.
         "tests/Coordination.Benchmarks/",

@@ -1,7 +1,7 @@
 using System.Net;
 using Coordination.Faults.Tests.Load;
-using Coordination.Faults.Tests.Network;
 using Coordination.OrleansClients;
+using Coordination.Processes.Links;
 using Google.Protobuf;
 
 namespace Coordination.Faults.Tests.Members;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Coordination.Processes.Links;
 
 namespace Coordination.Faults.Tests.Network;
 
@@ -50,6 +51,17 @@ public sealed class RelayTests : IAsyncLifetime
         _links.Heal();
 
         Assert.Equal((byte?)7, await late);
+    }
+
+    [Fact]
+    public async Task A_throttled_link_takes_time_for_each_byte()
+    {
+        _links[0, 1].Throttle(bytesPerSecond: 2);
+        var time = Stopwatch.StartNew();
+
+        await AssertPasses(_dialed, Answered, 1);
+
+        Assert.True(time.Elapsed > Silence, $"The byte took {time.Elapsed}.");
     }
 
     [Fact]

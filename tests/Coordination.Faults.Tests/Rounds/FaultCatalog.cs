@@ -1,5 +1,5 @@
 using Coordination.Faults.Tests.Members;
-using Coordination.Faults.Tests.Network;
+using Coordination.Processes.Links;
 
 namespace Coordination.Faults.Tests.Rounds;
 

@@ -1,6 +1,6 @@
 using Coordination.Faults.Tests.Load;
 using Coordination.Faults.Tests.Members;
-using Coordination.Faults.Tests.Network;
+using Coordination.Processes.Links;
 
 namespace Coordination.Faults.Tests.Rounds;
 

@@ -1,4 +1,4 @@
-namespace Coordination.Faults.Tests.Network;
+namespace Coordination.Processes.Links;
 
 /// <summary>Controls the data that one member sends to another. Thread-safe.</summary>
 public sealed class Link
@@ -8,6 +8,8 @@ public sealed class Link
     private long _delayTicks;
     private int _bytesToLose;
     private bool _losesAll;
+    private int _bytesPerSecond;
+    private double _busyUntil;
 
     public Link() => _open.SetResult();
 
@@ -30,6 +32,26 @@ public sealed class Link
     {
         get => TimeSpan.FromTicks(Volatile.Read(ref _delayTicks));
         set => Volatile.Write(ref _delayTicks, value.Ticks);
+    }
+
+    /// <summary>Limits the bandwidth that all connections of the link share, until <see cref="Heal"/>.</summary>
+    public void Throttle(int bytesPerSecond)
+    {
+        lock (_lock)
+        {
+            _bytesPerSecond = bytesPerSecond;
+        }
+    }
+
+    /// <summary>Reserves bandwidth, and returns the time after which the bytes have passed.</summary>
+    public TimeSpan Reserve(int bytes)
+    {
+        lock (_lock)
+        {
+            var now = Environment.TickCount64;
+            _busyUntil = _bytesPerSecond == 0 ? now : Math.Max(_busyUntil, now) + (1000.0 * bytes / _bytesPerSecond);
+            return TimeSpan.FromMilliseconds(Math.Floor(_busyUntil - now));
+        }
     }
 
     /// <summary>Blocks the link without closing connections, so both members see silence.</summary>
@@ -85,6 +107,7 @@ public sealed class Link
         {
             _open.TrySetResult();
             _losesAll = false;
+            _bytesPerSecond = 0;
         }
 
         Delay = TimeSpan.Zero;

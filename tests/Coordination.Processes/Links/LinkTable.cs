@@ -1,4 +1,4 @@
-namespace Coordination.Faults.Tests.Network;
+namespace Coordination.Processes.Links;
 
 /// <summary>The links of a cluster, one for each ordered pair of members.</summary>
 public sealed class LinkTable(int members)

@@ -1,8 +1,7 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
-using Coordination.Faults.Tests.Load;
 
-namespace Coordination.Faults.Tests.Network;
+namespace Coordination.Processes.Links;
 
 /// <summary>
 /// One direction of a relayed connection. It forwards all data and the end of the stream in order, while the link allows it. If the end of
@@ -52,6 +51,7 @@ internal sealed class BytePump(Socket source, Socket sink, Link link)
             {
                 await link.Open.WaitAsync(stop);
                 await Pace.Take(TimeSpan.FromMilliseconds(Math.Max(0, dueAt - Environment.TickCount64)), stop);
+                await Pace.Take(link.Reserve(bytes.Length), stop);
                 carriesMessages ??= bytes.Span.StartsWith(MessageGreeting);
                 for (var rest = link.Keep(bytes, carriesMessages.Value); rest.Length > 0;)
                 {

@@ -2,13 +2,13 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Coordination.Faults.Tests.Network;
+namespace Coordination.Processes.Links;
 
 /// <summary>
 /// Relays the connections to one member's peer port. It listens on the advertised port, identifies the member that connected, and forwards
 /// bytes as the links between the two members allow.
 /// </summary>
-internal sealed class PeerRelay : IAsyncDisposable
+public sealed class PeerRelay : IAsyncDisposable
 {
     private readonly int _member;
     private readonly IPEndPoint _target;

@@ -1,12 +1,12 @@
 using System.Globalization;
 
-namespace Coordination.Faults.Tests.Network;
+namespace Coordination.Processes.Links;
 
 /// <summary>
 /// Finds the process that opened a connection on this machine. It uses the socket tables in <c>/proc</c>, so it does not depend on the
 /// protocol between the members.
 /// </summary>
-internal static class ConnectionOwner
+public static class ConnectionOwner
 {
     private const int LocalColumn = 1;
     private const int RemoteColumn = 2;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace Coordination.Faults.Tests.Network;
+namespace Coordination.Processes.Links;
 
 /// <summary>A connection of one member to another, in both directions. Disposal resets it.</summary>
 internal sealed class RelayedConnection(int from, int to, Socket dialed, Socket answered, LinkTable links) : IDisposable

@@ -1,10 +1,10 @@
-namespace Coordination.Faults.Tests.Load;
+namespace Coordination.Processes;
 
 /// <summary>
 /// Delays that are part of a scenario: the duration of a fault, a client's pause between requests, the latency of a link. They never
 /// replace waiting for an event.
 /// </summary>
-internal static class Pace
+public static class Pace
 {
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(1);
 
