@@ -127,7 +127,8 @@ public sealed class PeerNetwork : IAsyncDisposable
 
             _links[peer] = new PeerLink(
                 peer, [.. urls], Options, Receiver, _logger, _time,
-                (measured, duration) => RoundTripMeasured?.Invoke(measured, duration), () => RemovedFromCluster?.Invoke());
+                (measured, duration) => RoundTripMeasured?.Invoke(measured, duration), () => RemovedFromCluster?.Invoke(),
+                () => _connections.CountPartialBytes(peer));
         }
         finally
         {
@@ -194,6 +195,25 @@ public sealed class PeerNetwork : IAsyncDisposable
             ? link.SendSnapshotAsync(offer, source, cancellation)
             : Task.FromResult(new SnapshotResult(SnapshotOutcome.Failed, $"Member {peer} is not a peer."));
     }
+
+    /// <summary>Returns whether the link to a peer has a connection.</summary>
+    public bool IsConnected(MemberId peer) => _links.TryGetValue(peer, out var link) && link.IsConnected;
+
+    /// <summary>
+    /// Returns whether messages of a peer are arriving slowly, so that its later ones have to wait. One thread calls it, several times a
+    /// second.
+    /// </summary>
+    public bool PollCongestion(MemberId peer) => _connections.PollCongestion(peer);
+
+    /// <summary>Returns a number that grows while an answer of a peer is arriving; 0 if no answer has arrived in part.</summary>
+    public long GetAnswerProgress(MemberId peer) =>
+        _links.TryGetValue(peer, out var link) && link.Answers is { IsInFrame: true } answers ? answers.PartialBytes : 0;
+
+    /// <summary>
+    /// Continues to receive messages on new threads where <see cref="IPeerReceiver"/> has blocked a thread since the previous call. The
+    /// rest of such a batch is delivered late. One thread calls it, while the disk does not respond.
+    /// </summary>
+    public void ReplaceBlockedThreads() => _connections.ReplaceBlockedThreads();
 
     /// <summary>Gets the status of all peers, ordered by id.</summary>
     public IReadOnlyList<LinkStatus> GetStatus() =>

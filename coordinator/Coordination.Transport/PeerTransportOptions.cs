@@ -25,7 +25,10 @@ public sealed record PeerTransportOptions
     /// <summary>Gets the time without data after which a peer is pinged. At least 1 s, which is the default.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Gets the timeout of a ping, after which the connection is closed. At least 1 s, which is the default.</summary>
+    /// <summary>
+    /// Gets the timeout of a ping, after which the connection is closed. A link is closed when a ping is unanswered and nothing else has
+    /// arrived for this time plus <see cref="PingInterval"/>. At least 1 s, which is the default.
+    /// </summary>
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Gets the timeout for connecting and the handshake. Default 2 s.</summary>

@@ -36,6 +36,7 @@ internal sealed class FramedWriter<T>(Stream output, FrameCounts counts) : IAsyn
         message.WriteTo(_frame);
         var frame = MemoryMarshal.AsMemory(_frame.WrittenMemory);
         DirectFrames.WriteHeader(frame.Span, frame.Span[DirectFrames.HeaderBytes..]);
+        counts.OnWriting(frame.Length);
         await output.WriteAsync(frame, cancellationToken).ConfigureAwait(false);
         counts.OnWritten();
     }

@@ -54,6 +54,22 @@ internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
         }
     }
 
+    /// <inheritdoc cref="PeerNetwork.PollCongestion"/>
+    public bool PollCongestion(MemberId sender) => _messages.Find(sender)?.Frames.PollCongestion() == true;
+
+    /// <summary>Returns the sum of <see cref="FrameCounts.PartialBytes"/> for the connections of a peer.</summary>
+    public long CountPartialBytes(MemberId sender) =>
+        (_messages.Find(sender)?.Frames.PartialBytes ?? 0) + (_forwards.Find(sender)?.Frames.PartialBytes ?? 0);
+
+    /// <inheritdoc cref="PeerNetwork.ReplaceBlockedThreads"/>
+    public void ReplaceBlockedThreads()
+    {
+        foreach (var stream in _messages.All)
+        {
+            stream.Thread?.ReplaceIfBlocked();
+        }
+    }
+
     /// <summary>Ends the connections of a peer on which frames are missing, and returns the answer to its ping.</summary>
     public async Task<PingResponse> CheckAsync(MemberId sender, PingRequest ping)
     {
@@ -61,12 +77,14 @@ internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
         var forwards = _forwards.Find(sender);
         return new PingResponse
         {
-            HasLostFrames = await HasLostAsync(messages, ping.HasMessageFrames ? ping.MessageFrames : null).ConfigureAwait(false)
-                | await HasLostAsync(forwards, ping.HasRequestFrames ? ping.RequestFrames : null).ConfigureAwait(false),
+            HasLostFrames =
+                await HasLostAsync(messages, ping.HasMessageFrames ? ping.MessageFrames : null, ping.MessageBytes).ConfigureAwait(false)
+                | await HasLostAsync(forwards, ping.HasRequestFrames ? ping.RequestFrames : null, ping.RequestBytes).ConfigureAwait(false),
             AnswerFrames = forwards?.Frames.Written ?? 0,
+            AnswerBytes = forwards?.Frames.BytesWritten ?? 0,
         };
 
-        async Task<bool> HasLostAsync(InboundStream? stream, long? written)
+        async Task<bool> HasLostAsync(InboundStream? stream, long? written, long bytes)
         {
             if (stream is null)
             {
@@ -74,7 +92,7 @@ internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
                 return written is not null;
             }
 
-            if (!stream.Frames.HasLost(written))
+            if (!stream.Frames.HasLost(written, bytes))
             {
                 return false;
             }
@@ -103,16 +121,14 @@ internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
                 });
         }).ConfigureAwait(false);
 
-        // All reads complete synchronously, so the whole loop runs on the new thread.
-        Task ReceiveOnThreadAsync(InboundStream inbound) => Task.Factory.StartNew(
-            async () =>
-            {
-                using var ended = inbound.Ending.UnsafeRegister(static stream => ((Stream)stream!).Dispose(), stream);
-                stream.WriteByte(DirectGreeting.Accepted);
-                await ReceiveAsync(greeting.From, () => new(DirectFrames.Read(input, network.Options.ReceiveBytesMax, inbound.Frames)))
-                    .ConfigureAwait(false);
-            },
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
+        async Task ReceiveOnThreadAsync(InboundStream inbound)
+        {
+            using var ended = inbound.Ending.UnsafeRegister(static stream => ((Stream)stream!).Dispose(), stream);
+            stream.WriteByte(DirectGreeting.Accepted);
+            inbound.Thread = new ReceivingThread(
+                () => DirectFrames.Read(input, network.Options.ReceiveBytesMax, inbound.Frames), batch => Deliver(greeting.From, batch));
+            await inbound.Thread.RunAsync().ConfigureAwait(false);
+        }
     }
 
     private async Task ServeAsync(ConnectionContext connection)
@@ -180,12 +196,16 @@ internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
 
     private async Task ReceiveAsync(MemberId sender, Func<ValueTask<byte[]?>> read)
     {
-        var counters = network.FindCounters(sender);
         while (await read().ConfigureAwait(false) is { } batch)
         {
-            var count = MessageReception.Deliver(network.Receiver, sender, batch);
-            counters?.Received(count, batch.Length);
+            Deliver(sender, batch);
         }
+    }
+
+    private void Deliver(MemberId sender, byte[] batch)
+    {
+        var count = MessageReception.Deliver(network.Receiver, sender, batch);
+        network.FindCounters(sender)?.Received(count, batch.Length);
     }
 
     /// <summary>Executes the requests that a member forwards.</summary>

@@ -13,6 +13,9 @@ internal sealed class InboundStream(CancellationToken cancellation) : IDisposabl
     /// <summary>Gets the frames of the stream, if it is a direct connection.</summary>
     public FrameCounts Frames { get; } = new();
 
+    /// <summary>Gets or sets the thread that reads the stream, if it has its own.</summary>
+    public ReceivingThread? Thread { get; set; }
+
     /// <summary>Ends the stream. It can have ended before.</summary>
     public async Task EndAsync()
     {

@@ -10,6 +10,9 @@ internal sealed class InboundStreams
 {
     private readonly ConcurrentDictionary<MemberId, InboundStream> _streams = [];
 
+    /// <summary>Gets the open streams.</summary>
+    public IEnumerable<InboundStream> All => _streams.Values;
+
     /// <summary>Serves a stream until it ends or the same peer opens a new one.</summary>
     public async Task ServeAsync(MemberId sender, Func<InboundStream, Task> serve, CancellationToken cancellation)
     {

@@ -15,6 +15,7 @@ internal sealed class PeerService(PeerNetwork network, ILogger<PeerService> logg
 {
     private readonly InboundStreams _messages = new();
     private readonly InboundStreams _forwards = new();
+    private readonly SnapshotTurns _snapshots = new();
 
     public async Task<MessagesEnd> ReceiveMessagesAsync(IAsyncStreamReader<MessageBatch> requestStream, ServerCallContext context)
     {
@@ -44,7 +45,7 @@ internal sealed class PeerService(PeerNetwork network, ILogger<PeerService> logg
     public Task ReceiveSnapshotAsync(
         IAsyncStreamReader<SnapshotPart> requestStream, IServerStreamWriter<SnapshotAnswer> responseStream, ServerCallContext context) =>
         ServeAsync(context, (sender, cancellation) => SnapshotReception.RunAsync(
-            network.Receiver, sender, network.FindCounters(sender), requestStream, responseStream, cancellation));
+            network.Receiver, _snapshots, sender, network.FindCounters(sender), requestStream, responseStream, cancellation));
 
     private async Task ServeAsync(ServerCallContext context, Func<MemberId, CancellationToken, Task> serve)
     {

@@ -31,6 +31,7 @@ internal static class DirectFrames
             }
 
             var batch = Allocate(header[..read], bytesMax);
+            counts.OnHeader(HeaderBytes + batch.Length);
             for (int part = read, missing = batch.Length; missing > 0; missing -= part)
             {
                 counts.OnPart(part);
@@ -59,6 +60,7 @@ internal static class DirectFrames
         }
 
         var batch = Allocate(header.AsSpan(0, read), bytesMax);
+        counts.OnHeader(HeaderBytes + batch.Length);
         for (int part = read, missing = batch.Length; missing > 0; missing -= part)
         {
             counts.OnPart(part);

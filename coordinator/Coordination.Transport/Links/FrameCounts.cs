@@ -12,10 +12,21 @@ internal sealed class FrameCounts
     /// </summary>
     private const long ProgressBytesMin = 64 * 1024;
 
+    /// <summary>The same limit for a frame whose end the peer has written, so that its length is plausible.</summary>
+    private const long SlowProgressBytesMin = 1024;
+
+    /// <summary>The number of checks that a slow frame can pause for, because TCP waits before it repeats lost packets.</summary>
+    private const int PausesMax = 5;
+
     private readonly Lock _checking = new();
     private long _written;
     private long _read;
     private long _bytesRead;
+    private long _bytesWritten;
+    private long _frameEnd;
+    private long _bytesPolled;
+    private bool _wasInFrame;
+    private int _pausesLeft;
     private volatile Reading _reading;
     private long _readBefore;
     private long _bytesReadBefore;
@@ -36,6 +47,21 @@ internal sealed class FrameCounts
 
     /// <summary>Gets the number of frames that were written.</summary>
     public long Written => Volatile.Read(ref _written);
+
+    /// <summary>Gets the size of the frames that were written, or are being written.</summary>
+    public long BytesWritten => Volatile.Read(ref _bytesWritten);
+
+    /// <summary>Gets the number of bytes that have arrived without completing their frame.</summary>
+    public long PartialBytes => Volatile.Read(ref _bytesRead);
+
+    /// <summary>Gets a value that indicates whether the reader waits for the rest of a frame.</summary>
+    public bool IsInFrame => _reading == Reading.RestOfFrame;
+
+    /// <summary>Called with the size of a frame before it is written.</summary>
+    public void OnWriting(int bytes) => Volatile.Write(ref _bytesWritten, _bytesWritten + bytes);
+
+    /// <summary>Called with the size of a frame when its header has arrived.</summary>
+    public void OnHeader(int bytes) => Volatile.Write(ref _frameEnd, _frameEnd + bytes);
 
     /// <summary>Called after a frame was written.</summary>
     public void OnWritten() => Volatile.Write(ref _written, _written + 1);
@@ -58,11 +84,25 @@ internal sealed class FrameCounts
     }
 
     /// <summary>
+    /// Returns whether the network limits the connection: a frame was incomplete at this call and the previous one, and bytes arrive. One
+    /// thread calls it, several times a second.
+    /// </summary>
+    public bool PollCongestion()
+    {
+        var (isInFrame, bytes) = (IsInFrame, PartialBytes);
+        var isCongested = isInFrame && _wasInFrame && bytes - _bytesPolled >= SlowProgressBytesMin;
+        _bytesPolled = isCongested || !isInFrame ? bytes : _bytesPolled;
+        _wasInFrame = isInFrame;
+        return isCongested;
+    }
+
+    /// <summary>
     /// Returns whether this side has waited for frames of the other side since the previous check, and none has arrived. Call it every few
     /// seconds.
     /// </summary>
     /// <param name="writtenByPeer">The number of frames that the other side has written; null if it is unknown.</param>
-    public bool HasLost(long? writtenByPeer)
+    /// <param name="bytesByPeer">The other side's <see cref="BytesWritten"/>; 0 if it is unknown.</param>
+    public bool HasLost(long? writtenByPeer, long bytesByPeer = 0)
     {
         lock (_checking)
         {
@@ -74,8 +114,11 @@ internal sealed class FrameCounts
                 Reading.NextFrame => writtenByPeer > read,
                 _ => false,
             };
-            var hasProgress = read != _readBefore || bytesRead - _bytesReadBefore >= ProgressBytesMin;
-            var hasLost = isWaiting && _wasWaiting && !hasProgress;
+            var isPlausible = bytesByPeer > 0 && bytesByPeer >= Volatile.Read(ref _frameEnd);
+            var bytesMin = isPlausible ? SlowProgressBytesMin : ProgressBytesMin;
+            var hasProgress = read != _readBefore || bytesRead - _bytesReadBefore >= bytesMin;
+            var hasLost = isWaiting && _wasWaiting && !hasProgress && _pausesLeft == 0;
+            _pausesLeft = isPlausible && IsInFrame ? Math.Clamp(_pausesLeft + (hasProgress ? 1 : -1), 0, PausesMax) : 0;
             _wasWaiting = isWaiting;
             _readBefore = read;
             _bytesReadBefore = bytesRead;

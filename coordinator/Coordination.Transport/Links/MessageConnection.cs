@@ -26,6 +26,7 @@ internal sealed class MessageConnection : IBatchStream, IDisposable
     public async ValueTask WriteAsync(Memory<byte> frame, CancellationToken cancellation)
     {
         DirectFrames.WriteHeader(frame.Span, frame.Span[DirectFrames.HeaderBytes..]);
+        Frames.OnWriting(frame.Length);
         await _stream.WriteAsync(frame, cancellation).ConfigureAwait(false);
         Frames.OnWritten();
     }

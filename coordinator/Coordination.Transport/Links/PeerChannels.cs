@@ -6,8 +6,19 @@ namespace Coordination.Transport.Links;
 /// <summary>Opens channels to peers. Each channel has its own connections.</summary>
 internal static class PeerChannels
 {
-    /// <summary>Opens a channel with one connection, which is made by the first call and closed when the channel is disposed.</summary>
-    public static GrpcChannel Open(PeerTransportOptions options, Uri url) => Open(options, url, mayHaveSeveral: false);
+    /// <summary>The factor of the timeouts for snapshots, whose pings wait behind megabytes of data.</summary>
+    private const int SnapshotTimeoutFactor = 30;
+
+    /// <summary>
+    /// Opens a channel with one connection, which is made by the first call and closed when the channel is disposed. It has no HTTP/2
+    /// pings: the caller must detect a silent peer.
+    /// </summary>
+    public static GrpcChannel Open(PeerTransportOptions options, Uri url) =>
+        Open(options with { PingInterval = Timeout.InfiniteTimeSpan }, url, mayHaveSeveral: false);
+
+    /// <summary>Opens a channel with one connection for a snapshot.</summary>
+    public static GrpcChannel OpenForSnapshot(PeerTransportOptions options, Uri url) =>
+        Open(options with { PingTimeout = SnapshotTimeoutFactor * options.PingTimeout }, url, mayHaveSeveral: false);
 
     /// <summary>Opens a channel that adds connections when one has reached its limit of concurrent calls.</summary>
     public static GrpcChannel OpenShared(PeerTransportOptions options, Uri url) => Open(options, url, mayHaveSeveral: true);

@@ -30,10 +30,12 @@ internal sealed class PeerLink : IAsyncDisposable
     private readonly PeerOutage _outage;
     private readonly Action<MemberId, TimeSpan> _roundTripMeasured;
     private readonly Action _removed;
+    private readonly Func<long> _countPartialBytes;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _running;
     private volatile LinkState _state = new(null, null);
     private volatile RoundTripTimes _roundTrips = RoundTripTimes.None;
+    private volatile FrameCounts _answers = new();
     private long _connectedAt;
     private int _refusals;
 
@@ -45,7 +47,8 @@ internal sealed class PeerLink : IAsyncDisposable
         ILogger logger,
         TimeProvider time,
         Action<MemberId, TimeSpan> roundTripMeasured,
-        Action removed)
+        Action removed,
+        Func<long> countPartialBytes)
     {
         Peer = peer;
         Urls = urls;
@@ -60,6 +63,7 @@ internal sealed class PeerLink : IAsyncDisposable
         _outage = new PeerOutage(peer, logger, time);
         _roundTripMeasured = roundTripMeasured;
         _removed = removed;
+        _countPartialBytes = countPartialBytes;
         _running = Task.Run(RunAsync);
     }
 
@@ -68,6 +72,11 @@ internal sealed class PeerLink : IAsyncDisposable
     public IReadOnlyList<Uri> Urls { get; }
 
     public PeerCounters Counters { get; } = new();
+
+    public bool IsConnected => _state.ConnectedSince is not null;
+
+    /// <summary>Gets the frames with the peer's answers on the latest connection.</summary>
+    public FrameCounts Answers => _answers;
 
     /// <summary>Gets the token that ends streams from the peer when it is removed or gets other URLs.</summary>
     public CancellationToken Stopping => _stop.Token;
@@ -131,6 +140,9 @@ internal sealed class PeerLink : IAsyncDisposable
         await _running.ConfigureAwait(false);
     }
 
+    /// <summary>Returns a number that changes whenever data arrives from the peer, on any connection.</summary>
+    private long CountReceived() => Counters.BytesReceived + Counters.OtherBytesReceived + _answers.PartialBytes + _countPartialBytes();
+
     private void OnRoundTrip(TimeSpan duration)
     {
         _roundTrips = _roundTrips.Add(duration);
@@ -174,8 +186,9 @@ internal sealed class PeerLink : IAsyncDisposable
         try
         {
             using var session = await PeerSession.OpenAsync(options, Peer, url, _time, _stop.Token).ConfigureAwait(false);
+            _answers = session.ForwardFrames;
             Connected(url);
-            await session.RunAsync(_sender, _forwarder, OnRoundTrip).ConfigureAwait(false);
+            await session.RunAsync(_sender, _forwarder, OnRoundTrip, CountReceived).ConfigureAwait(false);
             return new IOException("The peer ended the connection.");
         }
         catch (Exception failure)

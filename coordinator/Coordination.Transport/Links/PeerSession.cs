@@ -10,19 +10,16 @@ namespace Coordination.Transport.Links;
 /// </summary>
 internal sealed class PeerSession : IDisposable
 {
-    /// <summary>
-    /// The number of pings after the last frame that have the shorter interval. They find out whether that frame has arrived.
-    /// </summary>
-    private const int PingsAfterFrames = 2;
+    /// <summary>The number of times within the timeout of a ping that other data from the peer is looked for.</summary>
+    private const int LooksPerTimeout = 4;
 
-    /// <summary>The time between two pings while frames are sent. The second one after a loss finds it.</summary>
+    /// <summary>The number of timeouts after which a ping fails although the peer is alive.</summary>
+    private const int TimeoutsMax = 6;
+
+    /// <summary>The time between two pings. The second one after a loss of bytes finds it.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
-    /// <summary>The time between two measurements of the round trip to an idle peer.</summary>
-    private static readonly TimeSpan MeasuringInterval = TimeSpan.FromSeconds(4);
-
     private readonly TimeSpan _pingTimeout;
-    private readonly FrameCounts _forwardFrames = new();
     private readonly TimeProvider _time;
     private readonly int _receiveBytesMax;
     private readonly GrpcChannel _channel;
@@ -36,7 +33,7 @@ internal sealed class PeerSession : IDisposable
     private PeerSession(PeerTransportOptions options, MemberId peer, Uri url, TimeProvider time, CancellationToken stopping)
     {
         _time = time;
-        _pingTimeout = options.HandshakeTimeout;
+        _pingTimeout = options.PingInterval + options.PingTimeout;
         _receiveBytesMax = options.ReceiveBytesMax;
         _ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _channel = PeerChannels.Open(options, url);
@@ -44,6 +41,9 @@ internal sealed class PeerSession : IDisposable
         _greeting = Handshake.Greet(options, peer);
         _messages = _client.Messages(_greeting, cancellationToken: _ending.Token);
     }
+
+    /// <summary>Gets the frames of the direct connection for forwarded requests.</summary>
+    public FrameCounts ForwardFrames { get; } = new();
 
     /// <summary>Connects, and waits until the peer has accepted.</summary>
     /// <exception cref="RpcException">The peer cannot be reached, or rejects the call.</exception>
@@ -76,12 +76,12 @@ internal sealed class PeerSession : IDisposable
     }
 
     /// <summary>Transfers messages and requests until one of the streams ends.</summary>
-    public Task RunAsync(MessageSender sender, Forwarder forwarder, Action<TimeSpan> roundTripMeasured)
+    public Task RunAsync(MessageSender sender, Forwarder forwarder, Action<TimeSpan> roundTripMeasured, Func<long> countReceived)
     {
         var batches = _connection ?? (IBatchStream)new GrpcBatchStream(_messages);
         return StreamTasks.UntilFirstEndsAsync(
             _ending,
-            PingAsync(roundTripMeasured),
+            PingAsync(roundTripMeasured, countReceived),
             sender.RunAsync(batches, _ending.Token),
             ForwardAsync(forwarder),
             _messages.ResponseAsync,
@@ -104,8 +104,8 @@ internal sealed class PeerSession : IDisposable
         if (_forwards is { } stream)
         {
             await forwarder.RunAsync(
-                new FramedWriter<RequestBatch>(stream, _forwardFrames),
-                new FramedReader<AnswerBatch>(new BufferedStream(stream), AnswerBatch.Parser, _receiveBytesMax, _forwardFrames),
+                new FramedWriter<RequestBatch>(stream, ForwardFrames),
+                new FramedReader<AnswerBatch>(new BufferedStream(stream), AnswerBatch.Parser, _receiveBytesMax, ForwardFrames),
                 _ending.Token).ConfigureAwait(false);
         }
         else
@@ -119,21 +119,17 @@ internal sealed class PeerSession : IDisposable
     /// Measures round trips, and ends the session when a direct connection has lost frames. Pings take the connection for calls, so they
     /// arrive nevertheless.
     /// </summary>
-    private async Task PingAsync(Action<TimeSpan> measured)
+    private async Task PingAsync(Action<TimeSpan> measured, Func<long> countReceived)
     {
-        var previous = new PingRequest();
-        var pingsAfterFrames = PingsAfterFrames;
         while (true)
         {
             var ping = CountFrames();
-            pingsAfterFrames = ping.Equals(previous) ? pingsAfterFrames + 1 : 0;
-            previous = ping;
             var began = _time.GetTimestamp();
             try
             {
-                // If the connection for calls has lost the call, its own pings can still succeed.
                 using var call = _client.PingAsync(ping, _greeting, cancellationToken: _ending.Token);
-                Check(await call.ResponseAsync.WaitAsync(_pingTimeout, _time, _ending.Token).ConfigureAwait(false));
+                await WaitForPingAsync(call.ResponseAsync, countReceived).ConfigureAwait(false);
+                Check(await call.ResponseAsync.ConfigureAwait(false));
             }
             catch (RpcException unknown) when (unknown.StatusCode == StatusCode.Unimplemented)
             {
@@ -141,8 +137,27 @@ internal sealed class PeerSession : IDisposable
             }
 
             measured(_time.GetElapsedTime(began));
-            var interval = pingsAfterFrames < PingsAfterFrames ? CheckInterval : MeasuringInterval;
-            await Task.Delay(interval, _time, _ending.Token).ConfigureAwait(false);
+            await Task.Delay(CheckInterval, _time, _ending.Token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Waits for the response to a ping. On a slow link it is queued behind other data, so the timeout counts from the peer's last bytes.
+    /// </summary>
+    private async Task WaitForPingAsync(Task response, Func<long> countReceived)
+    {
+        var received = countReceived();
+        for (int looks = 0, silent = 0; !response.IsCompleted; looks++)
+        {
+            if (silent == LooksPerTimeout || looks == TimeoutsMax * LooksPerTimeout)
+            {
+                throw new IOException("The peer does not respond to pings.");
+            }
+
+            await response.WaitAsync(_pingTimeout / LooksPerTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var before = received;
+            received = countReceived();
+            silent = received == before ? silent + 1 : 0;
         }
     }
 
@@ -152,11 +167,13 @@ internal sealed class PeerSession : IDisposable
         if (_connection is not null)
         {
             ping.MessageFrames = _connection.Frames.Written;
+            ping.MessageBytes = _connection.Frames.BytesWritten;
         }
 
         if (_forwards is not null)
         {
-            ping.RequestFrames = _forwardFrames.Written;
+            ping.RequestFrames = ForwardFrames.Written;
+            ping.RequestBytes = ForwardFrames.BytesWritten;
         }
 
         return ping;
@@ -164,7 +181,7 @@ internal sealed class PeerSession : IDisposable
 
     private void Check(PingResponse response)
     {
-        if (response.HasLostFrames || _forwardFrames.HasLost(response.HasAnswerFrames ? response.AnswerFrames : null))
+        if (response.HasLostFrames || ForwardFrames.HasLost(response.HasAnswerFrames ? response.AnswerFrames : null, response.AnswerBytes))
         {
             throw new IOException("A connection has lost bytes.");
         }

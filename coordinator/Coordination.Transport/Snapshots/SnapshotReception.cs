@@ -17,6 +17,7 @@ internal static class SnapshotReception
     /// <exception cref="FormatException">The peer sent an invalid snapshot.</exception>
     public static async Task RunAsync(
         IPeerReceiver receiver,
+        SnapshotTurns turns,
         MemberId sender,
         PeerCounters? counters,
         IAsyncStreamReader<SnapshotPart> parts,
@@ -25,6 +26,20 @@ internal static class SnapshotReception
     {
         var hasHeader = await parts.MoveNext(cancellation).ConfigureAwait(false);
         var offer = ReadHeader(hasHeader ? parts.Current.Header : null);
+        await turns.RunAsync(
+            sender, offer.Partition, ending => ReceiveAsync(receiver, sender, offer, counters, parts, answers, ending), cancellation)
+            .ConfigureAwait(false);
+    }
+
+    private static async Task ReceiveAsync(
+        IPeerReceiver receiver,
+        MemberId sender,
+        SnapshotOffer offer,
+        PeerCounters? counters,
+        IAsyncStreamReader<SnapshotPart> parts,
+        IServerStreamWriter<SnapshotAnswer> answers,
+        CancellationToken cancellation)
+    {
         var incoming = await receiver.OpenSnapshotAsync(sender, offer, cancellation).ConfigureAwait(false);
         if (incoming is null)
         {

@@ -14,6 +14,8 @@ namespace Coordination.Transport.Snapshots;
 internal sealed class SnapshotSender(
     PeerTransportOptions options, MemberId peer, IReadOnlyList<Uri> urls, PeerCounters counters, TimeProvider time)
 {
+    private const int ResumeTimeoutFactor = 5;
+
     private long _reached = -1;
     private bool _isFurther;
 
@@ -48,7 +50,9 @@ internal sealed class SnapshotSender(
     private async Task<SnapshotResult> AttemptAsync(
         Uri url, SnapshotOffer offer, ISnapshotSource source, CancellationToken cancellation)
     {
-        using var channel = PeerChannels.Open(options, url);
+        // The rest of a broken transfer can still occupy the link, so each further attempt has more time to connect.
+        var connectTimeout = options.HandshakeTimeout * (_reached < 0 ? 1 : ResumeTimeoutFactor);
+        using var channel = PeerChannels.OpenForSnapshot(options with { HandshakeTimeout = connectTimeout }, url);
         using var call = new PeerTransport.PeerTransportClient(channel)
             .SendSnapshot(Handshake.Greet(options, peer), cancellationToken: cancellation);
         await WriteAsync(call.RequestStream, new SnapshotPart { Header = Describe(offer) }, cancellation).ConfigureAwait(false);

@@ -65,6 +65,31 @@ public sealed class FrameCountsTests
         }
     }
 
+    [Theory]
+    [InlineData(1_000_000, false)]
+    [InlineData(50_000, true)]
+    public void A_slow_frame_is_lost_only_if_it_is_longer_than_what_the_peer_has_written(long bytesByPeer, bool isLost)
+    {
+        _counts.OnHeader(1_000_000);
+        _counts.OnPart(2_000);
+        Assert.False(_counts.HasLost(1, bytesByPeer));
+
+        _counts.OnPart(2_000);
+
+        Assert.Equal(isLost, _counts.HasLost(1, bytesByPeer));
+        Assert.Equal([isLost, isLost, true], Enumerable.Range(0, 3).Select(_ => _counts.HasLost(1, bytesByPeer)).ToArray());
+    }
+
+    [Fact]
+    public void A_connection_is_congested_only_while_a_frame_keeps_arriving()
+    {
+        _counts.OnPart(2_000);
+        Assert.False(_counts.PollCongestion());
+        _counts.OnPart(2_000);
+        Assert.True(_counts.PollCongestion());
+        Assert.False(_counts.PollCongestion());
+    }
+
     private bool[] Check(int times, long? writtenByPeer) =>
         [.. Enumerable.Range(0, times).Select(_ => _counts.HasLost(writtenByPeer))];
 

@@ -68,6 +68,24 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public async Task Earlier_transfer_has_ended_before_the_next_one_asks_where_to_resume()
+    {
+        await using var a = await TestMember.StartAsync(TestMember.Options(1) with { SnapshotBreaksMax = 1 });
+        await using var b = await TestMember.StartAsync(2);
+        await using var stalled = new StalledSnapshot();
+        var snapshot = new MemorySnapshot(Bytes(10));
+        b.Receiver.OpenSnapshot = _ => stalled;
+        await a.ConnectAsync(b.Id, b.Url);
+        var earlier = SendAsync(a, b.Id, Offer(10), snapshot);
+        await stalled.Reached.Task.InTime();
+
+        b.Receiver.OpenSnapshot = _ => stalled.IsDisposed ? snapshot.Open() : null;
+
+        Assert.Equal(SnapshotResult.Delivered, await SendAsync(a, b.Id, Offer(10), snapshot));
+        Assert.Equal(SnapshotOutcome.Failed, (await earlier).Outcome);
+    }
+
+    [Fact]
     public async Task Unneeded_snapshot_is_rejected()
     {
         await using var a = await TestMember.StartAsync(1);
@@ -133,6 +151,8 @@ public sealed class SnapshotTransferTests
 
         public long ResumeAt => 0;
 
+        public bool IsDisposed { get; private set; }
+
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> chunk, CancellationToken cancellation)
         {
             Reached.TrySetResult();
@@ -141,6 +161,10 @@ public sealed class SnapshotTransferTests
 
         public ValueTask CompleteAsync(CancellationToken cancellation) => ValueTask.CompletedTask;
 
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+        public ValueTask DisposeAsync()
+        {
+            IsDisposed = true;
+            return ValueTask.CompletedTask;
+        }
     }
 }
