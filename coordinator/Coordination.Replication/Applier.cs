@@ -12,6 +12,7 @@ using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Metadata;
 using Coordination.StateMachine.Mvcc;
 using Coordination.StateMachine.Partitions;
+using Coordination.Storage.Files;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Replication;
@@ -49,6 +50,9 @@ internal sealed class Applier(
     public MetadataSignal MetadataChanges { get; } = new(initial.View.Metadata.Version);
 
     public ReplicaCounters Counters { get; } = new();
+
+    /// <summary>Gets the wait of a commit, which blocks when the store cannot flush its memory. Thread-safe.</summary>
+    public DiskWait CommitWait { get; } = new();
 
     public StoreView View => _state.View;
 
@@ -121,7 +125,7 @@ internal sealed class Applier(
     public void Compact(int changesMax)
     {
         _state.Compact(changesMax);
-        _state.Commit();
+        CommitState();
     }
 
     /// <summary>
@@ -148,7 +152,7 @@ internal sealed class Applier(
         }
 
         var committing = Stopwatch.GetTimestamp();
-        _state.Commit();
+        CommitState();
         options.StateCommitted?.Invoke(Stopwatch.GetElapsedTime(committing));
         Volatile.Write(ref _publishedIndex, _state.AppliedIndex);
         MetadataChanges.Publish(View.Metadata.Version);
@@ -170,6 +174,13 @@ internal sealed class Applier(
         }
 
         _answers.Clear();
+    }
+
+    private void CommitState()
+    {
+        CommitWait.Begin();
+        _state.Commit();
+        CommitWait.End();
     }
 
     private bool TryDecode(Entry entry, out Command? command, out UnreadableEntryException? unreadable)

@@ -1,3 +1,4 @@
+using Coordination.Replication.Health;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Members;
@@ -21,6 +22,7 @@ public sealed class PartitionReplica
     private readonly ReplicaLoop _loop;
     private readonly LeadershipTransfer _transfer;
     private readonly MemberDisks? _disks;
+    private readonly MemberHealth? _health;
 
     internal PartitionReplica(
         ReplicaLoop loop, MetadataSignal metadataChanges, IReplicaNetwork? network, PartitionReplicaOptions options, TimeProvider time)
@@ -28,6 +30,7 @@ public sealed class PartitionReplica
         _loop = loop;
         _transfer = new LeadershipTransfer(loop, options, time);
         _disks = options.Disks;
+        _health = options.Health;
         ResultBytesMax = options.ResultBytesMax;
         FreedSpace = new FreedSpace(this, options.Disk);
         Leases = new PartitionLeases(loop, network, options, time);
@@ -89,15 +92,33 @@ public sealed class PartitionReplica
     /// <summary>Gets the state of this member's disk.</summary>
     public DiskState Disk => _disks?.Own.State ?? DiskState.Free;
 
+    /// <summary>Gets the current stall of this member's disk, or null.</summary>
+    public DiskStall? DiskStall => _health?.Stall;
+
     /// <summary>
-    /// Gets a value that indicates whether the replica may lack entries that others have, because its disk is full. It learns the results
-    /// of its proposals only when there is space again, so requests should go to other members.
+    /// Gets a token that is cancelled while the other replicas continue without this one, because its disk is stalled. Each such period has
+    /// a new token.
+    /// </summary>
+    public CancellationToken Bypassed => _loop.Filter.Bypassed;
+
+    /// <summary>Gets a value that indicates whether <see cref="Bypassed"/> is cancelled.</summary>
+    public bool IsBypassed => Bypassed.IsCancellationRequested;
+
+    /// <summary>
+    /// Gets a value that indicates whether the replica may lack entries that others have, because its disk is full or stalled. It learns
+    /// the results of its proposals only afterwards, so requests should go to other members.
     /// </summary>
     public bool LacksEntries =>
-        _disks is { Own.LastState: DiskState.Exhausted } && !_loop.Published.IsLeader && !_loop.Members.View.IsOnlyVoter(Id);
+        (IsBypassed || _disks is { Own.LastState: DiskState.Exhausted })
+        && !_loop.Published.IsLeader && !_loop.Members.View.IsOnlyVoter(Id);
 
     /// <summary>Returns whether a member's disk is full, as far as this one knows. Such a member should not lead.</summary>
     public bool IsDiskFull(ulong member) => _disks is not null && _disks.StateOf(member) != DiskState.Free;
+
+    /// <summary>
+    /// Returns false if a member should not get the leadership: its disk is full or has just stalled, or it lacks links that this one has.
+    /// </summary>
+    public bool IsFitToLead(ulong member) => !IsDiskFull(member) && _health?.View.IsFitToLead(GetMembers(), member) != false;
 
     /// <summary>Returns whether a majority of the members has space for a write; 0 bytes for one that makes space.</summary>
     public bool HasDiskSpace(long bytes) => _disks is null || _disks.TryUse(bytes, _loop.Members.View);

@@ -1,4 +1,5 @@
 using Coordination.Raft;
+using Coordination.Replication.Health;
 using Coordination.Replication.Hosting;
 
 namespace Coordination.Replication;
@@ -91,6 +92,9 @@ public sealed record PartitionReplicaOptions
 
     /// <summary>Gets the disks of all members; null if their space is not limited.</summary>
     internal MemberDisks? Disks { get; init; }
+
+    /// <summary>Gets the handling of stalled disks and cut links; null without it.</summary>
+    internal MemberHealth? Health { get; init; }
 
     /// <summary>Gets the space on the host's disks; null if it is not limited.</summary>
     internal DiskSpace? Disk => Disks?.Own;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Raft.Messages;
+using Coordination.Replication.Health;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Members;
 using Coordination.Replication.Network;
@@ -34,10 +35,9 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
     private readonly PartitionReplicaOptions _options;
     private readonly ReplicaMaintenance _maintenance;
     private readonly ReplicaSnapshots _snapshots;
-    private readonly IReplicaNetwork? _network;
     private readonly ReplicaEventLog _events;
 
-    private readonly ConcurrentQueue<Message> _messages = new();
+    private readonly ReplicaMessages _messages;
     private readonly ConcurrentQueue<Action> _calls = new();
     private readonly ReplicaProposals _proposals;
     private readonly ReplicaReads _reads;
@@ -65,10 +65,10 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _storage = storage;
         _maintenance = new ReplicaMaintenance(storage, options, logger) { Call = Call, Fail = Fail };
         _snapshots = new ReplicaSnapshots(node, applier, storage, _maintenance, network, options.CachedValueBytes, logger) { Call = Call };
-        _proposals = new ReplicaProposals(node, storage.Partition, network, options, applier.Counters) { Call = Call, Fail = Fail };
+        _proposals = new ReplicaProposals(node, storage, network, options, applier.Counters) { Call = Call, Fail = Fail };
         _reads = new ReplicaReads(node, options, applier.Counters);
         Members = new MemberChanges(node, options) { Call = Call };
-        _network = network;
+        _messages = new ReplicaMessages(node, storage, _snapshots, network, options) { Fail = Fail };
         _options = options;
         _events = new ReplicaEventLog(logger, storage.Partition, options.TickInterval);
         _published = new LeaderView(node.Term.Value, 0, false, 0);
@@ -94,7 +94,14 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
 
     public IDurableStateStore Store => _storage.Store;
 
-    public LeaderView Published => _published;
+    public ReplicaFilter Filter => _messages.Filter;
+
+    public CongestedLinks Links => _messages.Links;
+
+    /// <summary>Gets how long the state store has waited for the disk.</summary>
+    public TimeSpan StoreWaited => new(Math.Max(_applier.CommitWait.Elapsed.Ticks, _maintenance.FlushWaited.Ticks));
+
+    public LeaderView Published => Filter.Latest(_published);
 
     public Task Started => _started.Task;
 
@@ -106,7 +113,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
     public bool CanReadLocally => _canReadLocally;
 
     private bool HasInput =>
-        !_messages.IsEmpty || _proposals.HasInput || _reads.HasInput || !_calls.IsEmpty || Volatile.Read(ref _ticksDue) > 0
+        _messages.HasInput || _proposals.HasInput || _reads.HasInput || !_calls.IsEmpty || Volatile.Read(ref _ticksDue) > 0
         || Volatile.Read(ref _persistedSequence) > _reportedSequence || (_passes.HasFailed && !_isStopped);
 
     public Task<ProposalOutcome> ProposeAsync(EncodedCommand command)
@@ -127,8 +134,10 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
     /// <summary>Receives a message from another member's replica.</summary>
     public void Receive(Message message)
     {
-        _messages.Enqueue(message);
-        Wake();
+        if (_messages.TryAdd(message, _published))
+        {
+            Wake();
+        }
     }
 
     public string NewSnapshotDirectory() => _snapshots.NewDirectory();
@@ -179,6 +188,9 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
     /// <summary>Queries the consensus core between passes of the loop.</summary>
     public Task<T> QueryCoreAsync<T>(Func<RaftNode, T> query) => QueryAsync(_ => query(_node));
 
+    /// <summary>Calls the consensus core in the next pass, unless the replica has stopped.</summary>
+    public void CallCore(Action<RaftNode> action) => CallUnlessStopped(() => action(_node));
+
     public async Task CompactionFinishedAsync() =>
         await (await QueryAsync(_ => _maintenance.CompactedAsync()).ConfigureAwait(false)).ConfigureAwait(false);
 
@@ -186,7 +198,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
 
     public ReplicaStatus GetStatus()
     {
-        var published = _published;
+        var published = Published;
         return new ReplicaStatus
         {
             Id = Id.Value,
@@ -320,14 +332,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _passes.ThrowIfFailed();
         TakePersisted();
         TakeTicks();
-        while (_messages.TryDequeue(out var message))
-        {
-            if (_options.Disk?.CanStore(message) != false)
-            {
-                _node.Step(message);
-            }
-        }
-
+        _messages.Take();
         while (_calls.TryDequeue(out var call))
         {
             call();
@@ -381,6 +386,8 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
             return;
         }
 
+        Links.OnTicks(ticks);
+
         // The core may drop some ticks. The timeouts of requests count all of them.
         _node.Elapse(ticks);
         _tick += ticks;
@@ -400,7 +407,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         {
             var ready = _node.TakeReady();
             _options.ReadyTaken?.Invoke(_node, ready);
-            Send(ready.Messages);
+            _messages.Send(ready.Messages);
             _events.Write(ready.Events, _tick);
             _snapshots.Make(ready.SnapshotsWanted);
             if (ready.Persist is { } request)
@@ -423,21 +430,6 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         }
 
         _reads.Complete(_applier.State.AppliedIndex, View);
-    }
-
-    private void Send(IReadOnlyList<Message> messages)
-    {
-        Invariant.Check(messages.Count == 0 || _network is not null, "A replica without a network has a message for another one.");
-        for (var i = 0; i < messages.Count; i++)
-        {
-            if (messages[i] is InstallSnapshot install)
-            {
-                _ = _snapshots.DeliverAsync(install).OrFailAsync(Fail);
-                continue;
-            }
-
-            _network!.Send(Partition, messages[i]);
-        }
     }
 
     /// <summary>Publishes the leader before any output of this pass leaves the node.</summary>

@@ -6,6 +6,7 @@ using Coordination.Replication.Proposals;
 using Coordination.Replication.Snapshots;
 using Coordination.StateMachine.Commands;
 using Coordination.Storage.Files;
+using Coordination.Storage.State;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Replication;
@@ -27,6 +28,9 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     /// <summary>The minimum size of a flush, however many partitions share the memory.</summary>
     private const long FlushBytesMin = 4L << 20;
 
+    /// <summary>The factor by which a flush may take longer than a write of the log, because it writes much more.</summary>
+    private const int FlushTimeFactor = 10;
+
     private static readonly TimeSpan LeaseCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly BackgroundWork _background = new(options.Scheduler);
@@ -34,6 +38,7 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     private readonly List<long> _due = [];
     private readonly long _leaseCheckTicks = Math.Max(1, (long)(LeaseCheckInterval / options.TickInterval));
     private readonly long _checkpointTicks = Math.Max(1, (long)(options.LeaseCheckpointInterval / options.TickInterval));
+    private readonly DiskWait _flushWait = new();
     private bool _isFlushing;
     private bool _isLimited;
     private bool _hasSavedSpace;
@@ -50,6 +55,9 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
 
     /// <summary>Gets the callback that stops the replica with a failure.</summary>
     public required Action<Exception> Fail { get; init; }
+
+    /// <summary>Gets how long the current flush has waited, scaled to a write of the log. Thread-safe.</summary>
+    public TimeSpan FlushWaited => _flushWait.Elapsed / FlushTimeFactor;
 
     /// <summary>Runs blocking work outside the loop.</summary>
     public Task RunInBackgroundAsync(Action work) => _background.RunAsync(work);
@@ -213,12 +221,25 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     private ProposalStatus Propose(RaftNode node, Command command) =>
         node.Propose(EncodedCommand.From(storage.Partition, command).Bytes).Status;
 
+    private ulong Flush(IDurableStateStore store)
+    {
+        _flushWait.Begin();
+        try
+        {
+            return store.Flush();
+        }
+        finally
+        {
+            _flushWait.End();
+        }
+    }
+
     private async Task FlushAsync()
     {
         var store = storage.Store;
         try
         {
-            var durable = await _background.RunAsync(store.Flush).ConfigureAwait(false);
+            var durable = await _background.RunAsync(() => Flush(store)).ConfigureAwait(false);
             Call(() =>
             {
                 _isFlushing = false;

@@ -15,6 +15,12 @@ internal sealed record HostedPartition(ReplicaStorage Storage, ReplicaLoop Loop,
     /// <summary>Gets or sets the memory of the state when <see cref="StateMemoryLimit"/> looked last.</summary>
     public long CheckedMemoryBytes { get; set; } = Replica.View.MemoryBytes;
 
+    /// <summary>Gets or sets the tick of <see cref="Health.MemberHealth"/> until which requests go to other members.</summary>
+    public long BypassEndTick { get; set; }
+
+    /// <summary>Gets or sets its first tick for a transfer to a better connected leader.</summary>
+    public long NextTransferTick { get; set; }
+
     /// <summary>Closes the store of a stopped replica, after making it durable if <paramref name="flush"/> is true.</summary>
     public void Close(bool flush)
     {

@@ -4,6 +4,7 @@ using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Raft.Messages;
 using Coordination.Replication.Directories;
+using Coordination.Replication.Health;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Network;
 using Coordination.Replication.Proposals;
@@ -32,6 +33,7 @@ public sealed class PartitionHost : IAsyncDisposable
 {
     private static readonly GroupCommitterOptions CommitterOptions = new()
     {
+        BlocksSubmitters = false,
         IdleCallbacksBegin = ThreadPoolScheduler.BeginInput,
         IdleCallbacksEnd = ThreadPoolScheduler.EndInput,
         WillWriteHere = ThreadPoolScheduler.WillWriteHere,
@@ -40,6 +42,7 @@ public sealed class PartitionHost : IAsyncDisposable
     private readonly StoreMemory _memory;
     private readonly RocksDbDirectories _stores;
     private readonly GroupCommitter _committer;
+    private readonly DiskSampler _sampler;
     private readonly PartitionLifecycle _lifecycle;
     private readonly StateMemoryLimit _stateMemory;
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -59,9 +62,11 @@ public sealed class PartitionHost : IAsyncDisposable
         };
         Disks = new MemberDisks(options.MemberId, disk, options.Network, time);
         disk.Changed = Disks.Report;
+        _sampler = new DiskSampler(_committer, options.DataDirectory);
+        Health = new(options.MemberId, options.Network, options.Replica.TickInterval, DiskSampler.StallTicksOf(options.Replica), logger);
         options = options with
         {
-            Replica = options.Replica with { MemoryShare = ShareMemory, CountPartitions = CountPartitions, Disks = Disks },
+            Replica = options.Replica with { MemoryShare = ShareMemory, CountPartitions = CountPartitions, Disks = Disks, Health = Health },
         };
         _options = options;
         _logger = logger;
@@ -107,6 +112,9 @@ public sealed class PartitionHost : IAsyncDisposable
 
     /// <summary>Gets the disks of all members.</summary>
     internal MemberDisks Disks { get; }
+
+    /// <summary>Gets the handling of stalled disks and cut links.</summary>
+    internal MemberHealth Health { get; }
 
     /// <summary>Gets a task that completes with the reason when the node must stop: a disk failure or a broken invariant.</summary>
     public Task<Exception> Failed => _failed.Task;
@@ -465,6 +473,7 @@ public sealed class PartitionHost : IAsyncDisposable
             hosted.Loop.Tick();
         }
 
+        Health.OnTick(_lifecycle.Hosted.All, _sampler.Take(_lifecycle.Hosted.All));
         _stateMemory.OnTick();
         Disks.OnTick(_lifecycle.Hosted);
     }

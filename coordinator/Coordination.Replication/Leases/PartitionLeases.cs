@@ -80,7 +80,7 @@ public sealed class PartitionLeases
         }
 
         // Confirm the leadership first, because the clocks of a deposed leader are outdated.
-        var read = await _loop.ReadAsync().ConfigureAwait(false);
+        var read = await ConfirmAsync().ConfigureAwait(false);
         if (!read.IsConfirmed)
         {
             return new LeaseAnswer(read.End, 0, 0);
@@ -113,13 +113,27 @@ public sealed class PartitionLeases
         return results.Length > 0 ? results[position..(position + ids.Length)] : [];
     }
 
+    /// <summary>Confirms the leadership. Stops waiting for a stalled disk, so that the request can go to the next leader.</summary>
+    private async ValueTask<LinearizableRead> ConfirmAsync()
+    {
+        var pending = _loop.ReadAsync();
+        if (pending.IsCompleted)
+        {
+            return await pending.ConfigureAwait(false);
+        }
+
+        var read = pending.AsTask();
+        await ((Task)read).WaitAsync(_loop.Filter.Bypassed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return read.IsCompleted ? await read.ConfigureAwait(false) : new LinearizableRead(ReadEnd.TimedOut, null);
+    }
+
     private async Task<long[]> RenewBatchAsync(long[] ids, bool canWait)
     {
         var view = _loop.Published;
         if (view.IsLeader)
         {
             // The batch is closed, so the confirmation begins after all of its renewals have arrived.
-            return (await _loop.ReadAsync().ConfigureAwait(false)).IsConfirmed ? _loop.Leases.Renew(ids) : [];
+            return (await ConfirmAsync().ConfigureAwait(false)).IsConfirmed ? _loop.Leases.Renew(ids) : [];
         }
 
         if (view.Leader == 0 || _network is null)

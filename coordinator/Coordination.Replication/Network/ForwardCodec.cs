@@ -18,6 +18,9 @@ internal static class ForwardCodec
     /// <summary>The payload is a batch of leases to renew (<see cref="LeaseCodec"/>).</summary>
     public const byte Renewals = 6;
 
+    /// <summary>The payload is the <see cref="Health.HealthReport"/> of the sender.</summary>
+    public const byte HealthReport = 16;
+
     /// <summary>The receiver does not know the kind of request, or the request is invalid.</summary>
     public const uint NotUnderstood = 1;
 

@@ -1,5 +1,6 @@
 using Coordination.Raft.Identity;
 using Coordination.Raft.Messages;
+using Coordination.Replication.Health;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
 
@@ -43,4 +44,18 @@ public interface IReplicaNetwork
 
     /// <summary>Reports the state of this member's disk to another one (<see cref="MemberDisks.Receive"/>). Can be lost.</summary>
     void ReportDisk(ReplicaId member, DiskState state);
+
+    /// <summary>Reports this member's health to another one (<see cref="MemberHealth.Receive"/>). Can be lost.</summary>
+    void ReportHealth(ReplicaId member, HealthReport report);
+
+    /// <summary>Returns whether there is a connection to a member.</summary>
+    bool IsConnected(ReplicaId member);
+
+    /// <summary>Returns whether messages of a member are arriving slowly, so that its later ones wait. Called once per tick.</summary>
+    bool PollCongestion(ReplicaId member) => false;
+
+    /// <summary>Called at each tick while the disk does not respond. Replaces receiving threads that wait for it.</summary>
+    void ReplaceBlockedThreads()
+    {
+    }
 }

@@ -1,5 +1,6 @@
 using Coordination.Raft.Identity;
 using Coordination.Raft.Messages;
+using Coordination.Replication.Health;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Reads;
@@ -117,6 +118,26 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     }
 
     /// <inheritdoc/>
+    public void ReportHealth(ReplicaId member, HealthReport report)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        var request = new ForwardRequest(new PartitionId(0), ForwardCodec.HealthReport, report.Encode());
+        _ = _network.ForwardAsync(new MemberId(member.Value), request, CancellationToken.None);
+    }
+
+    /// <inheritdoc/>
+    public bool IsConnected(ReplicaId member) => _network.IsConnected(new MemberId(member.Value));
+
+    /// <inheritdoc/>
+    public bool PollCongestion(ReplicaId member) => _network.PollCongestion(new MemberId(member.Value));
+
+    /// <inheritdoc/>
+    public void ReplaceBlockedThreads() => _network.ReplaceBlockedThreads();
+
+    /// <inheritdoc cref="PeerNetwork.GetAnswerProgress"/>
+    public long GetAnswerProgress(ulong member) => _network.GetAnswerProgress(new MemberId(member));
+
+    /// <inheritdoc/>
     public async Task<bool> SendSnapshotAsync(PartitionId partition, InstallSnapshot message, string directory)
     {
         ArgumentNullException.ThrowIfNull(message);
@@ -150,7 +171,10 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     public void Receive(MemberId sender, PartitionId partition, Message message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        if (Participants.TryObserve(message))
+
+        // A stalled disk cannot store a new participant. Its heartbeats stay unanswered then, and only show who leads.
+        var isUnstorable = !Participants.Contains(message.From.Value) && _host?.Find(partition)?.Loop.Filter.IsStalled == true;
+        if (isUnstorable ? message is HeartbeatRequest : Participants.TryObserve(message))
         {
             _host?.Receive(partition, message);
         }
@@ -199,6 +223,12 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
         if (request is { Kind: ForwardCodec.Disk, Payload.Length: 1 })
         {
             _host?.Disks.Receive(sender.Value, (DiskState)request.Payload.Span[0]);
+            return new ForwardAnswer(0, default);
+        }
+
+        if (request.Kind == ForwardCodec.HealthReport && HealthReport.Decode(request.Payload.Span) is { } report)
+        {
+            _host?.Health.Receive(sender.Value, report);
             return new ForwardAnswer(0, default);
         }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Replication.Network;
+using Coordination.Replication.Snapshots;
 
 namespace Coordination.Replication.Proposals;
 
@@ -10,7 +11,7 @@ namespace Coordination.Replication.Proposals;
 /// thread can add proposals; the replica's loop does the rest.
 /// </summary>
 internal sealed class ReplicaProposals(
-    RaftNode node, PartitionId partition, IReplicaNetwork? network, PartitionReplicaOptions options, ReplicaCounters counters)
+    RaftNode node, ReplicaStorage storage, IReplicaNetwork? network, PartitionReplicaOptions options, ReplicaCounters counters)
 {
     /// <summary>
     /// The maximum size of a batch of forwarded commands, to keep messages small. A larger command is sent alone.
@@ -193,6 +194,12 @@ internal sealed class ReplicaProposals(
 
     private void ProposeOrWait(PendingProposal proposal)
     {
+        if (storage.Committer.IsFull)
+        {
+            _waitingForLeader.Enqueue(proposal);
+            return;
+        }
+
         var result = node.Propose(proposal.Command.Bytes);
         switch (result.Status)
         {
@@ -233,6 +240,12 @@ internal sealed class ReplicaProposals(
 
     private void Append(ForwardedCommands forwarded)
     {
+        if (storage.Committer.IsFull)
+        {
+            forwarded.TrySetResult(new ForwardPosition(ForwardEnd.NotTaken));
+            return;
+        }
+
         ulong first = 0;
         for (var i = 0; i < forwarded.Commands.Length; i++)
         {
@@ -269,7 +282,7 @@ internal sealed class ReplicaProposals(
     private async Task ForwardAsync(IReplicaNetwork leaders, PendingProposal[] proposals)
     {
         var commands = Array.ConvertAll(proposals, static proposal => proposal.Command.Bytes);
-        var answer = await leaders.ForwardAsync(node.Leader, partition, commands).ConfigureAwait(false);
+        var answer = await leaders.ForwardAsync(node.Leader, storage.Partition, commands).ConfigureAwait(false);
         Call(() => EndForward(proposals, answer));
     }
 

@@ -14,6 +14,7 @@ internal sealed class CommitQueue(GroupCommitterOptions options)
     private int _blocked;
     private Exception? _failure;
     private bool _isClosed;
+    private volatile bool _isFull;
 
     /// <summary>Whether a thread is writing the items that it has taken.</summary>
     private bool _isTaken;
@@ -32,6 +33,9 @@ internal sealed class CommitQueue(GroupCommitterOptions options)
             }
         }
     }
+
+    /// <summary>Gets a value that indicates whether the waiting items have reached a limit.</summary>
+    public bool IsFull => _isFull;
 
     /// <summary>Adds an item.</summary>
     /// <param name="item">The item.</param>
@@ -166,6 +170,7 @@ internal sealed class CommitQueue(GroupCommitterOptions options)
 
         _items.Add(item);
         _bytes += item.Bytes;
+        _isFull = IsFullLocked(0);
         if (_isTaken)
         {
             // The thread that writes wakes the committer's thread afterwards.
@@ -200,6 +205,7 @@ internal sealed class CommitQueue(GroupCommitterOptions options)
     {
         (_items, empty) = (empty, _items);
         _bytes = 0;
+        _isFull = false;
         _isLeft = false;
         _isTaken = empty.Count > 0;
         if (_blocked > 0)

@@ -34,6 +34,8 @@ public sealed class GroupCommitter : ICommitter, IDisposable
     private readonly CommitQueue _queue;
     private readonly Thread _thread;
     private readonly Lock _statusLock = new();
+    private readonly DiskWait _wait = new();
+    private long _lastSyncTicks;
     private WalStatus _status;
     private List<CommitItem> _itemsHere = [];
 
@@ -74,7 +76,16 @@ public sealed class GroupCommitter : ICommitter, IDisposable
     /// <summary>Gets a value that indicates whether the committer waits for space.</summary>
     public bool IsWaitingForSpace => _isWaitingForSpace;
 
-    /// <summary>Submits a request. Blocks while the queue is full.</summary>
+    /// <inheritdoc/>
+    public bool IsFull => _queue.IsFull;
+
+    /// <summary>Gets how long the current write, sync or change of segments has waited for the disk; zero without one.</summary>
+    public TimeSpan Waited => _wait.Elapsed;
+
+    /// <summary>Gets how long it took to write the last group that needed a sync.</summary>
+    public TimeSpan LastSyncDuration => new(Volatile.Read(ref _lastSyncTicks));
+
+    /// <summary>Submits a request. See <see cref="GroupCommitterOptions.BlocksSubmitters"/> for a full queue.</summary>
     /// <inheritdoc cref="ICommitter.Submit" path="/exception"/>
     public void Submit(PartitionId partition, PersistRequest request, ICommitCallback callback)
     {
@@ -171,7 +182,8 @@ public sealed class GroupCommitter : ICommitter, IDisposable
     }
 
     /// <summary>Adds an item. The writing thread never waits for space in the queue, because no other thread can remove items.</summary>
-    private void Add(in CommitItem item, bool isLeft = false) => _queue.Add(item, canWait: Thread.CurrentThread != _writer, isLeft);
+    private void Add(in CommitItem item, bool isLeft = false) =>
+        _queue.Add(item, canWait: _options.BlocksSubmitters && Thread.CurrentThread != _writer, isLeft);
 
     private void Run()
     {
@@ -214,6 +226,7 @@ public sealed class GroupCommitter : ICommitter, IDisposable
     {
         var began = Stopwatch.GetTimestamp();
         var mustSync = false;
+        _wait.Begin();
         foreach (var item in items)
         {
             Buffer(item);
@@ -228,8 +241,10 @@ public sealed class GroupCommitter : ICommitter, IDisposable
         if (mustSync)
         {
             _log.Sync();
+            Volatile.Write(ref _lastSyncTicks, _wait.Elapsed.Ticks);
         }
 
+        _wait.End();
         var ended = Stopwatch.GetTimestamp();
         var isSlow = Stopwatch.GetElapsedTime(began, ended) >= SlowWrite;
         Volatile.Write(ref _idleFrom, isSlow ? long.MaxValue : ended + (ended - began));
@@ -262,11 +277,15 @@ public sealed class GroupCommitter : ICommitter, IDisposable
                 throw full;
             }
 
+            // A full disk has responded.
+            _wait.End();
             _isWaitingForSpace = true;
             if (_queue.WaitUntilClosed(SpaceRetryInterval))
             {
                 throw new OperationCanceledException("The log was closed while it waited for space.", full);
             }
+
+            _wait.Begin();
         }
 
         _isWaitingForSpace = false;
@@ -298,7 +317,9 @@ public sealed class GroupCommitter : ICommitter, IDisposable
     {
         if (item.Action == CommitAction.Purge)
         {
+            _wait.Begin();
             var deleted = _log.Purge();
+            _wait.End();
             PublishStatus();
             item.Purged?.Invoke(new PurgeResult(deleted, _log.PinningOldestSegment()));
             return;

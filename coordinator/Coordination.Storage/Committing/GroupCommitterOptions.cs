@@ -15,6 +15,12 @@ public sealed record GroupCommitterOptions
     public long QueueBytesMax { get; init; } = 64L << 20;
 
     /// <summary>
+    /// Gets a value that indicates whether a full queue blocks submitters. Otherwise it accepts their items, and they must hold back new
+    /// entries while <see cref="ICommitter.IsFull"/> is true. The default is true.
+    /// </summary>
+    public bool BlocksSubmitters { get; init; } = true;
+
+    /// <summary>
     /// Gets the size in bytes at which buffered requests are written as a batch. Taken items can form several batches, followed by one
     /// sync. The default is 4 MiB. It must be so far below <see cref="WalOptions.MaxBatchBytes"/> that the largest request still fits.
     /// </summary>

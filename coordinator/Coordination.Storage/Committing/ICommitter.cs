@@ -10,6 +10,9 @@ namespace Coordination.Storage.Committing;
 /// </summary>
 public interface ICommitter
 {
+    /// <summary>Gets a value that indicates whether so much waits for the disk that no new entries should be submitted.</summary>
+    bool IsFull => false;
+
     /// <summary>Submits a request. The callback is called when it is durable.</summary>
     /// <exception cref="InvalidOperationException">The committer is closed, or the log failed.</exception>
     void Submit(PartitionId partition, PersistRequest request, ICommitCallback callback);

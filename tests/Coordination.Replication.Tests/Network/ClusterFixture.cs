@@ -1,5 +1,6 @@
 using Coordination.Raft.Identity;
 using Coordination.Raft.Messages;
+using Coordination.Replication.Health;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Network;
@@ -38,6 +39,9 @@ internal sealed class ClusterFixture : IAsyncDisposable
 
     /// <summary>Gets or sets a value that indicates whether leaders refuse batches of renewals, as earlier releases do.</summary>
     public bool RefusesBatches { get; set; }
+
+    /// <summary>Gets or sets an action for each sync of a member's log. The disk hangs while it blocks.</summary>
+    public Action<ulong>? Syncing { get; set; }
 
     /// <summary>Gets options with an election timeout of hours, so that the first leader stays when a thread stalls.</summary>
     public static PartitionReplicaOptions StableLeader { get; } = new() { ElectionTimeoutTicks = 720_000 };
@@ -87,6 +91,7 @@ internal sealed class ClusterFixture : IAsyncDisposable
             Members = Members,
             Network = new Wires(this, member),
             SyncWrites = false,
+            LogSynced = _ => Syncing?.Invoke(member),
             Replica = Options with { TickInterval = TimeSpan.FromMilliseconds(20) },
         };
         var host = await PartitionHost.OpenAsync(options, new NoBytes(), NullLoggerFactory.Instance, Time);
@@ -180,6 +185,10 @@ internal sealed class ClusterFixture : IAsyncDisposable
         public void Send(PartitionId partition, Message message) => cluster.Reach(from, message.To.Value)?.Receive(partition, message);
 
         public void ReportDisk(ReplicaId member, DiskState state) => cluster.Reach(from, member.Value)?.Disks.Receive(from, state);
+
+        public void ReportHealth(ReplicaId member, HealthReport report) => cluster.Reach(from, member.Value)?.Health.Receive(from, report);
+
+        public bool IsConnected(ReplicaId member) => cluster.Reach(from, member.Value) is not null;
 
         public Task<bool> SendSnapshotAsync(PartitionId partition, InstallSnapshot message, string directory) => Task.Run(() =>
         {

@@ -88,6 +88,9 @@ internal static class Rules
     /// <summary>Liveness: a partition commits nothing during the outage of a site, although a majority of its voters runs.</summary>
     public const string OutageSurvived = "OutageSurvived";
 
+    /// <summary>Liveness: healthy members do not serve all partitions during a partial failure.</summary>
+    public const string MajorityServes = "MajorityServes";
+
     /// <summary>Liveness: a new write is not committed.</summary>
     public const string NoCommit = "NoCommit";
 

@@ -24,6 +24,7 @@ internal static class ArgumentParser
         --sites            partitions begin with two full voters in each of two sites and a witness, and whole sites fail
         --failed-allocations
                            allocations of the product's code fail, with production replicas
+        --partial-failures a healthy majority must serve while disks hang or links are cut or slow, with production replicas
         --steps K          steps of the phase with faults instead of what the seed says
         --threads T        run T seeds side by side (default 1)
         --list             print a line for each seed
@@ -49,6 +50,10 @@ internal static class ArgumentParser
                 "--failed-allocations" => result with
                 {
                     Overrides = result.Overrides with { FailsAllocations = true, Replicas = ReplicaKind.Production },
+                },
+                "--partial-failures" => result with
+                {
+                    Overrides = result.Overrides with { HasPartialFailures = true, Replicas = ReplicaKind.Production },
                 },
                 "--list" => result with { PrintsSeeds = true },
                 _ => WithValue(result, arguments[i], i + 1 < arguments.Count ? arguments[++i] : null),

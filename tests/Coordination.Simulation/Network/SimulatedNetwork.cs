@@ -23,10 +23,17 @@ internal sealed class SimulatedNetwork(int nodes, SimulationRandom random, INetw
 {
     private readonly int[] _cuts = new int[nodes * nodes];
     private readonly long[] _lastArrival = new long[nodes * nodes];
+    private readonly long[] _busyUntil = new long[nodes * nodes];
     private int _burstPerMille;
 
     /// <summary>Gets or sets the current behaviour of the links.</summary>
     public NetworkOptions Options { get; set; } = new();
+
+    /// <summary>Gets or sets the links that send one message at a time, and the time that each byte of an entry takes on them.</summary>
+    public (ulong Links, int ByteTime) Slow { get; set; }
+
+    /// <summary>Returns whether a slow link is sending entries.</summary>
+    public bool IsCongested(int from, int to) => _busyUntil[(from * nodes) + to] > schedule.Now;
 
     /// <summary>Returns the bit of a link in the masks for <see cref="Cut"/> and <see cref="Mend"/>.</summary>
     public ulong Link(int from, int to) => 1UL << ((from * nodes) + to);
@@ -47,6 +54,8 @@ internal sealed class SimulatedNetwork(int nodes, SimulationRandom random, INetw
     public void Heal()
     {
         Array.Clear(_cuts);
+        Array.Clear(_busyUntil);
+        Slow = default;
         _burstPerMille = 0;
     }
 
@@ -114,7 +123,16 @@ internal sealed class SimulatedNetwork(int nodes, SimulationRandom random, INetw
         }
 
         var delay = DelayOnce();
-        if (Options.IsOrdered)
+        var isSlow = (Slow.Links & Link(from, to)) != 0;
+        if (isSlow)
+        {
+            var bytes = message is AppendRequest append ? append.Entries.ToArray().Sum(static entry => (long)entry.SizeBytes) : 0;
+            ref var busyUntil = ref _busyUntil[(from * nodes) + to];
+            busyUntil = Math.Max(busyUntil, schedule.Now) + (bytes * Slow.ByteTime);
+            delay += busyUntil - schedule.Now;
+        }
+
+        if (Options.IsOrdered || isSlow)
         {
             ref var last = ref _lastArrival[(from * nodes) + to];
             last = Math.Max(last, schedule.Now + delay);

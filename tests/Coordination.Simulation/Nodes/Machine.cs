@@ -36,6 +36,9 @@ internal abstract class Machine
     /// <summary>Gets or sets a value that indicates whether the disk is very slow.</summary>
     public bool HasSlowDisk { get; set; }
 
+    /// <summary>Gets or sets a value that indicates whether syncs of the log do not complete.</summary>
+    public bool HasHungDisk { get; set; }
+
     /// <summary>Gets or sets the additional duration of each sync.</summary>
     public int SyncLag { get; set; }
 

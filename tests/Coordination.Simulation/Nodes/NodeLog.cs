@@ -26,6 +26,13 @@ internal sealed class NodeLog(WorldServices world, Machine node, WriteAheadLog l
     private bool _writeWaits;
     private long _lastSyncTime;
     private ulong _written;
+    private long _waitingSince;
+
+    /// <summary>Gets the duration of the current sync so far; 0 without one.</summary>
+    public long Waited => _unsynced.Count == 0 ? 0 : world.Now - _waitingSince;
+
+    /// <summary>Gets the duration of the last scheduled sync.</summary>
+    public long LastSyncDuration { get; private set; }
 
     /// <summary>Buffers a replica's request.</summary>
     public void Append(ILogClient replica, PersistRequest request)
@@ -96,6 +103,7 @@ internal sealed class NodeLog(WorldServices world, Machine node, WriteAheadLog l
             return;
         }
 
+        _waitingSince = _unsynced.Count == 0 ? world.Now : _waitingSince;
         _unsynced.Enqueue(batch);
         _lastSyncTime = Math.Max(_lastSyncTime, world.Now + SyncDelay());
         world.Schedule(_lastSyncTime - world.Now, EventKind.SyncBatch, node.Index, -1, node.Incarnation, null, batch.Number);
@@ -104,8 +112,13 @@ internal sealed class NodeLog(WorldServices world, Machine node, WriteAheadLog l
     /// <summary>Called when the sync of a batch has completed.</summary>
     public void OnSync(ulong batch)
     {
-        if (_unsynced.TryPeek(out var first) && first.Number <= batch)
+        if (node.HasHungDisk)
         {
+            world.Schedule(node.TickPeriod, EventKind.SyncBatch, node.Index, -1, node.Incarnation, null, batch);
+        }
+        else if (_unsynced.TryPeek(out var first) && first.Number <= batch)
+        {
+            LastSyncDuration = Waited;
             Sync();
             if (world.HostRandom.Chance(100))
             {
@@ -134,6 +147,12 @@ internal sealed class NodeLog(WorldServices world, Machine node, WriteAheadLog l
     /// <summary>Deletes the segments that no partition needs.</summary>
     public void Purge()
     {
+        // This takes no simulated time, so it would complete the syncs that a partial failure delays.
+        if (world.Options.HasPartialFailures && (node.HasHungDisk || node.SyncLag > 0))
+        {
+            return;
+        }
+
         // The log would write and sync the buffered records before it deletes segments. The host does it instead, so that the model is
         // informed.
         while (model.HasBuffered)

@@ -17,6 +17,7 @@ internal sealed class World
 {
     private const ulong FailoverSeed = 0x7A4E0FE4;
     private const ulong OutageSeed = 0x517E5;
+    private const ulong PartialFailureSeed = 0x9A871A1;
     private const int Outages = 6;
     private readonly WorldOptions _options;
     private readonly WorldServices _services;
@@ -51,6 +52,7 @@ internal sealed class World
             RunFaults();
             RunLiveness();
             RunFailovers();
+            RunPartialFailures();
         }
         catch (ViolationException exception)
         {
@@ -115,6 +117,22 @@ internal sealed class World
         for (var i = 0; i < _options.Failovers; i++)
         {
             RunToEnd(new FailoverPhase(_services, _population, _power, random));
+            RunToEnd(_population.BeginLiveness());
+        }
+    }
+
+    private void RunPartialFailures()
+    {
+        if (!_options.HasPartialFailures)
+        {
+            return;
+        }
+
+        var random = new SimulationRandom(_options.Seed ^ PartialFailureSeed);
+        foreach (var failure in Enum.GetValues<PartialFailure>().OrderBy(_ => random.NextULong()))
+        {
+            RunToEnd(new PartialFailurePhase(_services, _population, new PartialFault(_services, _population, _power, random, failure)));
+            _power.Heal(_population.Machines);
             RunToEnd(_population.BeginLiveness());
         }
     }

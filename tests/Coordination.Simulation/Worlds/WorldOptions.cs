@@ -31,6 +31,9 @@ internal sealed record WorldOptions
     /// <summary>Gets a value that indicates whether the nodes are in <see cref="Sites"/>, which fail as a whole.</summary>
     public bool HasSites { get; init; }
 
+    /// <summary>Gets a value that indicates whether members watch their health, and partial failures follow the other faults.</summary>
+    public bool HasPartialFailures { get; init; }
+
     /// <summary>Returns whether all replicas of a node are witnesses. With production replicas, the members do not change then.</summary>
     public bool IsWitness(int node) => HasWitness && Replicas == ReplicaKind.Production && node == InitialVoters - 1;
 
@@ -138,5 +141,5 @@ internal sealed record WorldOptions
         + $"steps={Steps} election={Core.ElectionTimeoutTicks} reads={Core.ReadConfirmation} quiesce={Core.QuiesceAfterTicks} "
         + $"news={ReportsGoneLeaders} {(HasWitness ? "witness " : string.Empty)}{(ChangesLikeClusters ? "members=cluster " : string.Empty)}"
         + $"{(HasSites ? "sites " : string.Empty)}append={Core.MaxAppendBytes} inflight={Core.MaxInflightAppends} "
-        + $"uncommitted={Core.MaxUncommittedBytes}";
+        + $"uncommitted={Core.MaxUncommittedBytes}{(HasPartialFailures ? " partial-failures" : string.Empty)}";
 }

@@ -33,7 +33,7 @@ internal static class WorldOptionsDraw
         partitions = overrides.Partitions ?? partitions;
         var profile = (FaultProfile)random.Next((int)FaultProfile.Failover);
         var hasWitness = overrides.HasWitness || overrides.HasSites;
-        profile = overrides.Profile ?? (IsFailover(seed) && !hasWitness ? FaultProfile.Failover : profile);
+        profile = overrides.Profile ?? (IsFailover(seed) && !hasWitness && !overrides.HasPartialFailures ? FaultProfile.Failover : profile);
         var spare = nodes >= 3 && random.NextBool() ? random.Next(nodes / 2 + 1) : 0;
         long steps = random.Next(20_000, 60_000);
         var options = new WorldOptions
@@ -75,8 +75,23 @@ internal static class WorldOptionsDraw
             ? options with { Nodes = voters, InitialVoters = voters, OperatorInterval = 0 }
             : options;
         options = options with { FailsAllocations = overrides.FailsAllocations };
+        options = overrides.HasPartialFailures ? WithPartialFailures(options) : options;
         return profile == FaultProfile.Failover ? DrawFailover(options) : options;
     }
+
+    /// <summary>At least three voters, which do not change, and the server's ratio of request timeout to election timeout.</summary>
+    private static WorldOptions WithPartialFailures(WorldOptions options) => options with
+    {
+        // A calm world allows only one election.
+        Profile = options.Profile == FaultProfile.Calm ? FaultProfile.Lossy : options.Profile,
+        HasPartialFailures = true,
+        Nodes = Math.Max(3, options.Nodes),
+        InitialVoters = Math.Max(3, options.Nodes),
+        OperatorInterval = 0,
+        ChangesLikeClusters = false,
+        EndsLeases = false,
+        Replica = options.Replica with { RequestTimeout = options.Replica.TickInterval * (7 * options.Core.ElectionTimeoutTicks) },
+    };
 
     /// <summary>Uses a separate generator, because the worlds of the other profiles are older and must not change.</summary>
     private static bool IsFailover(ulong seed) => new SimulationRandom(seed ^ 0xFA110FE4).Chance(FailoverPerMille);

@@ -12,6 +12,8 @@ namespace Coordination.Simulation.Worlds;
 /// <param name="HasWitness">Whether each partition begins with two full voters and a witness.</param>
 /// <param name="FailsAllocations">Whether allocations of the product's code can fail.</param>
 /// <param name="HasSites">Whether each partition begins with two full voters in each of two sites, and a witness.</param>
+/// <param name="HasPartialFailures">Whether each <see cref="Faults.PartialFailure"/> follows the other faults.</param>
 internal sealed record WorldOverrides(
     int? Nodes = null, int? Partitions = null, FaultProfile? Profile = null, long? Steps = null, StateMachineKind? State = null,
-    ReplicaKind Replicas = ReplicaKind.Core, bool HasWitness = false, bool FailsAllocations = false, bool HasSites = false);
+    ReplicaKind Replicas = ReplicaKind.Core, bool HasWitness = false, bool FailsAllocations = false, bool HasSites = false,
+    bool HasPartialFailures = false);

@@ -1,5 +1,6 @@
 using Coordination.Raft;
 using Coordination.Raft.Identity;
+using Coordination.Replication.Health;
 using Coordination.Replication.Snapshots;
 using Coordination.Simulation.Checkers;
 using Coordination.Simulation.Events;
@@ -7,6 +8,7 @@ using Coordination.Simulation.Nodes;
 using Coordination.Simulation.Replication.Checks;
 using Coordination.Simulation.Worlds;
 using Coordination.Storage.Wal;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coordination.Simulation.Replication.Hosts;
 
@@ -51,6 +53,9 @@ internal sealed class HostedMachine : Machine
     /// <summary>Gets the network of the running replicas.</summary>
     public HostedNetwork? Network { get; private set; }
 
+    /// <summary>Gets the handling of partial failures; null in other worlds, whose seeds must keep their runs.</summary>
+    public MemberHealth? Health { get; private set; }
+
     /// <summary>Returns the running replica of a partition, or null.</summary>
     public HostedReplica? Find(int partition) => _replicas.GetValueOrDefault(partition);
 
@@ -65,6 +70,9 @@ internal sealed class HostedMachine : Machine
         _log = new NodeLog(_world, this, log, _model);
         _scheduler = new SimulatedScheduler(_world, this);
         Network = new HostedNetwork(_world, this, _scheduler);
+        Health = _world.Options is { HasPartialFailures: true, Replica: var timing }
+            ? new MemberHealth((ulong)Index + 1, Network, timing.TickInterval, timing.ElectionTimeoutTicks, NullLogger.Instance)
+            : null;
         foreach (var (partition, recovered) in _hasBegun || recovery.Partitions.Count > 0 ? recovery.Partitions : Begin())
         {
             Open((int)partition.Value, recovered);
@@ -103,6 +111,10 @@ internal sealed class HostedMachine : Machine
         {
             replica.Loop.Tick();
         }
+
+        Health?.OnTick(
+            [.. _replicas.Values.Select(static replica => replica.Hosted)],
+            new DiskSample(TimeSpan.FromMicroseconds(Log.Waited), LogDirectory, TimeSpan.FromMicroseconds(Log.LastSyncDuration)));
     }
 
     /// <inheritdoc/>

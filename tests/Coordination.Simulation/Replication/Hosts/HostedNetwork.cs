@@ -1,5 +1,6 @@
 using Coordination.Raft.Identity;
 using Coordination.Raft.Messages;
+using Coordination.Replication.Health;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Network;
@@ -7,6 +8,7 @@ using Coordination.Replication.Reads;
 using Coordination.Simulation.Allocations;
 using Coordination.Simulation.Events;
 using Coordination.Simulation.Network;
+using Coordination.Simulation.Nodes;
 using Coordination.Simulation.StateMachines.Stores;
 using Coordination.Simulation.Worlds;
 
@@ -45,6 +47,24 @@ internal sealed class HostedNetwork(WorldServices world, HostedMachine machine, 
     public void ReportDisk(ReplicaId member, DiskState state)
     {
     }
+
+    /// <inheritdoc/>
+    public void ReportHealth(ReplicaId member, HealthReport report)
+    {
+        var target = machine.Peers[NodeOf(member)];
+        if (IsConnected(member) && world.Network.TryPass(machine.Index, target.Index, out var delay))
+        {
+            scheduler.After(delay, () => target.Health?.Receive((ulong)machine.Index + 1, report));
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool IsConnected(ReplicaId member) =>
+        machine.Peers[NodeOf(member)] is { State: NodeState.Up } target && target.PausedUntil <= world.Now
+        && world.Network.IsOpen(machine.Index, target.Index) && world.Network.IsOpen(target.Index, machine.Index);
+
+    /// <inheritdoc/>
+    public bool PollCongestion(ReplicaId member) => world.Network.IsCongested(NodeOf(member), machine.Index);
 
     /// <summary>Called when a snapshot has arrived, or its transfer has failed.</summary>
     public void EndTransfer(SnapshotTransfer transfer, bool isDelivered)

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Replication;
+using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Network;
 using Coordination.Replication.Snapshots;
@@ -81,6 +82,7 @@ internal sealed class HostedReplica : ILogClient, IStoreState
         _applier = applier = new Applier(state, leases, Watches, options, NullLogger.Instance);
         Loop = new ReplicaLoop(Node, applier, _storage, machine.Network, options, NullLogger.Instance);
         Replica = new PartitionReplica(Loop, applier.MetadataChanges, machine.Network, options, clock);
+        Hosted = new HostedPartition(_storage, Loop, Replica);
         Calls = new ReplicaCalls(world, machine, history, this);
         Watchers = new ReplicaWatchers(world, history, this);
         if (!IsWitness)
@@ -98,6 +100,9 @@ internal sealed class HostedReplica : ILogClient, IStoreState
 
     /// <summary>Gets the replica's interface for the rest of a node.</summary>
     public PartitionReplica Replica { get; }
+
+    /// <summary>Gets the replica as a host sees it.</summary>
+    public HostedPartition Hosted { get; }
 
     /// <summary>Gets the loop.</summary>
     public ReplicaLoop Loop { get; }

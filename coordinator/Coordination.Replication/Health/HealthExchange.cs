@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using Coordination.Raft.Identity;
+using Coordination.Replication.Network;
+
+namespace Coordination.Replication.Health;
+
+/// <summary>
+/// Exchanges reports with the other members, in rounds. A member with a problem reports to all others, which then do the same. So a healthy
+/// cluster sends none. Only the thread of the ticks uses it, except for <see cref="Receive"/>.
+/// </summary>
+internal sealed class HealthExchange(ulong self, IReplicaNetwork network)
+{
+    /// <summary>The number of rounds in an election timeout.</summary>
+    public const int RoundsPerPeriod = 4;
+
+    private const int ReportAgeRoundsMax = RoundsPerPeriod + 2;
+
+    private readonly ConcurrentDictionary<ulong, (HealthReport Report, long Round)> _received = new();
+    private Dictionary<ulong, long> _disconnectedSince = [];
+    private Dictionary<ulong, long> _detachedSince = [];
+    private long _round;
+
+    public void Receive(ulong member, HealthReport report) => _received[member] = (report, Volatile.Read(ref _round));
+
+    /// <summary>Runs a round.</summary>
+    /// <param name="peers">The other members.</param>
+    /// <param name="own">The report of this member, without its connections.</param>
+    public HealthView Run(ulong[] peers, HealthReport own)
+    {
+        Interlocked.Increment(ref _round);
+        var disconnected = Array.FindAll(peers, peer => !network.IsConnected(new ReplicaId(peer)));
+        var reports = new Dictionary<ulong, HealthReport>();
+        foreach (var received in _received)
+        {
+            if (_round - received.Value.Round > ReportAgeRoundsMax)
+            {
+                _received.TryRemove(received);
+            }
+            else if (!disconnected.Contains(received.Key))
+            {
+                reports[received.Key] = received.Value.Report;
+            }
+        }
+
+        own = own with { HasProblem = own.HasProblem || disconnected.Length > 0, Peers = Array.FindAll(peers, reports.ContainsKey) };
+        reports[self] = own;
+        var view = new HealthView(
+            self,
+            reports,
+            KeepLasting(ref _disconnectedSince, disconnected),
+            KeepLasting(ref _detachedSince, [.. own.Peers.Where(peer => own.HasLeader && !reports[peer].HasLeader)]));
+        if (!reports.Values.Any(static report => report.HasProblem))
+        {
+            return HealthView.Empty;
+        }
+
+        foreach (var peer in peers)
+        {
+            network.ReportHealth(new ReplicaId(peer), own);
+        }
+
+        return view;
+    }
+
+    /// <summary>Returns the members whose problem has outlasted a report, unlike one that an election or a restart causes.</summary>
+    private ulong[] KeepLasting(ref Dictionary<ulong, long> since, ulong[] members)
+    {
+        var before = since;
+        var now = since = members.ToDictionary(static member => member, member => before.GetValueOrDefault(member, _round));
+        return Array.FindAll(members, member => _round - now[member] >= ReportAgeRoundsMax);
+    }
+}

@@ -1,0 +1,60 @@
+using Coordination.Replication.Members;
+
+namespace Coordination.Replication.Health;
+
+/// <summary>
+/// The health of a cluster as one member sees it, and the decisions that follow from it. A member without a report never counts as healthy.
+/// </summary>
+/// <param name="Self">This member.</param>
+/// <param name="Reports">The current reports of this member and of those that it is connected to.</param>
+/// <param name="Disconnected">The members that it has had no connection to for a while.</param>
+/// <param name="Detached">The members that have not known the leader of partition 0 for a while, although this member does.</param>
+internal sealed record HealthView(
+    ulong Self, IReadOnlyDictionary<ulong, HealthReport> Reports, IReadOnlyList<ulong> Disconnected, IReadOnlyList<ulong> Detached)
+{
+    /// <summary>The factor by which other disks must be faster. Disks that are about equally slow then never change a leader.</summary>
+    private const int FasterFactor = 3;
+
+    /// <summary>Gets the view of a cluster without problems.</summary>
+    public static HealthView Empty { get; } = new(0, new Dictionary<ulong, HealthReport>(), [], []);
+
+    /// <summary>Returns the members that can lead a group with much faster disks, while this member waits for its own.</summary>
+    public ulong[] FindFasterLeaders(ReplicaMembers group, TimeSpan waited) =>
+        FindLeaders(group, (member, report) => member != Self && report.DiskLatency * FasterFactor <= waited);
+
+    /// <summary>Returns the members that can lead a group, and reach all members of it that this one reaches, and more.</summary>
+    public ulong[] FindBetterConnectedLeaders(ReplicaMembers group) =>
+    [
+        .. FindLeaders(group, static (_, report) => !report.WasBypassed).Where(leader =>
+            IsFitToLead(group, leader) && MembersOf(group).Any(member => Disconnected.Contains(member) && Reaches(leader, member))),
+    ];
+
+    /// <summary>Returns whether a group has a majority on the side of partition 0's leader.</summary>
+    public bool CanDoWithoutDetached(ReplicaMembers group) =>
+        FindLeaders(group, static (_, report) => report is { HasLeader: true, WasBypassed: false }).Length > 0;
+
+    /// <summary>Returns false if a member is known to be a worse leader for a group than this one.</summary>
+    public bool IsFitToLead(ReplicaMembers group, ulong leader) =>
+        !Reports.TryGetValue(leader, out var report)
+        || (!report.WasBypassed && (report.HasLeader || !Reports[Self].HasLeader)
+            && MembersOf(group).All(member => Reaches(leader, member) || !Reaches(Self, member)));
+
+    private static IEnumerable<ulong> MembersOf(ReplicaMembers group) => group.Voters.Concat(group.Learners);
+
+    /// <summary>Returns the healthy voters with data that reach a healthy majority.</summary>
+    private ulong[] FindLeaders(ReplicaMembers group, Func<ulong, HealthReport, bool> isHealthy)
+    {
+        return
+        [
+            .. group.Voters.Except(group.Witnesses).Where(
+                leader => IsHealthy(leader) && HasMajority(leader, group.Voters) && HasMajority(leader, group.OutgoingVoters)),
+        ];
+
+        bool IsHealthy(ulong member) => Reports.TryGetValue(member, out var report) && isHealthy(member, report);
+
+        bool HasMajority(ulong leader, IReadOnlyList<ulong> voters) =>
+            voters.Count == 0 || voters.Count(voter => IsHealthy(voter) && Reaches(leader, voter)) > voters.Count / 2;
+    }
+
+    private bool Reaches(ulong from, ulong to) => from == to || Reports[from].Peers.Contains(to);
+}

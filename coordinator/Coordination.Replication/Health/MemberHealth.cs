@@ -1,0 +1,176 @@
+using Coordination.Raft.Identity;
+using Coordination.Replication.Hosting;
+using Coordination.Replication.Network;
+using Microsoft.Extensions.Logging;
+
+namespace Coordination.Replication.Health;
+
+/// <summary>
+/// Takes a member's replicas out of the way of a healthy majority (docs/adr/0033-partial-failures.md). It only transfers leadership and
+/// drops messages, so a wrong decision cannot harm the data. It runs on the thread of the ticks, which never waits for a replica, and so
+/// also covers those that sleep or are blocked. Any thread can read the properties and deliver reports.
+/// </summary>
+/// <param name="self">This member.</param>
+/// <param name="network">The network; null without other members.</param>
+/// <param name="tickInterval">The duration of a tick.</param>
+/// <param name="periodTicks">The time after which a disk is stalled, usually an election timeout. Other times are multiples of it.</param>
+/// <param name="logger">The logger.</param>
+internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network, TimeSpan tickInterval, int periodTicks, ILogger logger)
+{
+    /// <summary>The time after a stall in which leadership is not handed back to this member.</summary>
+    public const int ProbationPeriods = 30;
+
+    /// <summary>The time between transfers to a better connected member. Writes wait during each attempt.</summary>
+    private const int TransferPausePeriods = 5;
+
+    private readonly DiskWatch _disk = new(tickInterval, periodTicks, logger);
+    private readonly HealthExchange? _exchange = network is null ? null : new HealthExchange(self, network);
+    private readonly int _roundTicks = Math.Max(1, periodTicks / HealthExchange.RoundsPerPeriod);
+    private volatile HealthView _view = HealthView.Empty;
+    private ulong[] _peers = [];
+    private long _tick;
+    private long _probationEndTick;
+
+    /// <summary>Gets the current stall of the disk, or null.</summary>
+    public DiskStall? Stall => _disk.Stall;
+
+    /// <summary>Gets the health of the cluster.</summary>
+    public HealthView View => _view;
+
+    /// <summary>Receives another member's report.</summary>
+    public void Receive(ulong member, HealthReport report) => _exchange?.Receive(member, report);
+
+    /// <summary>Called at each tick with the member's replicas, of which the first is that of partition 0.</summary>
+    public void OnTick(IReadOnlyList<HostedPartition> hosted, DiskSample disk)
+    {
+        _disk.OnTick(++_tick, disk);
+        if (network is null || hosted.Count == 0)
+        {
+            return;
+        }
+
+        if (_disk.IsSuspect)
+        {
+            network.ReplaceBlockedThreads();
+        }
+
+        var isRound = _tick % _roundTicks == 0;
+        if (isRound)
+        {
+            Exchange(hosted[0].Loop);
+        }
+
+        for (var i = 0; i < hosted.Count; i++)
+        {
+            CheckDisk(hosted[i]);
+            if (isRound)
+            {
+                CheckSide(hosted[i].Loop);
+                CheckLinks(hosted[i]);
+            }
+        }
+
+        foreach (var peer in _peers)
+        {
+            var isCongested = network.PollCongestion(new ReplicaId(peer));
+            for (var i = 0; isCongested && i < hosted.Count; i++)
+            {
+                ReportCongestion(hosted[i].Loop, peer);
+            }
+        }
+    }
+
+    private static void ReportCongestion(ReplicaLoop loop, ulong peer)
+    {
+        if ((loop.Published.IsLeader || loop.Published.Leader == peer) && !loop.Filter.IsStalled)
+        {
+            loop.CallCore(_ => loop.Links.OnCongested(new ReplicaId(peer)));
+        }
+    }
+
+    private void Exchange(ReplicaLoop first)
+    {
+        var members = first.Members.View.Published;
+        _peers = [.. members.Voters.Union(members.OutgoingVoters).Union(members.Learners).Where(member => member != self)];
+        var (hasLeader, wasBypassed) = (first.Published.Leader != 0, _tick < _probationEndTick);
+        var hasProblem = _disk.IsSuspect || wasBypassed || !hasLeader;
+        _view = _exchange!.Run(_peers, new HealthReport(hasProblem, hasLeader, wasBypassed, _disk.Latency, []));
+    }
+
+    /// <summary>Leaves a partition to the other members while their disks are much faster.</summary>
+    private void CheckDisk(HostedPartition hosted)
+    {
+        var loop = hosted.Loop;
+        var leaders = Stall is null ? [] : _view.FindFasterLeaders(loop.Members.View.Published, _disk.Waited);
+        if (leaders.Length > 0)
+        {
+            // If the next write stalls too, the bypass continues without a gap.
+            hosted.BypassEndTick = _tick + periodTicks + _roundTicks;
+            _probationEndTick = _tick + (ProbationPeriods * (long)periodTicks);
+            HandOver(loop, leaders, "this member's disk is stalled");
+        }
+
+        loop.Filter.SetDisk(isStalled: leaders.Length > 0, isBypassed: _tick < hosted.BypassEndTick);
+    }
+
+    /// <summary>Keeps the leadership of a partition on the side of partition 0's leader, because a lock needs both.</summary>
+    private void CheckSide(ReplicaLoop loop)
+    {
+        var takesSide = _view.Detached.Count > 0 && loop.Partition.Value != 0 && _view.CanDoWithoutDetached(loop.Members.View.Published);
+        var (before, leader) = (loop.Filter.Detached, loop.Published.Leader);
+        loop.Filter.Detached = takesSide ? _view.Detached : [];
+        if (takesSide && _view.Detached.Contains(leader))
+        {
+            loop.Unreachable(new ReplicaId(leader), isGone: true);
+            if (!before.Contains(leader))
+            {
+                LogLeaving(logger, leader, loop.Partition.Value);
+            }
+        }
+    }
+
+    /// <summary>Moves the leadership to a member that reaches both ends of a cut link, so that both can serve.</summary>
+    private void CheckLinks(HostedPartition hosted)
+    {
+        if (_view.Disconnected.Count == 0 || !hosted.Loop.Published.IsLeader
+            || _view.FindBetterConnectedLeaders(hosted.Loop.Members.View.Published) is not { Length: > 0 } leaders)
+        {
+            // A member that returns connects to the others one after another.
+            hosted.NextTransferTick = Math.Max(hosted.NextTransferTick, _tick + periodTicks);
+        }
+        else if (_tick >= hosted.NextTransferTick)
+        {
+            hosted.NextTransferTick = _tick + (TransferPausePeriods * (long)periodTicks);
+            HandOver(hosted.Loop, leaders, "that member reaches members that this one cannot reach");
+        }
+    }
+
+    private void HandOver(ReplicaLoop loop, ulong[] leaders, string reason)
+    {
+        if (!loop.Published.IsLeader)
+        {
+            return;
+        }
+
+        loop.CallCore(node =>
+        {
+            var status = node.GetStatus();
+            var successor = status.Peers.Where(peer => leaders.Contains(peer.Id.Value))
+                .OrderByDescending(static peer => peer.Match).FirstOrDefault().Id;
+            if (successor.IsSome && !status.TransferTarget.IsSome)
+            {
+                node.TransferLeadership(successor);
+                LogHandingOver(logger, loop.Partition.Value, successor.Value, reason);
+            }
+        });
+    }
+
+    [LoggerMessage(8102, LogLevel.Warning, "transferring the leadership of partition {PartitionId} to member {Member:x}, because {Reason}")]
+    private static partial void LogHandingOver(ILogger logger, uint partitionId, ulong member, string reason);
+
+    [LoggerMessage(
+        8103, LogLevel.Warning,
+        "no longer following member {Member:x} in partition {PartitionId}, because it cannot reach the leader of partition 0; check the"
+        + " network between them")]
+    private static partial void LogLeaving(ILogger logger, ulong member, uint partitionId);
+}

@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+using Coordination.Raft;
+using Coordination.Raft.Messages;
+using Coordination.Replication.Health;
+using Coordination.Replication.Snapshots;
+
+namespace Coordination.Replication.Network;
+
+/// <summary>The incoming and outgoing messages of a replica. Any thread can add messages; the replica's loop does the rest.</summary>
+internal sealed class ReplicaMessages(
+    RaftNode node, ReplicaStorage storage, ReplicaSnapshots snapshots, IReplicaNetwork? network, PartitionReplicaOptions options)
+{
+    /// <summary>The number of messages that can wait for a loop that a stalled disk has blocked.</summary>
+    private const int StalledMessagesMax = 4096;
+
+    private readonly ConcurrentQueue<Message> _new = new();
+
+    /// <summary>Gets the callback that stops the replica with a failure.</summary>
+    public required Action<Exception> Fail { get; init; }
+
+    public ReplicaFilter Filter { get; } = new(options.IsWitness);
+
+    public CongestedLinks Links { get; } = new(node, storage.Partition, network, options);
+
+    public bool HasInput => !_new.IsEmpty;
+
+    /// <summary>Adds a message, or returns false if it is dropped. Thread-safe. The caller must wake the loop.</summary>
+    public bool TryAdd(Message message, LeaderView published)
+    {
+        if (!Filter.Admit(message, published) || (Filter.IsStalled && _new.Count >= StalledMessagesMax))
+        {
+            return false;
+        }
+
+        _new.Enqueue(message);
+        return true;
+    }
+
+    /// <summary>Passes the new messages to the core, except for entries that the log cannot take now. The leader repeats those.</summary>
+    public void Take()
+    {
+        while (_new.TryDequeue(out var message))
+        {
+            if (options.Disk?.CanStore(message) != false && !(message is AppendRequest && storage.Committer.IsFull))
+            {
+                node.Step(message);
+                Links.OnReceived(message);
+            }
+        }
+    }
+
+    public void Send(IReadOnlyList<Message> messages)
+    {
+        Invariant.Check(messages.Count == 0 || network is not null, "A replica without a network has a message for another one.");
+        for (var i = 0; i < messages.Count; i++)
+        {
+            if (messages[i] is InstallSnapshot install)
+            {
+                _ = snapshots.DeliverAsync(install).OrFailAsync(Fail);
+            }
+            else if (Filter.CanSend(messages[i]))
+            {
+                network!.Send(storage.Partition, messages[i]);
+            }
+        }
+    }
+
+    /// <summary>Drops the messages of a stopped replica.</summary>
+    public void Clear() => _new.Clear();
+}

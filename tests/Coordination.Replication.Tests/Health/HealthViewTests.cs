@@ -1,0 +1,57 @@
+using Coordination.Replication.Health;
+using Coordination.Replication.Members;
+
+namespace Coordination.Replication.Tests.Health;
+
+public sealed class HealthViewTests
+{
+    private static readonly HealthReport Healthy = new(HasProblem: false, HasLeader: true, WasBypassed: false, TimeSpan.Zero, [1, 2, 3]);
+
+    private static readonly ReplicaMembers Group =
+        new() { Voters = [1, 2, 3], OutgoingVoters = [], Learners = [], IsCommitted = true, CommitIndex = 0, Progress = [] };
+
+    [Fact]
+    public void Slow_disks_take_over_only_from_a_much_slower_one()
+    {
+        var view = ViewOf(Healthy, Healthy, Healthy with { DiskLatency = TimeSpan.FromSeconds(2) });
+
+        Assert.Empty(view.FindFasterLeaders(Group, TimeSpan.FromSeconds(5)));
+        Assert.Equal([2UL, 3], view.FindFasterLeaders(Group, TimeSpan.FromSeconds(6)));
+    }
+
+    [Fact]
+    public void Members_that_do_not_report_or_cannot_reach_each_other_do_not_take_over()
+    {
+        var cutOff = Healthy with { Peers = [1] };
+
+        Assert.Empty(ViewOf(Healthy, Healthy).FindFasterLeaders(Group, TimeSpan.FromHours(1)));
+        Assert.Empty(ViewOf(Healthy, cutOff, cutOff).FindFasterLeaders(Group, TimeSpan.FromHours(1)));
+    }
+
+    [Fact]
+    public void Leadership_does_not_return_to_a_member_with_a_problem() => Assert.All(
+        [Healthy, Healthy with { WasBypassed = true }, Healthy with { HasLeader = false }, Healthy with { Peers = [1] }],
+        static report => Assert.Equal(report == Healthy, ViewOf(Healthy, report, Healthy).IsFitToLead(Group, 2)));
+
+    [Fact]
+    public void Partition_whose_majority_is_detached_stays_there()
+    {
+        var detached = Healthy with { HasLeader = false };
+
+        Assert.True(ViewOf(Healthy, Healthy, detached).CanDoWithoutDetached(Group));
+        Assert.False(ViewOf(Healthy, detached, detached).CanDoWithoutDetached(Group));
+    }
+
+    [Fact]
+    public void Report_keeps_its_format()
+    {
+        var bytes = Convert.FromHexString("05" + "E8030000" + "0100" + "0700000000000000");
+
+        Assert.Equal(bytes, new HealthReport(true, false, true, TimeSpan.FromSeconds(1), [7]).Encode());
+        Assert.Equal(bytes, HealthReport.Decode([.. bytes, 0])?.Encode());
+        Assert.All(Enumerable.Range(0, bytes.Length), length => Assert.Null(HealthReport.Decode(bytes.AsSpan(0, length))));
+    }
+
+    private static HealthView ViewOf(params HealthReport[] reports) =>
+        new(1, reports.Index().ToDictionary(static each => (ulong)each.Index + 1, static each => each.Item), [], []);
+}
