@@ -55,6 +55,11 @@ internal sealed class MaintenanceService(
             response.Errors.Add(EtcdErrors.DiskFull.Detail);
         }
 
+        if (replica.IsBypassed || replica.DiskStall is { IsHung: true })
+        {
+            response.Errors.Add(Refusals.DiskStalled.Text);
+        }
+
         var alarms = status.Alarms.Union(host.Partitions.Skip(1).SelectMany(static other => other.GetStatus().Alarms));
         response.Errors.AddRange(alarms.Select(AlarmService.Describe));
         return ValueTask.FromResult(response);

@@ -177,7 +177,7 @@ internal sealed class LocalPartition(
     {
         if (replica.LacksEntries)
         {
-            throw new RefusedException(Refusals.DiskFull);
+            throw new RefusedException(replica.IsBypassed ? Refusals.DiskStalled : Refusals.DiskFull);
         }
 
         var outcome = await replica.ProposeAsync(command).ConfigureAwait(false);

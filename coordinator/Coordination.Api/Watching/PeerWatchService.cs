@@ -130,7 +130,7 @@ internal sealed class PeerWatchService(PeerWatches watches, TimeProvider time)
         var misses = 0;
         while (misses < LeaderlessChecksMax && await timer.WaitForNextTickAsync(ending.Token).ConfigureAwait(false))
         {
-            misses = replica.GetStatus().Leader == 0 ? misses + 1 : 0;
+            misses = replica.GetStatus().Leader == 0 || replica.IsBypassed ? misses + 1 : 0;
         }
 
         await ending.CancelAsync().ConfigureAwait(false);

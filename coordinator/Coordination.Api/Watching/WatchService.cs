@@ -6,6 +6,7 @@ using Coordination.Api.Calls;
 using Coordination.Api.Gateway;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication;
 using Coordination.Replication.Watching;
 using Coordination.StateMachine.Mvcc.Index;
 using Grpc.Core;
@@ -23,7 +24,7 @@ namespace Coordination.Api.Watching;
 internal sealed class WatchService(
     WatchFeeds feeds, NodeIdentity identity, LeaderMonitor leaders, CallerIdentification callers, UserLimits limits, AuditLog audit,
     AccessMetrics refusals, WitnessCalls witness, CallMetrics metrics, ClientVersions versions, TimeProvider time,
-    IHostApplicationLifetime lifetime)
+    IHostApplicationLifetime lifetime, PartitionReplica replica)
     : Watch.WatchBase
 {
     private readonly ConcurrentDictionary<WatchSession, WatchOwner> _sessions = new();
@@ -119,7 +120,9 @@ internal sealed class WatchService(
             throw EtcdErrors.Refuse(EtcdErrors.NoLeader);
         }
 
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(left, lost, lifetime.ApplicationStopping);
+        // A member with a stalled disk has no new events. The client resumes at another one.
+        var bypassed = client.NeedsLeader ? replica.Bypassed : CancellationToken.None;
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(left, lost, bypassed, lifetime.ApplicationStopping);
         var session = new WatchSession(feeds, requests, responses, identity, client, time, ending);
         try
         {
@@ -137,6 +140,6 @@ internal sealed class WatchService(
         }
 
         left.ThrowIfCancellationRequested();
-        throw EtcdErrors.Refuse(EtcdErrors.Stopped);
+        throw EtcdErrors.Refuse(bypassed.IsCancellationRequested ? Refusals.DiskStalled : Refusals.Stopped);
     }
 }

@@ -12,6 +12,9 @@ internal static class SpeedChecks
 
     public static IEnumerable<Finding> Run(Examination cluster) =>
     [
+        .. cluster.Responding.Where(IsStalled).Select(static member => Finding.Critical(
+            Problem.CoordinatorDiskIsSlow, member.Name, $"The disk of {member.Name} is stalled: a write does not complete.",
+            "The log of the member names the folder. Check its device and the kernel's log. Replace the member if the disk is broken.")),
         .. cluster.Responding.Where(HasSlowSyncs).Select(static member => Finding.Warning(
             Problem.CoordinatorDiskIsSlow, member.Name,
             $"More than 1% of the log writes of {member.Name} take over half a second. Clients wait for them.", FasterDisk)),
@@ -22,6 +25,10 @@ internal static class SpeedChecks
             "Check the disks, processors and network of the members. Each of them can delay heartbeats.")),
         .. cluster.Responding.SelectMany(FindFailures),
     ];
+
+    /// <summary>Both readings count, so that a single slow write is not reported.</summary>
+    private static bool IsStalled(ObservedServer member) =>
+        member.Before.Find("coordination_disk_stalled") > 0 && member.Now.Find("coordination_disk_stalled") > 0;
 
     private static bool HasSlowSyncs(ObservedServer member)
     {

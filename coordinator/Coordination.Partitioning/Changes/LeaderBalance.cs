@@ -90,7 +90,7 @@ internal sealed partial class LeaderBalance : IAsyncDisposable
         }
 
         preferred = entry.Id == 0 ? ChooseForDefault(replica, map.Hosts) : entry.Replicas[0];
-        return preferred != replica.Id && !replica.IsDiskFull(preferred) && _time.GetElapsedTime(led.Since) >= LedAtLeast;
+        return preferred != replica.Id && replica.IsFitToLead(preferred) && _time.GetElapsedTime(led.Since) >= LedAtLeast;
     }
 
     /// <summary>Returns the member that should lead partition 0. A member that restarts again and again is not chosen.</summary>
@@ -106,7 +106,7 @@ internal sealed partial class LeaderBalance : IAsyncDisposable
 
         _missingZone = missing;
         var steady = _presence.PresentFor(LedAtLeast);
-        return LeaderPlan.ChooseForDefault(replica.Id, group.Voters.Where(id => steady.Contains(id) && !replica.IsDiskFull(id)), hosts);
+        return LeaderPlan.ChooseForDefault(replica.Id, group.Voters.Where(id => steady.Contains(id) && replica.IsFitToLead(id)), hosts);
     }
 
     /// <summary>Returns whether a member responds, follows, and has applied everything that was committed before the call.</summary>

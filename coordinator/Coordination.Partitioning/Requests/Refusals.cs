@@ -42,6 +42,10 @@ internal static class Refusals
     public static readonly Refusal DiskFull = new(
         RefusalKind.ResourceExhausted, "coordination: the server's disk is full; free some space, and try again");
 
+    /// <summary>Not one of etcd's, whose requests time out.</summary>
+    public static readonly Refusal DiskStalled =
+        new(RefusalKind.Unavailable, "coordination: the server's disk is stalled; use another member");
+
     /// <summary>Not one of etcd's: it would have crashed.</summary>
     public static readonly Refusal Unexpected =
         new(RefusalKind.Internal, "etcdserver: unexpected failure; the log of the server says which");

@@ -8,8 +8,8 @@ using Google.Protobuf;
 namespace Coordination.Partitioning.Stores;
 
 /// <summary>
-/// A partition whose replica on this member lacks entries, because the disk is full. The replica only serves serializable reads, which may
-/// be old. Other members serve the rest. Thread-safe.
+/// A partition whose replica on this member lacks entries, because the disk is full or stalled. The replica only serves serializable reads,
+/// which may be old. Other members serve the rest. Thread-safe.
 /// </summary>
 /// <param name="local">The replica of this member.</param>
 /// <param name="others">The same partition through other members.</param>

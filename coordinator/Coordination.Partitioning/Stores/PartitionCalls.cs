@@ -35,7 +35,7 @@ internal sealed partial class PartitionCalls(PartitionStores stores, IPartitionH
                     return PartitionCallCodec.Answer(await stores.FindLogEndAsync(partition).ConfigureAwait(false));
             }
 
-            if (stores.FindLocal(partition) is not { } store || request.IsEmpty)
+            if (stores.FindLocal(partition) is not { Replica.IsBypassed: false } store || request.IsEmpty)
             {
                 return PartitionCallCodec.Answer(Refusals.NoReplica);
             }

@@ -80,7 +80,7 @@ internal sealed class PartitionParts(
     private async Task<RangeResponse> AskAsync(
         uint partition, ulong member, RangeRequest request, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(timeout, time);
+        using var patience = new AnswerTimeout(timeout, () => network.GetAnswerProgress(member), time);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         try
         {

@@ -148,6 +148,6 @@ internal sealed class PartitionStores(
             _shown.Raise(entry.Id, left.Replica.View.Revision);
         }
 
-        return new RemotePartition(entry, network.CallAsync, _shown, options, time);
+        return new RemotePartition(entry, network.CallAsync, _shown, options, time) { GetAnswerProgress = network.GetAnswerProgress };
     }
 }

@@ -32,6 +32,9 @@ internal sealed class RemotePartition(
 
     private static readonly byte[] NoReplica = PartitionCallCodec.Answer(Refusals.NoReplica);
 
+    /// <summary>Gets <see cref="ReplicaNetwork.GetAnswerProgress"/>.</summary>
+    public Func<ulong, long> GetAnswerProgress { get; init; } = static _ => 0;
+
     /// <inheritdoc/>
     public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CommandCaller? caller)
     {
@@ -165,12 +168,12 @@ internal sealed class RemotePartition(
             return new PartitionCallResult(PartitionCallEnd.NotTaken, default);
         }
 
-        using var enough = new CancellationTokenSource(patience, time);
+        using var enough = new AnswerTimeout(patience, () => GetAnswerProgress(member), time);
         try
         {
             return await ask(member, entry.Id, request, enough.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (enough.IsCancellationRequested)
+        catch (OperationCanceledException) when (enough.Token.IsCancellationRequested)
         {
             return new PartitionCallResult(PartitionCallEnd.Unknown, default);
         }

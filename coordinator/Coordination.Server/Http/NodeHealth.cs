@@ -8,6 +8,8 @@ namespace Coordination.Server.Http;
 /// <summary>The health checks of a node. Each returns a description of the problem, or null.</summary>
 internal sealed class NodeHealth(PartitionReplica replica)
 {
+    private const string DiskStalled = "the disk is stalled; the member's log names the folder";
+
     /// <summary>An alarm that is on, whose name is not among <paramref name="excluded"/>.</summary>
     public AlarmKind? FindAlarm(IReadOnlyCollection<string?> excluded)
     {
@@ -31,16 +33,16 @@ internal sealed class NodeHealth(PartitionReplica replica)
 
     public bool HasLeader => replica.GetStatus().Leader != 0;
 
-    /// <summary>Whether the member's own state can be read, however old.</summary>
+    /// <summary>Whether the member's own state can be read, however old, and its disk does not hang.</summary>
     public ValueTask<string?> CheckSerializableReadAsync() =>
-        ValueTask.FromResult(replica.Started.IsCompletedSuccessfully ? null : "the member has not applied its log yet");
+        ValueTask.FromResult(replica.Started.IsCompletedSuccessfully ? FindHungDisk() : "the member has not applied its log yet");
 
     /// <summary>Whether the cluster confirms a read.</summary>
-    public async ValueTask<string?> CheckLinearizableReadAsync() => (await replica.ReadAsync()).End switch
+    public async ValueTask<string?> CheckLinearizableReadAsync() => FindStalledDisk() ?? (await replica.ReadAsync()).End switch
     {
         ReadEnd.Confirmed => null,
         ReadEnd.TooManyRequests => "etcdserver: too many requests",
-        ReadEnd.TimedOut => "etcdserver: request timed out",
+        ReadEnd.TimedOut => FindStalledDisk() ?? "etcdserver: request timed out",
         _ => "etcdserver: server stopped",
     };
 
@@ -48,4 +50,8 @@ internal sealed class NodeHealth(PartitionReplica replica)
         ValueTask.FromResult(replica.GetStatus().Alarms.Any(alarm => alarm.Kind == AlarmKind.Corrupt) ? "alarm activated: CORRUPT" : null);
 
     public ValueTask<string?> CheckNonLearnerAsync() => ValueTask.FromResult(VoterKeeper.IsLearner(replica) ? "not a voter" : null);
+
+    private string? FindHungDisk() => replica.DiskStall is { IsHung: true } ? DiskStalled : null;
+
+    private string? FindStalledDisk() => replica.IsBypassed ? DiskStalled : FindHungDisk();
 }

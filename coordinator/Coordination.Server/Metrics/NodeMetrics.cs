@@ -52,6 +52,9 @@ internal sealed class NodeMetrics
         Gauge(
             "coordination_disk_full", "Whether the disk is full, so that clients' writes need other members.",
             () => store.Default.Disk == DiskState.Free ? 0 : 1);
+        Gauge(
+            "coordination_disk_stalled", "Whether a write has been waiting for the disk for longer than an election timeout.",
+            () => store.Default.DiskStall is null ? 0 : 1);
     }
 
     /// <summary>Begins to measure the silo.</summary>

@@ -28,6 +28,7 @@ internal static class CallFailure
     private static readonly HashSet<string> NotBegun = new(StringComparer.Ordinal)
     {
         "etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests", NotAccepted,
+        "coordination: the server's disk is stalled; use another member",
     };
 
     /// <summary>Messages of servers that rejected a token because it is missing, unknown or outdated.</summary>

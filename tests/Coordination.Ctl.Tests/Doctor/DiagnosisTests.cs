@@ -69,6 +69,10 @@ public sealed partial class DiagnosisTests
     }
 
     [Fact]
+    public void A_stalled_disk_is_named() => Assert.Contains(
+        "The disk of a is stalled", Print(Member(1, "coordination_disk_stalled 1"), Member(2), Member(3)), StringComparison.Ordinal);
+
+    [Fact]
     public void A_healthy_cluster_has_no_finding() => Assert.Equal(
         "Members that respond: 3 of 3. The leader is b.\nNo problem was found.\n",
         Print(Member(1), Member(2, "etcd_server_is_leader 1"), Member(3)));

@@ -14,6 +14,7 @@ public sealed class StoreClient(int number, StoreRecorder history, WriteProgress
     private static readonly HashSet<string> Refusals =
     [
         "etcdserver: too many requests", "etcdserver: requested lease not found", "etcdserver: lease already exists",
+        "coordination: the server's disk is stalled; use another member",
         "coordination: the server's disk is full; free some space, and try again", "Error connecting to subchannel.",
     ];
 
