@@ -27,7 +27,11 @@ internal static partial class GatewayProcess
             new RelayListener(address, null, Timeout.InfiniteTimeSpan), endpoints, host.Services.GetRequiredService<TcpMetrics>(),
             TimeProvider.System, logger, loggers.CreateLogger(ProxyNames.AccessLog));
         relay.Start();
-        await host.StartAsync();
+        if (!await host.TryStartAsync())
+        {
+            return;
+        }
+
         StopLimit.StartOnSignals(EtcdProxyCommand.StopMax);
         var names = string.Join(", ", endpoints.All.Select(static endpoint => endpoint.Name));
         LogReady(logger, names);

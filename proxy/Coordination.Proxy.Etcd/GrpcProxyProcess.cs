@@ -57,7 +57,11 @@ internal static partial class GrpcProxyProcess
     public static async Task RunAsync(EtcdProxyFlags flags)
     {
         await using var application = await BuildAsync(flags);
-        await application.StartAsync();
+        if (!await application.TryStartAsync())
+        {
+            return;
+        }
+
         StopLimit.StartOnSignals(EtcdProxyCommand.StopMax);
         LogStarted(application.Logger, flags["listen-addr"]);
         await application.WaitForShutdownAsync();

@@ -56,7 +56,11 @@ internal static partial class HttpProxyProcess
         await using var application = builder.Build();
         var members = application.Services.GetRequiredService<V2Members>();
         application.Run(new HttpProxy(members, isReadOnly: flags["proxy"] == "readonly").ServeAsync);
-        await application.StartAsync();
+        if (!await application.TryStartAsync())
+        {
+            return;
+        }
+
         StopLimit.StartOnSignals(EtcdProxyCommand.StopMax);
         LogListening(application.Logger, flags["listen-client-urls"]);
         await application.WaitForShutdownAsync();

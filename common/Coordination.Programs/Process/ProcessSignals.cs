@@ -8,6 +8,8 @@ namespace Coordination.Programs;
 /// </summary>
 internal sealed class ProcessSignals : IDisposable
 {
+    private static volatile ProcessSignals? _current;
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<PosixSignalRegistration> _registrations = [];
     private int _received;
@@ -22,7 +24,12 @@ internal sealed class ProcessSignals : IDisposable
         {
             _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnReload));
         }
+
+        _current = this;
     }
+
+    /// <summary>Gets a value that indicates whether the next SIGTERM or SIGINT only asks the process to stop.</summary>
+    public static bool HandlesNext => _current is { _received: 0 };
 
     /// <summary>Cancelled when the process was asked to stop.</summary>
     public CancellationToken Stopping => _stopping.Token;
@@ -33,6 +40,7 @@ internal sealed class ProcessSignals : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
+        _current = null;
         _registrations.ForEach(registration => registration.Dispose());
         _stopping.Dispose();
     }

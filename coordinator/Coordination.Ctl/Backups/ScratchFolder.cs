@@ -13,6 +13,7 @@ internal sealed class ScratchFolder : IDisposable
 
     private readonly DirectoryInfo _folder;
     private readonly FileStream _lock;
+    private readonly InterruptCleanup _cleanup;
     private int _paths;
 
     public ScratchFolder()
@@ -24,6 +25,7 @@ internal sealed class ScratchFolder : IDisposable
 
         _folder = Directory.CreateTempSubdirectory(Prefix);
         _lock = PrivateFile.Create(Path.Combine(_folder.FullName, LockName));
+        _cleanup = new InterruptCleanup(() => _folder.Delete(recursive: true));
     }
 
     /// <summary>Returns a path in the folder at which nothing exists.</summary>
@@ -31,6 +33,8 @@ internal sealed class ScratchFolder : IDisposable
 
     public void Dispose()
     {
+        _cleanup.Dispose();
+
         // Other processes leave a folder with a young lock file alone.
         File.SetLastWriteTimeUtc(_lock.SafeFileHandle, DateTime.UtcNow);
         _lock.Dispose();

@@ -41,6 +41,7 @@ internal static class SnapshotSaveCommand
         }
 
         var partial = $"{path}.part";
+        using var cleanup = new InterruptCleanup(() => File.Delete(partial));
         try
         {
             long length;

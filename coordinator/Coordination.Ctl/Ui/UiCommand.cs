@@ -46,6 +46,11 @@ internal static class UiCommand
         {
             await application.StartAsync(signals.Stopping);
         }
+        catch (OperationCanceledException)
+        {
+            // A signal arrived during the start.
+            return ExitCode.Success;
+        }
         catch (IOException taken)
         {
             throw new CommandException(ExitCode.Error, $"{taken.Message} Choose another port with --port.");

@@ -58,7 +58,10 @@ internal static partial class ProxyProcess
 
         try
         {
-            await application.StartAsync();
+            if (!await application.TryStartAsync())
+            {
+                return Stopped;
+            }
         }
         catch (Exception taken) when (taken is IOException or SocketException)
         {
