@@ -136,17 +136,15 @@ public sealed class CoordinationClient : IAsyncDisposable
         return response.Leader;
     }
 
+    /// <inheritdoc cref="LocalAddress.FindInClusterNetworkAsync"/>
+    internal Task<IPAddress?> FindNetworkAddressAsync(AddressFamily family, CancellationToken cancellationToken) =>
+        LocalAddress.FindInClusterNetworkAsync(_connections, family, cancellationToken);
+
     private static CoordinationClientOptions ToOptions(IEnumerable<string> endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         var options = new CoordinationClientOptions();
         options.TextEndpoints.AddRange(endpoints);
-        if (options.TextEndpoints.Select(EndpointAddress.FindUser).FirstOrDefault(static user => user is not null) is var (name, password))
-        {
-            options.UserName = name;
-            options.Password = password;
-        }
-
         ThrowIfInvalid(options, nameof(endpoints));
         return options;
     }

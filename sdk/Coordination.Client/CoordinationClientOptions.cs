@@ -70,7 +70,10 @@ public sealed class CoordinationClientOptions
     /// Gets or sets the user name for servers with authentication. The client requests a token on first use, and a new one when a server
     /// rejects it.
     /// </summary>
-    /// <value>The default is null: no user, or the one that the client certificate names.</value>
+    /// <value>
+    /// The default is null: the user in an endpoint such as <c>https://alice:secret@example.org:2379</c>, the one that the client
+    /// certificate names, or none.
+    /// </value>
     public string? UserName { get; set; }
 
     /// <summary>Gets or sets the password of <see cref="UserName"/>. It is sent in plain text: use <c>https</c> endpoints.</summary>
@@ -149,6 +152,12 @@ public sealed class CoordinationClientOptions
     /// <summary>Gets more endpoints, as text: not every text that names a server can be a <see cref="Uri"/>.</summary>
     internal List<string> TextEndpoints { get; } = [];
 
+    /// <summary>Gets the user to sign in: that of <see cref="UserName"/>, or else of the first endpoint that has one.</summary>
+    internal (string Name, string Password)? User =>
+        UserName is { } name ? (name, Password ?? "") : EndpointAddress.FindUser(string.Join(',', WrittenEndpoints));
+
+    private IEnumerable<string> WrittenEndpoints => Endpoints.Select(endpoint => endpoint?.OriginalString ?? "").Concat(TextEndpoints);
+
     /// <summary>Returns a message for each invalid option; empty when all are valid.</summary>
     public IReadOnlyList<string> FindErrors()
     {
@@ -202,7 +211,6 @@ public sealed class CoordinationClientOptions
     /// <summary>Returns the addresses of the servers, and adds an error for each entry that is not an address.</summary>
     internal IReadOnlyList<Uri> ReadEndpoints(List<string> errors) =>
     [
-        .. Endpoints.Select(endpoint => endpoint?.OriginalString ?? "").Concat(TextEndpoints)
-            .SelectMany(text => EndpointAddress.Read(text, hasTls: Tls is not null, errors)),
+        .. WrittenEndpoints.SelectMany(text => EndpointAddress.Read(text, hasTls: Tls is not null, errors)),
     ];
 }

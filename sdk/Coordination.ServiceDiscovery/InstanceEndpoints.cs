@@ -31,6 +31,11 @@ internal static class InstanceEndpoints
         {
             instances = atPort;
         }
+        else if (query.IncludedSchemes is [var only])
+        {
+            // A web server with both schemes registers the second one as a named port.
+            instances = [.. instances.Select(one => HasScheme(one, only) ? one : NamedPorts.FindAt(one, only) ?? one)];
+        }
 
         if (query.IncludedSchemes.Count < 2)
         {

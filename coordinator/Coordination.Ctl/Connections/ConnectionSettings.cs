@@ -14,11 +14,12 @@ internal static class ConnectionSettings
     public static CoordinationClientOptions Read(ParsedArguments parsed)
     {
         (var user, var password) = ReadUser(parsed.Text("user"), parsed.Text("password"), "Password: ");
+        var inUrl = EndpointAddress.FindUser(parsed.Text("endpoints"));
         return new CoordinationClientOptions
         {
             Tls = ReadTls(parsed.Text("cacert"), parsed.Text("cert"), parsed.Text("key"), parsed.Is("insecure-skip-tls-verify")),
-            UserName = user,
-            Password = password,
+            UserName = user ?? inUrl?.Name,
+            Password = password ?? inUrl?.Password,
             ConnectTimeout = parsed.Duration("dial-timeout"),
             KeepAlivePingDelay = Max(parsed.Duration("keepalive-time"), CoordinationClientOptions.KeepAlivePingDelayMin),
             KeepAlivePingTimeout = Max(parsed.Duration("keepalive-timeout"), TimeSpan.FromSeconds(1)),
@@ -33,7 +34,7 @@ internal static class ConnectionSettings
         (string Name, Uri Address)[] all =
         [
             .. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                .SelectMany(name => EndpointAddress.Read(name, hasTls, errors).Select(address => (name, address))),
+                .SelectMany(name => EndpointAddress.Read(name, hasTls, errors), (name, url) => (EndpointAddress.WithoutUser(name), url)),
         ];
         return errors.Count > 0 ? throw CommandException.BadArguments(errors[0])
             : all.Length == 0 ? throw CommandException.BadArguments("no endpoint; use --endpoints=HOST:PORT")

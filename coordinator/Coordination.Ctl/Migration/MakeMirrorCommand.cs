@@ -95,10 +95,11 @@ internal static class MakeMirrorCommand
     {
         (var user, var password) =
             ConnectionSettings.ReadUser(parsed.Text("dest-user"), parsed.Text("dest-password"), "Destination Password: ");
+        var inUrl = EndpointAddress.FindUser(parsed[0]);
         var options = new CoordinationClientOptions
         {
-            UserName = user,
-            Password = password,
+            UserName = user ?? inUrl?.Name,
+            Password = password ?? inUrl?.Password,
             Tls = ConnectionSettings.ReadTls(
                 parsed.Text("dest-cacert"), parsed.Text("dest-cert"), parsed.Text("dest-key"), skipsVerification: false),
         };

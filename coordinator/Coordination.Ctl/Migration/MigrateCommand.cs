@@ -76,12 +76,13 @@ internal static class MigrateCommand
         }
 
         var user = parsed.Text("from-user").Split(':', 2);
+        var inUrl = EndpointAddress.FindUser(parsed.Text("from"));
         var options = new CoordinationClientOptions
         {
             Tls = ConnectionSettings.ReadTls(
                 parsed.Text("from-cacert"), parsed.Text("from-cert"), parsed.Text("from-key"), skipsVerification: false),
-            UserName = user[0].Length > 0 ? user[0] : null,
-            Password = user.Length > 1 ? user[1] : null,
+            UserName = user[0].Length > 0 ? user[0] : inUrl?.Name,
+            Password = user.Length > 1 ? user[1] : inUrl?.Password,
         };
         return new Connection(
             ConnectionSettings.ReadAddresses(parsed.Text("from"), options.Tls is not null), options, parsed.Duration("command-timeout"));

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Diagnostics;
 using System.Runtime.Versioning;
 using Coordination.Client;
@@ -100,7 +102,7 @@ internal sealed class ProgramInstance : IAsyncDisposable
     {
         if (instance.Address.Length == 0)
         {
-            instance = instance with { Address = (await _client.GetLocalAddressAsync(cancellationToken: cancellationToken)).ToString() };
+            instance = instance with { Address = await GetAddressAsync(cancellationToken) };
         }
 
         var options = new RegistrationOptions { TimeToLive = _settings.TimeToLive, DrainTimeout = _settings.DrainTimeout };
@@ -115,6 +117,18 @@ internal sealed class ProgramInstance : IAsyncDisposable
         using var limit = new CancellationTokenSource();
         await using var stop = cancellationToken.Register(() => limit.CancelAfter(TimeSpan.FromSeconds(1)));
         return _registration = await new ServiceRegistry(_client.Root).RegisterAsync(instance, options, limit.Token);
+    }
+
+    /// <summary>A loopback address causes only a warning, because the program may listen on no other.</summary>
+    private async Task<string> GetAddressAsync(CancellationToken cancellationToken)
+    {
+        var address = await _client.GetLocalAddressAsync(cancellationToken: cancellationToken);
+        if (IPAddress.IsLoopback(address) && await _client.FindNetworkAddressAsync(AddressFamily.Unspecified, cancellationToken) is { } own)
+        {
+            _log.Write($"other machines cannot reach {address}; if the program listens on {own}, add --address={own}");
+        }
+
+        return address.ToString();
     }
 
     private void OnHealthChanged(HealthReport report)

@@ -23,7 +23,7 @@ internal sealed class StoreMember(Uri url, bool isListed) : IRelayTarget, IDispo
     public bool IsListed => isListed;
 
     /// <inheritdoc/>
-    public string Name => url.GetLeftPart(UriPartial.Authority);
+    public string Name => url.GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped);
 
     /// <inheritdoc/>
     public EndPoint Address { get; } = IPAddress.TryParse(url.Host.Trim('[', ']'), out var address)

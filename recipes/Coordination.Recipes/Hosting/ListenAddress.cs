@@ -20,10 +20,17 @@ internal sealed record ListenAddress(string Scheme, string Host, int Port)
     public bool IsWildcard => IPAddress.Any.Equals(Ip) || IPAddress.IPv6Any.Equals(Ip);
 
     /// <summary>Gets a value that indicates whether only programs on the same machine can connect.</summary>
-    public bool IsLoopback => Ip is { } ip ? IPAddress.IsLoopback(ip) : Host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+    public bool IsLoopback => IsLoopbackHost(Host);
 
     /// <summary>Gets the kind of addresses that the server listens on; <c>[::]</c> includes those of IPv4.</summary>
     public AddressFamily Family => IPAddress.Any.Equals(Ip) ? AddressFamily.InterNetwork : AddressFamily.Unspecified;
+
+    /// <summary>Returns whether a host name or IP address is a loopback address.</summary>
+    public static bool IsLoopbackHost(string host) =>
+        IPAddress.TryParse(host, out var ip) ? IPAddress.IsLoopback(ip) : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns whether the server accepts connections to an address of this machine.</summary>
+    public bool Serves(string host) => IsWildcard || Host == host || (IsLoopback && IsLoopbackHost(host));
 
     /// <summary>Reads a URL as ASP.NET Core writes it. Returns null if it has no port.</summary>
     public static ListenAddress? Find(string url)

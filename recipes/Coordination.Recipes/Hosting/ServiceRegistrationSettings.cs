@@ -15,13 +15,13 @@ public sealed class ServiceRegistrationSettings
 
     /// <summary>Gets or sets the host name or IP address by which callers reach the instance.</summary>
     /// <value>
-    /// The default is the address that the host's web server listens on, or the one that this machine has in connections to the coordinator
+    /// The default is the address that the host's web server listens on, or the one that this machine has in the network of the cluster
     /// if the server listens on all addresses. Required without a web server, and if it listens on unix sockets only.
     /// </value>
     public string Address { get; set; } = "";
 
     /// <summary>Gets or sets the port that the instance serves on; 0 if it has none.</summary>
-    /// <value>Without an <see cref="Address"/>, the default is the port that the host's web server listens on.</value>
+    /// <value>The default is the port of the host's web server, unless <see cref="Address"/> names another machine.</value>
     public int Port { get; set; }
 
     /// <inheritdoc cref="ServiceInstance.Ports"/>

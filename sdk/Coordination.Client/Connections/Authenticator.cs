@@ -26,9 +26,9 @@ internal sealed class Authenticator
         _answerMax = options.AttemptTimeout;
         _time = options.TimeProvider;
         _withoutUser = options.Token is { } token ? CallHeaders.Of(token) : CallHeaders.Anonymous;
-        if (options.UserName is { } user)
+        if (options.User is var (user, password))
         {
-            _request = new Etcd.AuthenticateRequest { Name = user, Password = options.Password ?? "" };
+            _request = new Etcd.AuthenticateRequest { Name = user, Password = password };
         }
         else
         {

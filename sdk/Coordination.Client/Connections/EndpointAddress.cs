@@ -22,7 +22,7 @@ internal static class EndpointAddress
         {
             if (TryRead(part, hasTls, out var address) is { } reason)
             {
-                errors.Add($"{nameof(CoordinationClientOptions.Endpoints)} has '{part}', {reason}. {WhatToWrite}");
+                errors.Add($"{nameof(CoordinationClientOptions.Endpoints)} has '{WithoutUser(part)}', {reason}. {WhatToWrite}");
             }
             else if (address is not null)
             {
@@ -47,6 +47,14 @@ internal static class EndpointAddress
         }
 
         return null;
+    }
+
+    /// <summary>Returns an address without its user and password, for messages.</summary>
+    public static string WithoutUser(string address)
+    {
+        var start = address.IndexOf(SchemeEnd, StringComparison.Ordinal) is >= 0 and var scheme ? scheme + SchemeEnd.Length : 0;
+        var end = address.LastIndexOf('@');
+        return end > start && address.AsSpan(start..end).Contains(':') ? address.Remove(start, end + 1 - start) : address;
     }
 
     /// <summary>Returns the file of a unix socket; null for an address of the network.</summary>

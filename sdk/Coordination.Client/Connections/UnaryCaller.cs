@@ -47,7 +47,7 @@ internal sealed class UnaryCaller
         _repeatable = new(() => Build(time, requestTimeout, attemptTimeout));
         _write = new(() => Build(time, requestTimeout, attemptTimeout: null));
         _time = time;
-        _userName = options.UserName;
+        _userName = options.User?.Name;
     }
 
     /// <param name="rpc">The method.</param>

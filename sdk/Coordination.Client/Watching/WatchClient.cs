@@ -42,7 +42,7 @@ public sealed class WatchClient
         _keyValues = new KeyValueClient(connections.UnaryCaller, prefix);
         _time = connections.Options.TimeProvider;
         _openMax = connections.Options.AttemptTimeout;
-        _userName = connections.Options.UserName;
+        _userName = connections.Options.User?.Name;
     }
 
     /// <summary>Watches one key; see <see cref="WatchRangeAsync"/>.</summary>

@@ -69,6 +69,24 @@ public sealed class EndpointAddressTests
     }
 
     [Fact]
+    public void Options_have_the_user_of_an_endpoint_unless_they_name_one()
+    {
+        var options = new CoordinationClientOptions { Endpoints = { new Uri("http://a:1"), new Uri("http://alice:se%40cret@b:2") } };
+        Assert.Equal(("alice", "se@cret"), options.User);
+
+        (options.UserName, options.Password) = ("bob", "other");
+        Assert.Equal(("bob", "other"), options.User);
+    }
+
+    [Fact]
+    public void An_error_does_not_show_the_password()
+    {
+        var options = new CoordinationClientOptions { Endpoints = { new Uri("htp://alice:secret@b:2") } };
+
+        Assert.StartsWith("Endpoints has 'htp://b:2', ", Assert.Single(options.FindErrors()), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_link_local_address_keeps_its_interface() =>
         Assert.Equal("fe80::1%1", Assert.Single(EndpointAddress.Read("http://[fe80::1%1]:2379", hasTls: false, [])).DnsSafeHost);
 

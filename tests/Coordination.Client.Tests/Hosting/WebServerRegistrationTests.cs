@@ -147,6 +147,31 @@ public sealed class WebServerRegistrationTests(SharedServers servers)
         await application.StopAsync(Cancelled);
     }
 
+    [Theory]
+    [InlineData("127.0.0.1", "http://*:5080", "127.0.0.1:5080", null)]
+    [InlineData("localhost", "http://127.0.0.1:5080", "localhost:5080", null)]
+    [InlineData("balancer.test", "http://*:5080", "balancer.test:0", "but no Port")]
+    [InlineData("", "http://*:5080", "127.0.0.1:5080", "cannot reach")]
+    [InlineData("", "https://localhost:5443;http://localhost:5080", "localhost:5080[https, 5443]", null)]
+    public async Task An_address_gets_the_ports_of_the_web_server_or_a_warning(string address, string urls, string found, string? warning)
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        using var log = new ListLoggerProvider();
+        var builder = BuilderWith(client);
+        builder.Logging.AddProvider(log);
+        builder.Services.AddSingleton<IServer, MemoryServer>();
+        builder.Configuration["urls"] = urls;
+        builder.Services.AddServiceRegistration("orders", Quickly).Configure(instance => instance.Address = address);
+        await using var application = builder.Build();
+        await application.StartAsync(Cancelled);
+
+        var instance = await Find(client, "orders");
+
+        Assert.Equal(found, $"{instance.Address}:{instance.Port}{string.Concat(instance.Ports)}");
+        Assert.Equal(warning is not null, log.Lines.Any(line => line.Contains(warning ?? "'orders' has", StringComparison.Ordinal)));
+        await application.StopAsync(Cancelled);
+    }
+
     [Fact]
     public async Task An_application_on_a_unix_socket_does_not_start_without_an_address()
     {

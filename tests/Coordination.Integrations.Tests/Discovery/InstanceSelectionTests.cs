@@ -30,6 +30,15 @@ public sealed class InstanceSelectionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_instance_with_both_schemes_is_called_at_the_port_for_the_scheme_of_the_url()
+    {
+        await _store.Client.KeyValues.PutAsync("services/api/a", """{"address":"127.0.0.1","port":1,"ports":{"https":2}}""", null, Token);
+
+        Assert.Equal(["127.0.0.1:1"], await _application.Resolve("http://api"));
+        Assert.Equal(["127.0.0.1:2"], await _application.Resolve("https://api"));
+    }
+
+    [Fact]
     public async Task A_service_is_found_in_any_case_of_its_letters()
     {
         foreach (var (name, port) in (IEnumerable<(string, int)>)[("Orders", 1), ("Orders.Api", 2), ("Orders-old", 3), ("oRGANS", 4)])
