@@ -79,6 +79,10 @@ internal sealed class CommandLineReader<TOptions>(SettingTable table, Func<Setti
             {
                 known.Read(value, values, report);
             }
+            else if (table.FindSimilar(value.Name) is { } meant)
+            {
+                report.Refuse($"{value.Label} is not a setting; did you mean {(value.Source == SettingSource.Flag ? "--" : "")}{meant}?");
+            }
             else
             {
                 report.Refuse($"{value.Label} is not a setting; correct or remove it (--help lists them all).");

@@ -92,7 +92,8 @@ internal sealed class ConfigurationFile(SettingTable table)
             var place = $"{path}, line {value.Line}: {label}";
             if (table.Find(name) is null && IgnoresUnknownKeys)
             {
-                report.Note($"{place} is not a setting and has no effect.");
+                var hint = table.FindSimilar(name) is { } meant ? $" Did you mean {meant}?" : string.Empty;
+                report.Note($"{place} is not a setting and has no effect.{hint}");
             }
             else if (value.Entries is not null || value.Items?.Exists(static item => item.Text is null) == true)
             {

@@ -12,7 +12,8 @@ internal static class SettingHelp
     /// <summary>Returns an introduction with the list.</summary>
     /// <param name="introduction">The text before the list.</param>
     /// <param name="table">The settings, in the order of the list. Those without a description are left out.</param>
-    public static string Write(string introduction, SettingTable table)
+    /// <param name="sections">The titles of the sections in their order; none for the order of the table.</param>
+    public static string Write(string introduction, SettingTable table, params string[] sections)
     {
         var text = new StringBuilder(introduction);
         text.Append('\n');
@@ -22,7 +23,8 @@ internal static class SettingHelp
         AppendWrapped(text, "Print the version and exit.");
         AppendFlag(text, "--help");
         AppendWrapped(text, "Print this text and exit.");
-        foreach (var group in table.All.OfType<IDescribedSetting>().GroupBy(static setting => setting.Group))
+        var groups = table.All.OfType<IDescribedSetting>().GroupBy(static setting => setting.Group);
+        foreach (var group in groups.OrderBy(group => Array.IndexOf(sections, group.Key)))
         {
             text.Append(CultureInfo.InvariantCulture, $"\n{group.Key}:\n");
             foreach (var setting in group)

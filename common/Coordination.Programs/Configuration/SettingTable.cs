@@ -29,6 +29,10 @@ internal sealed class SettingTable
     /// <summary>Returns the setting with a name or alias, or null.</summary>
     public Setting? Find(string name) => _byName.GetValueOrDefault(name);
 
+    /// <summary>Returns the name of the setting that an unknown name most likely stands for, or null.</summary>
+    public string? FindSimilar(string name) =>
+        Spelling.FindClosest(name, All.OfType<IDescribedSetting>().Select(static setting => setting.Name));
+
     /// <summary>Returns the name of the environment variable of a flag.</summary>
     public string EnvironmentName(string name) => _environmentPrefix + name.Replace('-', '_').ToUpperInvariant();
 

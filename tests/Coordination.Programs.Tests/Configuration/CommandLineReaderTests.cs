@@ -21,7 +21,7 @@ public sealed class CommandLineReaderTests
     [InlineData("--fast yes", "'yes' is not a flag")]
     [InlineData("--name", "--name needs a value; write --name=VALUE.")]
     [InlineData("--name --fast", "--name needs a value; write --name=VALUE.")]
-    [InlineData("--nam=a", "--nam is not a setting")]
+    [InlineData("--nam=a", "--nam is not a setting; did you mean --name?")]
     [InlineData("--size=11", "--size=11 must be a whole number from 1 to 10.")]
     public void Problems_are_named(string arguments, string message) =>
         Assert.StartsWith(message, Refuse(arguments.Split(' ')), StringComparison.Ordinal);
