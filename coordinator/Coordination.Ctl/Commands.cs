@@ -23,55 +23,46 @@ internal static class Commands
     /// <summary>Gets the program with its commands. A property, since help and completion are commands that read it.</summary>
     public static Command Root { get; } = new(HelpText.Program, "Works with clusters of the coordinator and of etcd")
     {
+        Description = "Run 'coordctl COMMAND --help' for the subcommands and flags of a command.",
+        Flags = [Flag.Switch("version", "print the version of coordctl")],
         Commands =
         [
-            AlarmCommands.Command,
-            AuthCommands.Command,
-            BackupCommands.Command,
-            CheckCommands.Command,
-            CompactionCommand.Command,
-            CompletionCommands.Command,
+            .. Section(
+                "COMMON COMMANDS",
+                StatusCommand.Command, GetCommand.Command, PutCommand.Command, DelCommand.Command, WatchCommand.Command,
+                ServicesCommand.Command, DoctorCommand.Command, UiCommand.Command),
+            .. Section(
+                "RUN AND ROUTE SERVICES",
+                RunCommand.Command, ConfigCommand.Command, SecretCommands.Command, RolloutCommand.Command, SiteCommand.Command),
+            .. Section(
+                "USE LOCKS, ELECTIONS AND QUEUES",
+                LocksCommand.Command, LockCommand.Command, ElectionsCommand.Command, ElectCommand.Command, QueuesCommand.Command,
+                JobsCommand.Command),
+            .. Section(
+                "WORK WITH KEYS",
+                TxnCommand.Command, LeaseCommands.Command, HistoryCommand.Command, TopCommand.Command),
+            .. Section(
+                "MANAGE THE CLUSTER",
+                MembersCommand.Command, MemberCommands.Command, EndpointCommands.Command, MoveLeaderCommand.Command,
+                PartitionsCommand.Command, SizeCommand.Command, DowngradeCommands.Command),
+            .. Section(
+                "MAINTAIN THE STORE",
+                AlarmCommands.Command, CompactionCommand.Command, DefragCommand.Command, CheckCommands.Command,
+                DamagedEntriesCommand.Command),
+            .. Section(
+                "BACK UP AND MIGRATE",
+                BackupCommands.Command, SnapshotCommands.Command, MigrateCommand.Command, ImportCommands.Command,
+                MakeMirrorCommand.Command),
+            .. Section(
+                "CONTROL ACCESS",
+                AuthCommands.Command, UserCommands.Command, RoleCommands.Command),
+            .. Section(
+                "GET HELP",
+                HelpCommand.Command, OptionsCommand.Command, VersionCommand.Command, CompletionCommands.Command),
             CompletionCommands.WordsCommand,
-            ConfigCommand.Command,
-            DamagedEntriesCommand.Command,
-            DefragCommand.Command,
-            DelCommand.Command,
-            DoctorCommand.Command,
-            DowngradeCommands.Command,
-            ElectCommand.Command,
-            ElectionsCommand.Command,
-            EndpointCommands.Command,
-            GetCommand.Command,
-            HelpCommand.Command,
-            HistoryCommand.Command,
-            ImportCommands.Command,
-            JobsCommand.Command,
-            LeaseCommands.Command,
-            LockCommand.Command,
-            LocksCommand.Command,
-            MakeMirrorCommand.Command,
-            MemberCommands.Command,
-            MembersCommand.Command,
-            MigrateCommand.Command,
-            MoveLeaderCommand.Command,
-            OptionsCommand.Command,
-            PartitionsCommand.Command,
-            PutCommand.Command,
-            QueuesCommand.Command,
-            RoleCommands.Command,
-            RolloutCommand.Command,
-            RunCommand.Command,
-            SecretCommands.Command,
-            ServicesCommand.Command,
-            SiteCommand.Command,
-            SizeCommand.Command,
-            SnapshotCommands.Command,
-            TopCommand.Command,
-            TxnCommand.Command,
-            UiCommand.Command,
-            UserCommands.Command,
-            VersionCommand.Command,
-            WatchCommand.Command,
         ],
     };
+
+    private static IEnumerable<Command> Section(string title, params Command[] commands) =>
+        commands.Select(command => command with { Section = title });
 }

@@ -13,7 +13,7 @@ internal static class HelpCommand
         Console.Write(HelpText.Write(path));
         if (rest.Count > 0)
         {
-            await Console.Error.WriteLineAsync($"Unknown help topic [`{string.Join(' ', rest)}`]");
+            await Console.Error.WriteLineAsync($"Unknown help topic [`{string.Join(' ', rest)}`]{path[^1].Suggest(rest[0])}");
         }
 
         return ExitCode.Success;

@@ -47,6 +47,8 @@ internal static class Program
         (var path, var rest) = ArgumentParser.FindCommand(Commands.Root, arguments, GlobalFlags.All);
         var command = path[^1];
         var name = string.Join(' ', path.Select(part => part.Name));
+        var word = ArgumentParser.FindFirstWord(rest, [.. command.Flags, .. GlobalFlags.All]);
+        var hint = word is null ? "" : command.Suggest(word);
         ParsedArguments parsed;
         try
         {
@@ -54,24 +56,35 @@ internal static class Program
         }
         catch (CommandException failure)
         {
-            throw new CommandException(failure.ExitCode, $"{failure.Message}\nRun '{name} --help' for usage.");
+            throw new CommandException(failure.ExitCode, $"{failure.Message}{hint}\nRun '{name} --help' for usage.");
         }
 
         if (path.Count == 1 && parsed.Count > 0)
         {
             throw new CommandException(
-                ExitCode.Error, $"unknown command \"{parsed[0]}\" for \"{name}\"\nRun '{name} --help' for usage.");
+                ExitCode.Error, $"unknown command \"{parsed[0]}\" for \"{name}\"{hint}\nRun '{name} --help' for usage.");
+        }
+
+        if (path.Count == 1 && parsed.Is("version"))
+        {
+            command = VersionCommand.Command;
         }
 
         if (command.Run is null || parsed.Is("help"))
         {
             Console.Write(HelpText.Write(path));
+            if (hint.Length > 0)
+            {
+                // As in etcdctl, an unknown subcommand does not change the exit code.
+                await Console.Error.WriteLineAsync(hint);
+            }
+
             return ExitCode.Success;
         }
 
         if (command.ArgumentsMax is { } max && parsed.Count > max)
         {
-            throw CommandException.BadArguments($"unexpected argument \"{parsed[max]}\"\nRun '{name} --help' for usage.");
+            throw CommandException.BadArguments($"unexpected argument \"{parsed[max]}\"{hint}\nRun '{name} --help' for usage.");
         }
 
         parsed = GlobalFlags.AddVariables(parsed, EnvironmentVariables.Read(), warning => Console.Error.WriteLine($"warning: {warning}"));

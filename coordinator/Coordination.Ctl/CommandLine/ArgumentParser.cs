@@ -33,6 +33,18 @@ internal static class ArgumentParser
         return (path, rest);
     }
 
+    /// <summary>Returns the first argument that is neither a flag nor its value; null if there is none.</summary>
+    public static string? FindFirstWord(IReadOnlyList<string> arguments, IReadOnlyList<Flag> flags)
+    {
+        var index = 0;
+        while (index < arguments.Count && arguments[index] is ['-', _, ..] flag)
+        {
+            index += TakesNext(flag, flags) ? 2 : 1;
+        }
+
+        return arguments.ElementAtOrDefault(index);
+    }
+
     /// <summary>Reads the flags and arguments of a command.</summary>
     /// <exception cref="CommandException">A flag is unknown or invalid.</exception>
     public static ParsedArguments Parse(IReadOnlyList<string> arguments, IReadOnlyList<Flag> flags)
@@ -70,7 +82,7 @@ internal static class ArgumentParser
         string argument, IReadOnlyList<string> arguments, ref int index, IReadOnlyList<Flag> flags, Dictionary<string, string> values)
     {
         var parts = argument[2..].Split('=', 2);
-        var flag = flags.FirstOrDefault(known => known.Name == parts[0]) ?? throw Invalid($"unknown flag: --{parts[0]}");
+        var flag = flags.FirstOrDefault(known => known.Name == parts[0]) ?? throw Unknown(parts[0], flags);
         var value = parts.Length == 2 ? parts[1]
             : flag.Kind == FlagKind.Switch ? "true"
             : ++index < arguments.Count ? arguments[index]
@@ -118,6 +130,11 @@ internal static class ArgumentParser
             : flags.FirstOrDefault(known => argument.Length == 2 && known.Short == argument[1]);
         return flag is { Kind: not FlagKind.Switch };
     }
+
+    private static CommandException Unknown(string name, IEnumerable<Flag> flags) =>
+        Spelling.FindClosest(name, flags.Select(static flag => flag.Name)) is { } meant
+            ? Invalid($"unknown flag: --{name}\nDid you mean --{meant}?")
+            : Invalid($"unknown flag: --{name}");
 
     private static CommandException Invalid(string message) => new(ExitCode.Error, message);
 }

@@ -15,6 +15,9 @@ internal sealed record Command(string Name, string Summary, Func<Invocation, Tas
     /// <summary>Gets further explanations, with examples.</summary>
     public string Description { get; init; } = "";
 
+    /// <summary>Gets the heading of a top-level command in the program's help.</summary>
+    public string Section { get; init; } = "";
+
     public IReadOnlyList<Flag> Flags { get; init; } = [];
 
     public IReadOnlyList<Command> Commands { get; init; } = [];
@@ -40,4 +43,10 @@ internal sealed record Command(string Name, string Summary, Func<Invocation, Tas
         Command[] known = [.. similar.Where(static command => !command.IsAddition)];
         return (known.Length > 0 ? known : similar) is [var only] ? only : null;
     }
+
+    /// <summary>Returns a new line that suggests a subcommand for an unknown word; empty if none is similar.</summary>
+    public string Suggest(string word) =>
+        Spelling.FindClosest(word, Commands.Where(static command => !command.IsHidden).Select(static command => command.Name)) is { } meant
+            ? $"\nDid you mean \"{meant}\"?"
+            : "";
 }

@@ -13,7 +13,18 @@ internal static class HelpText
         var name = string.Join(' ', path.Skip(1).Select(part => part.Name));
         var text = new StringBuilder();
         text.Append($"NAME:\n\t{(name.Length == 0 ? Program : name)} - {command.Summary}\n\nUSAGE:\n\t{Usage(name, command)}\n");
-        AppendList(text, "COMMANDS", List(command, ""));
+        if (path.Count > 1)
+        {
+            AppendList(text, "COMMANDS", List(command, ""));
+        }
+        else
+        {
+            foreach (var section in command.Commands.Where(static listed => !listed.IsHidden).GroupBy(static listed => listed.Section))
+            {
+                AppendList(text, section.Key, section.Select(static listed => (listed.Name, listed.Summary)));
+            }
+        }
+
         if (command.Description.Length > 0)
         {
             text.Append($"\nDESCRIPTION:\n\t{command.Description.ReplaceLineEndings("\n\t")}\n");

@@ -33,7 +33,8 @@ internal static class CompletionCommands
         (var path, _) = ArgumentParser.FindCommand(Commands.Root, [.. words.SkipLast(1)], GlobalFlags.All);
         var all = last.StartsWith('-')
             ? path[^1].Flags.Concat(GlobalFlags.All).Select(flag => ($"--{flag.Name}", flag.Description))
-            : path[^1].Commands.Where(command => !command.IsHidden).Select(command => (command.Name, command.Summary));
+            : path[^1].Commands.Where(command => !command.IsHidden).OrderBy(command => command.Name, StringComparer.Ordinal)
+                .Select(command => (command.Name, command.Summary));
         return all.Where(word => word.Item1.StartsWith(last, StringComparison.Ordinal));
     }
 

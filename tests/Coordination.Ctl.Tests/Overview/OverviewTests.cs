@@ -56,6 +56,11 @@ public sealed class OverviewTests(SharedServer server) : IClassFixture<SharedSer
     }
 
     [Fact]
+    public async Task Status_shows_health_members_leader_and_services() => Assert.Matches(
+        @"^Health +\w.*\nMembers +1 of 1 respond\nLeader +\S+\nServices +\d+, with \d+ of \d+ instances healthy\n",
+        (await CtlProgram.Try(CtlProgram.Path, Endpoint, ["status"])).Output);
+
+    [Fact]
     public async Task Elections_show_proposal_and_state()
     {
         await using var client = new CoordinationClient(Endpoint);
