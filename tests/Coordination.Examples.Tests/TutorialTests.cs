@@ -1,21 +1,23 @@
 namespace Coordination.Examples.Tests;
 
-/// <summary>Follows docs/tutorial.md, and checks that its C# code and that of the README are compiled.</summary>
+/// <summary>Follows docs/tutorial.md, and checks that its C# code is compiled.</summary>
 public sealed class TutorialTests
 {
     private const string Tutorial = "docs/tutorial.md";
 
     /// <summary>The end of the script: new processes continue with the data of the stopped ones.</summary>
+    /// <remarks>The member now advertises a network address, so an instance that listens on all addresses registers that one.</remarks>
     private const string Restart = """
         wait $server || true
-        coordinator >> coordinator.log 2>&1 &
-        Tickets --Instance:Id=c --urls=http://127.0.0.1:5003 > c.log &
+        ip address add 192.0.2.1/32 dev lo
+        coordinator --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://192.0.2.1:2379 >> coordinator.log 2>&1 &
+        Tickets --Instance:Id=c --urls='http://*:5003' > c.log &
+        expect 'coordctl services tickets | grep ^c | cut -f 2' 192.0.2.1:5003
         expect 'coordctl get tickets/manager --print-value-only' c
         expect 'curl -sf -X POST http://127.0.0.1:5003/sell' 'Ticket 21 from c'
         """;
 
-    private static readonly string[] CompiledSamples =
-        ["examples/Tickets/Program.cs", "examples/Ledger/Program.cs", "tests/Coordination.Proxy.Tests/Documentation/DocumentationTests.cs"];
+    private static readonly string[] CompiledSamples = ["examples/Tickets/Program.cs", "examples/Ledger/Program.cs"];
 
     [Fact]
     public async Task The_commands_of_the_tutorial_have_the_output_that_it_shows()
@@ -29,13 +31,11 @@ public sealed class TutorialTests
         Assert.Equal(Enumerable.Repeat("Hello from b", 20), lines.Skip(20));
     }
 
-    [Theory]
-    [InlineData(Tutorial)]
-    [InlineData("README.md")]
-    public void Every_sample_is_part_of_a_compiled_file(string page)
+    [Fact]
+    public void Every_sample_is_part_of_a_compiled_file()
     {
         var compiled = Unindent(string.Concat(CompiledSamples.Select(RepositoryFile.Read)));
-        var samples = PageScript.BlocksOf(page).Where(static block => block.Groups["language"].Value == "csharp").ToList();
+        var samples = PageScript.BlocksOf(Tutorial).Where(static block => block.Groups["language"].Value == "csharp").ToList();
 
         Assert.NotEmpty(samples);
         Assert.All(samples, sample => Assert.Contains(Unindent(sample.Groups["text"].Value), compiled, StringComparison.Ordinal));

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Coordination.Fixtures;
 
 namespace Coordination.Packages.Tests;
 
@@ -71,12 +72,18 @@ public sealed class InstallationTests(Release release)
         var ports = LoopbackPorts.Find();
         var folder = Directory.CreateDirectory(Path.Combine(release.Folder, "server"));
         var command = new ServerCommand(Path.Combine(release.ToolFolder, "coordinator"));
-        await using var server = ServerProcess.Start(command, ports, folder, []);
+        var proxy = $"http://127.0.0.1:{ReservedPorts.Next()}";
+        await using var server = ServerProcess.Start(command, ports, folder, ["--dev", $"--proxy-listen={proxy}", "--dns-listen="]);
         var coordctl = Path.Combine(release.ToolFolder, "coordctl");
         var endpoint = $"--endpoints={ports.ClientUrl}";
 
         await release.RunAsync(coordctl, endpoint, "--dial-timeout=20s", "--command-timeout=20s", "put", "greeting", "hello");
         Assert.Equal("greeting\nhello\n", await release.RunAsync(coordctl, endpoint, "get", "greeting"));
+
+        await release.RunAsync(coordctl, endpoint, "services", "store", "--register=a", $"--address=127.0.0.1:{ports.Client}");
+        using var http = new HttpClient();
+        await Eventually.Succeeds(
+            () => http.GetStringAsync($"{proxy}/store/version", Token), WaitOptions.Despite<HttpRequestException>(), () => server.Output);
     }
 
     /// <summary>A build also runs in Linux containers on the same machine.</summary>

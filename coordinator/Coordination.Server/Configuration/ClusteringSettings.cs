@@ -5,19 +5,19 @@ internal static class ClusteringSettings
 {
     private static readonly SettingSection Section = new(SettingGroup.Clustering);
 
-    public static readonly Setting<IReadOnlyDictionary<string, IReadOnlyList<Uri>>> InitialCluster = Section.Part(
+    public static readonly Setting<IReadOnlyDictionary<string, IReadOnlyList<Uri>>> InitialCluster = SettingSection.Common.Part(
         "initial-cluster", UrlForms.Members, new Dictionary<string, IReadOnlyList<Uri>>(),
         "The initial members of a new cluster.", defaultText: "${name}=${initial-advertise-peer-urls}");
 
     /// <summary>Gets all settings in the order of the help text.</summary>
     public static IReadOnlyList<IDescribedSetting> All { get; } =
     [
-        Section.Option(
+        SettingSection.Common.Option(
             "initial-advertise-peer-urls", UrlForms.Advertised, static node => node.InitialAdvertisePeerUrls,
             static (node, value) => node with { InitialAdvertisePeerUrls = value },
             "URLs of this member for other members."),
         InitialCluster,
-        Section.Option(
+        SettingSection.Common.Option(
             "initial-cluster-state",
             SettingForms.Choice(("new", InitialClusterState.New), ("existing", InitialClusterState.Existing)),
             static node => node.InitialClusterState, static (node, value) => node with { InitialClusterState = value },

@@ -42,5 +42,12 @@ internal static class CommandLine
     /// </param>
     public static CommandLineResult<NodeOptions> Read(
         IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> environment, Func<string, string> readFile) =>
-        Reader.Read(arguments, environment, readFile);
+        arguments.Any(IsDevSwitch)
+            ? new CommandLineResult<NodeOptions>.Refuse(
+                "This build has no dev mode, because it does not contain the proxy. Use the .NET tool 'coordinator', or in the "
+                + "repository: dotnet run --project coordinator/Coordination.Tool -- --dev")
+            : Reader.Read(arguments, environment, readFile);
+
+    /// <summary>Returns whether an argument selects the dev mode of the .NET tool.</summary>
+    public static bool IsDevSwitch(string argument) => argument is "--dev" or "-dev" or "--demo" or "-demo";
 }

@@ -5,7 +5,7 @@ namespace Coordination.Server.Configuration;
 /// <summary>Declares the settings for discovery, with which a new member finds its cluster.</summary>
 internal static class DiscoverySettings
 {
-    private static readonly SettingSection Section = new(SettingGroup.Clustering);
+    private static readonly SettingSection Section = new(SettingGroup.Bootstrap);
     private static readonly DiscoveryOptions Default = new();
 
     private static readonly SettingForm<Uri?> OptionalUrl = new(ParseUrl, static url => url?.OriginalString ?? string.Empty);

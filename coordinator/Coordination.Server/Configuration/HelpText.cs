@@ -27,9 +27,12 @@ internal static class HelpText
         Runs a node of the coordination store, which etcd clients use as it is. Without any flag it serves clients on
         http://localhost:2379 and keeps its data in the folder default.etcd.
 
+        For development, the .NET tool also runs the store, the proxy, DNS and the console together: see coordinator --dev --help.
+
         Every flag can also be set by the environment variable beside it, or by a key of the same name in a configuration file.
         A flag beats its variable; a configuration file replaces flags and variables.
 
         """,
-        CommandLine.Table);
+        CommandLine.Table,
+        [.. Enum.GetValues<SettingGroup>().Select(static group => new SettingSection(group).Title)]);
 }

@@ -5,11 +5,11 @@ internal static class MemberSettings
 {
     private static readonly SettingSection Section = new(SettingGroup.Member);
 
-    public static readonly Setting<string> DataDirectory = Section.Part(
+    public static readonly Setting<string> DataDirectory = SettingSection.Common.Part(
         "data-dir", SettingForms.Text, string.Empty,
         "The data directory.", defaultText: "${name}.etcd");
 
-    public static readonly Setting<IReadOnlyList<Uri>> ListenClientUrls = Section.Option(
+    public static readonly Setting<IReadOnlyList<Uri>> ListenClientUrls = SettingSection.Common.Option(
         "listen-client-urls", UrlForms.Listened, static node => node.ListenClientUrls,
         static (node, value) => node with { ListenClientUrls = value },
         "URLs to listen on for clients, such as https://10.0.0.1:2379, http://127.0.0.1:2379 or unix:///run/coordinator.sock.");
@@ -18,12 +18,12 @@ internal static class MemberSettings
         "listen-client-http-urls", UrlForms.ListenedOrNone, [],
         "More URLs to listen on for clients, for setups with separate ports for HTTP and gRPC. All client URLs serve both.");
 
-    public static readonly Setting<IReadOnlyList<Uri>> AdvertiseClientUrls = Section.Option(
+    public static readonly Setting<IReadOnlyList<Uri>> AdvertiseClientUrls = SettingSection.Common.Option(
         "advertise-client-urls", UrlForms.Advertised, static node => node.AdvertiseClientUrls,
         static (node, value) => node with { AdvertiseClientUrls = value },
         "URLs of this member that clients get. Required with --listen-client-urls.");
 
-    public static readonly Setting<IReadOnlyList<Uri>> ListenPeerUrls = Section.Option(
+    public static readonly Setting<IReadOnlyList<Uri>> ListenPeerUrls = SettingSection.Common.Option(
         "listen-peer-urls", UrlForms.Listened, static node => node.ListenPeerUrls,
         static (node, value) => node with { ListenPeerUrls = value },
         "URLs to listen on for other members.");
@@ -41,7 +41,7 @@ internal static class MemberSettings
     /// <summary>Gets all settings in the order of the help text.</summary>
     public static IReadOnlyList<IDescribedSetting> All { get; } =
     [
-        Section.Option(
+        SettingSection.Common.Option(
             "name", SettingForms.RequiredText, static node => node.Name, static (node, value) => node with { Name = value },
             "The name of this member."),
         DataDirectory,

@@ -33,10 +33,10 @@ internal static class ObservabilitySettings
     /// <summary>Gets all settings in the order of the help text.</summary>
     public static IReadOnlyList<IDescribedSetting> All { get; } =
     [
-        Section.Option(
+        SettingSection.Common.Option(
             "log-level", Levels, static node => node.LogLevel, static (node, value) => node with { LogLevel = value },
             "The lowest level that is logged: debug, info, warn, error or fatal."),
-        Section.Option(
+        SettingSection.Common.Option(
             "log-format", SettingForms.Choice(("json", LogFormat.Json), ("console", LogFormat.Console)),
             static node => node.LogFormat, static (node, value) => node with { LogFormat = value },
             "The format of log messages: json, or console for readable text."),

@@ -5,8 +5,8 @@ namespace Coordination.Server.Configuration;
 /// <summary>Declares the settings for programs that find services without a library.</summary>
 internal static class RegistrySettings
 {
-    private static readonly SettingSection Section = new(SettingGroup.Member);
-    private static readonly DiscoveryFlags Shared = new(nameof(SettingGroup.Member), joinsLists: false);
+    private static readonly SettingSection Section = new(SettingGroup.Registry);
+    private static readonly DiscoveryFlags Shared = new(Section.Title, joinsLists: false);
 
     /// <summary>Gets all settings in the order of the help text.</summary>
     public static IReadOnlyList<IDescribedSetting> All { get; } =

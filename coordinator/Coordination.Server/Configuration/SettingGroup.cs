@@ -3,8 +3,11 @@ namespace Coordination.Server.Configuration;
 /// <summary>The sections of the help text, in their order.</summary>
 internal enum SettingGroup
 {
-    /// <summary>The node itself and where it listens.</summary>
-    Member,
+    /// <summary>What most installations set.</summary>
+    Common,
+
+    /// <summary>DNS, lists, health checks and Consul's API.</summary>
+    Registry,
 
     /// <summary>The cluster of the node.</summary>
     Clustering,
@@ -23,4 +26,10 @@ internal enum SettingGroup
 
     /// <summary>Logs, metrics and traces.</summary>
     Observability,
+
+    /// <summary>How the members of a new cluster find each other without a list.</summary>
+    Bootstrap,
+
+    /// <summary>The timing and the rarely used paths of the node itself.</summary>
+    Member,
 }

@@ -5,6 +5,25 @@ namespace Coordination.Server.Configuration;
 /// <summary>Creates the settings of one section of the help text.</summary>
 internal sealed class SettingSection(SettingGroup group)
 {
+    /// <summary>Gets the first section, for the few settings that most installations need.</summary>
+    public static SettingSection Common { get; } = new(SettingGroup.Common);
+
+    /// <summary>Gets the heading, which names a task.</summary>
+    public string Title => group switch
+    {
+        SettingGroup.Common => "Common flags",
+        SettingGroup.Registry => "Serve DNS, lists and Consul's API, and check services",
+        SettingGroup.Clustering => "Manage members, zones and the Orleans silo",
+        SettingGroup.Security => "Secure connections",
+        SettingGroup.Limits => "Limit clients",
+        SettingGroup.Users => "Authenticate and audit users",
+        SettingGroup.Storage => "Store and compact data",
+        SettingGroup.Observability => "Collect logs, metrics and traces",
+        SettingGroup.Bootstrap => "Discover the members of a new cluster",
+        SettingGroup.Member => "Tune this member",
+        _ => group.ToString(),
+    };
+
     /// <summary>Creates a setting that fills a property, and has its default.</summary>
     /// <param name="name">The name of the flag, without dashes in front.</param>
     /// <param name="form">The form of the values.</param>
@@ -19,7 +38,7 @@ internal sealed class SettingSection(SettingGroup group)
         string[]? aliases = null, string? defaultText = null, [CallerArgumentExpression(nameof(get))] string property = "") =>
         new OptionSetting<T>(name, form, get, set, property)
         {
-            Group = group.ToString(),
+            Group = Title,
             Help = help,
             Aliases = aliases ?? [],
             DefaultText = defaultText ?? form.Write(get(NodeOptions.Default)),
@@ -36,7 +55,7 @@ internal sealed class SettingSection(SettingGroup group)
         string name, SettingForm<T> form, T defaultValue, string help, string[]? aliases = null, string? defaultText = null) =>
         new(name, form, defaultValue)
         {
-            Group = group.ToString(),
+            Group = Title,
             Help = help,
             Aliases = aliases ?? [],
             DefaultText = defaultText ?? form.Write(defaultValue),

@@ -36,10 +36,24 @@ internal static class NodeApplication
         if (options.HasConsole && !foundation.Store.IsWitness)
         {
             ConsoleEndpoint.Map(application, ClientPort.Has);
+            application.Map("/", RedirectBrowserAsync);
         }
 
         application.UseEndpoints(static _ => { });
         return application;
+    }
+
+    /// <summary>Sends browsers to the console. Other clients get etcd's 404, which probes and scripts may expect.</summary>
+    private static Task RedirectBrowserAsync(HttpContext context)
+    {
+        context.Response.StatusCode = StatusCodes.Status404NotFound;
+        if (HttpMethods.IsGet(context.Request.Method) && ClientPort.Has(context)
+            && context.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase))
+        {
+            context.Response.Redirect(ConsoleEndpoint.Path + "/");
+        }
+
+        return Task.CompletedTask;
     }
 
     private static void AddPorts(IServiceCollection services, NodeOptions options, NodePorts ports)

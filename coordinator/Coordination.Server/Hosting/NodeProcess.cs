@@ -16,15 +16,17 @@ internal static class NodeProcess
     public static bool IsProgram { get; private set; }
 
     /// <summary>Runs until the process ends, and returns its exit code.</summary>
-    public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
+    public static Task<int> RunAsync(IReadOnlyList<string> arguments) =>
+        CommandLine.Read(arguments, EnvironmentVariables.Read(), File.ReadAllText).FollowAsync(static run => RunNodeAsync(run));
+
+    /// <summary>Runs a node until the process ends, and returns its exit code.</summary>
+    /// <param name="run">The configuration.</param>
+    /// <param name="startClients">Starts other parts of the process when the node serves. They are disposed before the node.</param>
+    public static async Task<int> RunNodeAsync(
+        CommandLineResult<NodeOptions>.Run run, Func<CoordinatorNode, CancellationToken, Task<IAsyncDisposable>>? startClients = null)
     {
         IsProgram = true;
         MemoryExhaustion.EndsProcess();
-        return await CommandLine.Read(arguments, EnvironmentVariables.Read(), File.ReadAllText).FollowAsync(RunNodeAsync);
-    }
-
-    private static async Task<int> RunNodeAsync(CommandLineResult<NodeOptions>.Run run)
-    {
         var environment = SystemdEnvironment.Take();
         using var systemd = new SystemdNotifier(environment.NotifySocket);
         var stopLimit = StopMax + (2 * run.Options.ElectionTimeout);
@@ -33,6 +35,7 @@ internal static class NodeProcess
         try
         {
             await using var node = await StartNodeAsync(run, systemd, signals.Stopping);
+            await using var clients = startClients is null ? null : await startClients(node, signals.Stopping);
             using var watchdog = environment.WatchdogTimeout is { } timeout
                 ? new SystemdWatchdog(systemd, timeout, node.CheckAliveAsync, TimeProvider.System)
                 : null;

@@ -127,6 +127,12 @@ internal static class ReferenceTable
                 "BCrypt.Net-Next", "Microsoft.IdentityModel.JsonWebTokens", .. Grpc, .. Hosting,
             ]),
 
+        // The server as a .NET tool. Its dev mode is the only part of the product that knows both the server and the proxy.
+        ["Coordination.Tool"] = new(
+            "coordinator",
+            ["Coordination.Server", "Coordination.Proxy", "Coordination.Programs", "Coordination.Discovery", .. ForApplications],
+            ["Microsoft.CodeAnalysis."]),
+
         // The command-line tool. It restores and repairs data directories, and otherwise is a client.
         ["Coordination.Ctl"] = new(
             "coordinator",
@@ -344,6 +350,7 @@ internal static class ReferenceTable
                 "Coordination.Aspire.Hosting", "Coordination.Aspire.Client", "Coordination.Client", "Coordination.Client.Hosting",
                 "Coordination.Caching", "Coordination.Configuration", "Coordination.DataProtection", "Coordination.DistributedLock",
                 "Coordination.Orleans.Embedded", "Coordination.ServiceDiscovery", "Coordination.Processes", "Coordination.AspNetCore",
+                "Coordination.Tool",
             ],
             ["xunit.v3", "Aspire.Hosting."]),
 

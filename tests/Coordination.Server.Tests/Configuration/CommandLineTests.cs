@@ -226,6 +226,14 @@ public sealed class CommandLineTests
     }
 
     [Fact]
+    public void Help_begins_with_the_common_flags() => Assert.Contains(
+        "  --data-dir ", Configurations.Show("--help").Split("exit.\n\nCommon flags:")[1].Split("\n\n")[0], StringComparison.Ordinal);
+
+    [Fact]
+    public void A_build_without_dev_mode_says_where_to_find_it() =>
+        Assert.Contains("Use the .NET tool", Configurations.Refuse("--dev"), StringComparison.Ordinal);
+
+    [Fact]
     public void Version_begins_with_the_line_that_scripts_parse_and_then_names_the_program()
     {
         var lines = Configurations.Show("--version").Split('\n');

@@ -1,0 +1,81 @@
+using System.Net.Sockets;
+using Coordination.Proxy;
+using Coordination.Server;
+using Coordination.Server.Hosting;
+using Coordination.Server.Logging;
+using Coordination.Tool.Demo;
+
+namespace Coordination.Tool.Dev;
+
+/// <summary>The parts that dev mode runs beside the node: the proxy and the demo. Both are ordinary clients of the store.</summary>
+internal sealed class DevPlatform(WebApplication proxy) : IAsyncDisposable
+{
+    private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(2);
+
+    private DemoSupervisor? _demo;
+
+    /// <summary>Runs until the process ends, and returns its exit code.</summary>
+    public static async Task<int> RunAsync(CommandLineResult<DevOptions>.Run run)
+    {
+        var options = run.Options;
+        using var folder = options.KeepsData ? null : TemporaryFolder.Create();
+        using var cleanup = new InterruptCleanup(() => folder?.Dispose());
+        var store = options.Node with { DataDirectory = folder?.Path ?? options.Node.DataDirectory };
+        return await NodeProcess.RunNodeAsync(
+            new(store, run.Notices), async (node, stopping) => await StartAsync(node, options, stopping));
+    }
+
+    /// <summary>Stops the demo first, because its instances drain through the proxy.</summary>
+    public async ValueTask DisposeAsync() => await ClosingSteps.RunAsync(
+        () => _demo?.DisposeAsync() ?? ValueTask.CompletedTask, () => new(proxy.StopAsync()), proxy.DisposeAsync);
+
+    private static async Task<DevPlatform> StartAsync(CoordinatorNode node, DevOptions options, CancellationToken stopping)
+    {
+        var platform = new DevPlatform(BuildProxy(node, options));
+        try
+        {
+            var proxyUrl = await platform.StartProxyAsync(stopping);
+            await Console.Out.WriteLineAsync(DevBanner.Write(node, proxyUrl, options));
+            platform._demo = options.RunsDemo ? new DemoSupervisor(node.ClientUrl, proxyUrl) : null;
+            return platform;
+        }
+        catch
+        {
+            // Releases the proxy's port and connections; the caller reports the exception.
+            await platform.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static WebApplication BuildProxy(CoordinatorNode node, DevOptions options) => ProxyApplication.Build(
+        new ProxySettings
+        {
+            Listen = options.ProxyUrls,
+            Admin = [],
+            DrainTime = DrainTime,
+            LogLevel = options.Node.LogLevel,
+            Proxy = { Coordinators = { node.ClientUrl }, StateFile = null },
+        },
+        builder =>
+        {
+            builder.Services.AddSingleton<IHostLifetime, EmbeddedLifetime>();
+            builder.Logging.ClearProviders().AddProvider(new ApplicationLoggerProvider(node.Foundation.Loggers));
+        });
+
+    /// <summary>Returns the URL of the proxy for clients on this machine.</summary>
+    private async Task<Uri> StartProxyAsync(CancellationToken stopping)
+    {
+        try
+        {
+            await proxy.StartAsync(stopping);
+        }
+        catch (Exception taken) when (taken is IOException or SocketException)
+        {
+            throw new NodeStartException(
+                $"The proxy cannot listen: {taken.Message.TrimEnd('.')}. Add --proxy-listen=http://127.0.0.1:0 for a free port.", taken);
+        }
+
+        var url = new Uri(proxy.Urls.First());
+        return url.Host is "0.0.0.0" or "[::]" ? new UriBuilder(url) { Host = "127.0.0.1" }.Uri : url;
+    }
+}
