@@ -12,7 +12,7 @@ namespace Coordination.Caching;
 /// <param name="time">The clock; null for the system's.</param>
 public sealed class CoordinationCache(CoordinationNamespace store, string prefix = "cache/", TimeProvider? time = null) : IDistributedCache
 {
-    internal const long StoreBytesMaxDefault = 128 * 1024 * 1024;
+    internal const long StoreBytesMaxDefault = StoredSize.LimitDefault;
 
     /// <summary>Leases have a limit of 285 years.</summary>
     private static readonly TimeSpan Forever = TimeSpan.FromDays(36_500);
@@ -24,7 +24,7 @@ public sealed class CoordinationCache(CoordinationNamespace store, string prefix
     /// Gets the size that the entries and their history may take in the store, for all instances together. Beyond it, a new entry is
     /// evicted immediately: <see cref="SetAsync"/> removes the old one, stores nothing, and logs a warning.
     /// </summary>
-    /// <value>The default is 128 MiB.</value>
+    /// <value>The default is 128 MiB. With this value, the size is at most a sixteenth of the store's quota.</value>
     /// <exception cref="ArgumentOutOfRangeException">The value is below 64 KiB.</exception>
     public long StoreBytesMax
     {

@@ -19,6 +19,6 @@ public sealed class CoordinationOutputCacheOptions
     /// Gets or sets the size that the keys with the prefix and their history may take in the store, for all instances together.
     /// Further responses are not cached.
     /// </summary>
-    /// <value>The default is 128 MiB.</value>
-    public long StoreBytesMax { get; set; } = 128 * 1024 * 1024;
+    /// <value>The default is 128 MiB. With this value, the size is at most a sixteenth of the store's quota.</value>
+    public long StoreBytesMax { get; set; } = StoredSize.LimitDefault;
 }

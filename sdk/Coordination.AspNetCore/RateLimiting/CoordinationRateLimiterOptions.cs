@@ -28,8 +28,8 @@ public sealed class CoordinationRateLimiterOptions
     /// Gets or sets the size that the keys with the prefix and their history may take in the store, for all instances together.
     /// Beyond it, the limiter decides without the store.
     /// </summary>
-    /// <value>The default is 128 MiB.</value>
-    public long StoreBytesMax { get; set; } = 128 * 1024 * 1024;
+    /// <value>The default is 128 MiB. With this value, the size is at most a sixteenth of the store's quota.</value>
+    public long StoreBytesMax { get; set; } = StoredSize.LimitDefault;
 
     internal bool IsValid => PermitLimit > 0 && Window >= TimeSpan.FromMilliseconds(1) && Window <= TimeSpan.FromDays(366)
         && TimeLimits.IsValid(Timeout) && StoreBytesMax >= StoredSize.LimitMin;

@@ -35,7 +35,9 @@ internal sealed class BackplaneLifetimeManager<THub> : HubLifetimeManager<THub>,
         _protocols = new HubProtocols(
             [.. protocols.AllProtocols.Where(protocol => supported?.Contains(protocol.Name, StringComparer.OrdinalIgnoreCase) ?? true)]);
         _logger = Log.Of(client.Root);
-        var limit = new SizeLimit(client.Root, options.Value.Prefix, options.Value.StoreBytesMax, time ?? TimeProvider.System, _logger);
+        var limit = new SizeLimit(
+            client.Root, options.Value.Prefix, options.Value.StoreBytesMax, time ?? TimeProvider.System, _logger,
+            CoordinationBackplaneOptions.StoreBytesMaxDefault);
         _publisher = new CommandPublisher(client.Root, ownKey, limit);
         _subscriber = new CommandSubscriber(client.Root, hub, prefix, ownKey, Receive);
         _executor = new CommandExecutor(_connections, _publisher, hub, _logger);

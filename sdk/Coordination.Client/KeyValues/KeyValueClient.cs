@@ -191,6 +191,22 @@ public sealed class KeyValueClient
         }
     }
 
+    /// <summary>Returns the quota of a member in bytes; null if it has none or does not report it, like etcd before 3.6.</summary>
+    internal async Task<long?> FindQuotaAsync()
+    {
+        try
+        {
+            var status = await _caller.CallAsync(
+                Rpc.Status, static (endpoint, call) => endpoint.Maintenance.StatusAsync(new(), call), CancellationToken.None)
+                .ConfigureAwait(false);
+            return status.DbSizeQuota > 0 ? status.DbSizeQuota : null;
+        }
+        catch (RequestRefusedException refusal) when (refusal.Error is CoordinationError.NotSupported or CoordinationError.PermissionDenied)
+        {
+            return null;
+        }
+    }
+
     internal async Task<TransactionResult> CommitAsync(Transaction transaction, CancellationToken cancellationToken)
     {
         var request = transaction.ToProtocol(_prefix);

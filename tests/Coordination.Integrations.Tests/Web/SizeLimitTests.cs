@@ -21,10 +21,13 @@ public sealed class SizeLimitTests(SizeLimitTests.UncompactedStore fixture) : IC
     private readonly string _space = NewNamespace();
     private readonly ManualClock _clock = new();
 
-    [Fact]
-    public async Task With_the_defaults_cached_responses_leave_space_for_other_keys()
+    [Theory]
+    [InlineData(32, 1, 2)]
+    [InlineData(150, 8, 10)]
+    [InlineData(4096, 121, 130)]
+    public async Task With_the_defaults_cached_responses_leave_space_for_other_keys(long quotaMiB, int cachedMin, int cachedMax)
     {
-        await using var store = await Store.Start("--auto-compaction-retention=0", $"--quota-backend-bytes={150 * 1024 * 1024}");
+        await using var store = await Store.Start("--auto-compaction-retention=0", $"--quota-backend-bytes={quotaMiB << 20}");
         await using var instance = await Start(store.Endpoint, _space);
         var cache = instance.Services.GetRequiredService<IOutputCacheStore>();
 
@@ -37,8 +40,8 @@ public sealed class SizeLimitTests(SizeLimitTests.UncompactedStore fixture) : IC
         }
 
         await store.Client.KeyValues.PutAsync("other", page, null, Token);
-        Assert.NotNull(await cache.GetAsync("/page?x=120", Token));
-        Assert.Null(await cache.GetAsync("/page?x=130", Token));
+        Assert.NotNull(await cache.GetAsync($"/page?x={cachedMin - 1}", Token));
+        Assert.Null(await cache.GetAsync($"/page?x={cachedMax}", Token));
     }
 
     [Fact]

@@ -9,10 +9,9 @@ namespace Coordination.Client;
 /// </summary>
 /// <param name="store">The store.</param>
 /// <param name="prefix">The prefix of the keys that count.</param>
-/// <param name="bytesMax">The limit for all instances together.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">The logger.</param>
-internal sealed partial class SharedSize(CoordinationNamespace store, Key prefix, long bytesMax, TimeProvider time, ILogger logger)
+internal sealed partial class SharedSize(CoordinationNamespace store, Key prefix, TimeProvider time, ILogger logger)
 {
     /// <summary>The size of a change of the ledger itself.</summary>
     private const int LedgerBytes = 1024;
@@ -32,8 +31,8 @@ internal sealed partial class SharedSize(CoordinationNamespace store, Key prefix
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Reserves as many of the wanted bytes as fit, and returns their number; 0 if the needed ones do not fit.</summary>
-    public async Task<long> ReserveAsync(long needed, long wanted)
+    /// <summary>Reserves as many of the wanted bytes as fit the limit, and returns their number; 0 if the needed ones do not.</summary>
+    public async Task<long> ReserveAsync(long needed, long wanted, long bytesMax)
     {
         // Each repetition means that another instance has succeeded.
         while (true)
@@ -43,7 +42,7 @@ internal sealed partial class SharedSize(CoordinationNamespace store, Key prefix
             var ledger = stored.Used + wanted > bytesMax / 2 ? await FreeAsync(stored).ConfigureAwait(false) : stored;
             var room = bytesMax - Math.Max(0, ledger.Used) - LedgerBytes;
             var granted = room < needed ? 0 : Math.Min(wanted, room);
-            var mark = await FindDueMarkAsync(ledger, found.Revision, isFull: granted == 0).ConfigureAwait(false);
+            var mark = await FindDueMarkAsync(ledger, found.Revision, bytesMax, isFull: granted == 0).ConfigureAwait(false);
             ledger = mark is null ? ledger : ledger.With(mark);
             ledger = granted == 0 ? ledger : ledger with { Reserved = ledger.Reserved + granted + LedgerBytes };
             if (ledger == stored || await TryWriteAsync(ledger, found).ConfigureAwait(false))
@@ -91,7 +90,7 @@ internal sealed partial class SharedSize(CoordinationNamespace store, Key prefix
     }
 
     /// <summary>Only a change of the keys causes a new mark, so that refused writes add nothing to the store.</summary>
-    private async Task<SizeLedger.Mark?> FindDueMarkAsync(SizeLedger ledger, long revision, bool isFull)
+    private async Task<SizeLedger.Mark?> FindDueMarkAsync(SizeLedger ledger, long revision, long bytesMax, bool isFull)
     {
         var last = ledger.Marks.LastOrDefault();
         var hasGrown = ledger.Reserved - ledger.ReservedAtLastMark >= bytesMax / MarksPerLimit;

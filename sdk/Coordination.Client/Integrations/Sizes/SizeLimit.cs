@@ -11,24 +11,35 @@ internal sealed partial class SizeLimit
     /// <summary>The limit, divided by the largest portion.</summary>
     private const int PortionsMin = 128;
 
+    /// <summary>The quota for which the default limits are meant.</summary>
+    private const double QuotaBytesDefault = 2L << 30;
+
+    private static readonly TimeSpan QuotaInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
     private readonly object _lock = new();
     private readonly SharedSize _shared;
     private readonly string _prefix;
-    private readonly long _bytesMax;
+    private readonly CoordinationNamespace _store;
+    private readonly long? _defaultBytes;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private Task _reserving = Task.CompletedTask;
+    private long _bytesMax;
+    private long? _quotaReadAt;
     private long _available;
     private long _portion;
     private (long Missing, long Timestamp)? _refused;
     private long? _warnedAt;
 
-    public SizeLimit(CoordinationNamespace store, string prefix, long bytesMax, TimeProvider time, ILogger logger)
+    /// <summary>Creates a limit. If it equals <paramref name="defaultBytes"/>, it shrinks in proportion to a smaller quota.</summary>
+    public SizeLimit(
+        CoordinationNamespace store, string prefix, long bytesMax, TimeProvider time, ILogger logger,
+        long defaultBytes = StoredSize.LimitDefault)
     {
-        _shared = new SharedSize(store, prefix, bytesMax, time, logger);
+        _shared = new SharedSize(store, prefix, time, logger);
+        (_store, _defaultBytes) = (store, bytesMax == defaultBytes ? defaultBytes : null);
         (_prefix, _bytesMax, _time, _logger) = (prefix, bytesMax, time, logger);
     }
 
@@ -81,11 +92,12 @@ internal sealed partial class SizeLimit
     /// <summary>Only one call runs at a time. Portions grow with their use, so that short-lived processes waste little.</summary>
     private async Task ReserveAsync(long missing)
     {
+        await FollowQuotaAsync().ConfigureAwait(false);
         _portion = Math.Max(missing, Math.Min(2 * _portion, _bytesMax / PortionsMin));
         long granted;
         try
         {
-            granted = await _shared.ReserveAsync(missing, _portion).ConfigureAwait(false);
+            granted = await _shared.ReserveAsync(missing, _portion, _bytesMax).ConfigureAwait(false);
         }
         catch (RequestRefusedException denied) when (denied.Error == CoordinationError.PermissionDenied)
         {
@@ -106,6 +118,16 @@ internal sealed partial class SizeLimit
         if (granted == 0 && TryBeginWarning())
         {
             LogReached(_logger, Refusal);
+        }
+    }
+
+    private async Task FollowQuotaAsync()
+    {
+        if (_defaultBytes is { } bytes && (_quotaReadAt is not { } last || _time.GetElapsedTime(last) >= QuotaInterval))
+        {
+            var share = (await _store.KeyValues.FindQuotaAsync().ConfigureAwait(false) / QuotaBytesDefault) ?? 1;
+            _bytesMax = Math.Max(StoredSize.LimitMin, (long)(bytes * Math.Min(1, share)));
+            _quotaReadAt = _time.GetTimestamp();
         }
     }
 

@@ -9,6 +9,9 @@ internal static class StoredSize
     /// <summary>The smallest limit that options may have.</summary>
     public const long LimitMin = 64 * 1024;
 
+    /// <summary>The default limit of the caches and the rate limits.</summary>
+    public const long LimitDefault = 128 * 1024 * 1024;
+
     public const string Rule = "StoreBytesMax must be at least 65536";
 
     /// <summary>Returns the size of a new key with its lease, its first value, and its later deletion.</summary>
