@@ -16,6 +16,7 @@ internal sealed record SiteSize
     private const int ConnectionMemoryBytes = 59_000;
     private const int PartitionMemoryBytes = 95_000;
     private const long EmptyMemberBytes = 256L << 20;
+    private const long QuotaBytesDefault = 2L << 30;
     private const long LogBytes = 1L << 30;
 
     private const double HeartbeatSeconds = 100e-6;
@@ -56,9 +57,8 @@ internal sealed record SiteSize
         + ((((Instances + Keys) * KeyMemoryBytes) + (Instances * LeaseMemoryBytes) + (Changes * ChangeMemoryBytes)) / ShareOfKeys / UsedMax)
         + ShareOfMember((AllConnections * ConnectionMemoryBytes) + ((Watches + Proxies) * WatchMemoryBytes));
 
-    /// <summary>Gets the quota. It assumes that values cannot be compressed.</summary>
-    public double QuotaBytes => ((Instances * (KeyBytes + InstanceValueBytes)) + (Keys * (KeyBytes + ValueBytes))
-        + (Changes * (KeyBytes + Math.Max(InstanceValueBytes, Keys > 0 ? ValueBytes : 0)))) / UsedMax;
+    /// <summary>Gets the quota, at least the default.</summary>
+    public double QuotaBytes => Math.Max(QuotaBytesDefault, StoreBytes / UsedMax);
 
     /// <summary>Gets the disk space. A defragmentation or a snapshot from another member needs a second copy of the store.</summary>
     public double DiskBytes => (2 * QuotaBytes) + LogBytes;
@@ -69,6 +69,10 @@ internal sealed record SiteSize
 
     /// <summary>Gets the limit of open files. A member keeps a quarter of it for itself.</summary>
     public double OpenFiles => 1024 + (ShareOfMember(AllConnections) / 0.75);
+
+    /// <summary>Assumes that values cannot be compressed.</summary>
+    private double StoreBytes => (Instances * (KeyBytes + InstanceValueBytes)) + (Keys * (KeyBytes + ValueBytes))
+        + (Changes * (KeyBytes + Math.Max(InstanceValueBytes, Keys > 0 ? ValueBytes : 0)));
 
     private double Changes => ChangesPerSecond * Retention.TotalSeconds;
 

@@ -10,7 +10,6 @@ namespace Coordination.Ctl.Sizing;
 internal static class SizeCommand
 {
     private const long NumberMax = 1_000_000_000;
-    private const long QuotaBytesDefault = 2L << 30;
 
     private static readonly Flag[] Flags =
     [
@@ -89,7 +88,7 @@ internal static class SizeCommand
         var listing = new Listing("resource", "each member", "setting");
         listing.Add("cores", Count(Math.Max(1, site.Cores)), null as string);
         listing.Add("memory", Bytes(site.MemoryBytes), "--memory-limit-bytes");
-        listing.Add("quota", Bytes(Math.Max(QuotaBytesDefault, site.QuotaBytes)), "--quota-backend-bytes");
+        listing.Add("quota", Bytes(site.QuotaBytes), "--quota-backend-bytes");
         listing.Add("disk", Bytes(site.DiskBytes), null as string);
         listing.Add("open files", Count(site.OpenFiles), "LimitNOFILE");
         return listing;
