@@ -204,7 +204,7 @@ public sealed class RocksDbStateStore : IDurableStateStore
     }
 
     /// <summary>
-    /// Rewrites the store without deleted data. This takes time and up to the size of the store as free space. Commits and reads continue.
+    /// Rewrites the store without deleted data. This takes time, and is done in steps if free space is short. Commits and reads continue.
     /// </summary>
     public void Defragment()
     {

@@ -119,7 +119,7 @@ public sealed class SharedStateStores : IDisposable
     public void Defragment()
     {
         _database.Flush();
-        _database.Compact([], []);
+        _database.Rewrite([], []);
     }
 
     /// <summary>Closes the database after running scans have ended. Changes that were not flushed are lost.</summary>

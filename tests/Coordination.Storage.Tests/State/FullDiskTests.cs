@@ -1,4 +1,6 @@
 using Coordination.Processes;
+using Coordination.StateMachine.Mvcc;
+using Coordination.StateMachine.Store;
 using Coordination.Storage.Files;
 using Coordination.Storage.State;
 
@@ -82,6 +84,49 @@ public sealed class FullDiskTests
 
         Assert.False(store.Failed.IsCompleted);
         Assert.Equal(100, store.Scan(default, long.MaxValue).Count());
+    }
+
+    [Fact]
+    public async Task Flushes_succeed_while_defragmentations_run_out_of_space()
+    {
+        await using var disk = await MountedDisk.Small(megabytes: 16);
+        using var store = RocksDbStateStore.Open(Path.Combine(disk.Folder.FullName, "store"), StateFixture.Options);
+        StateFixture.Put(store, 2, 90, valueBytes: 100_000);
+        store.Flush();
+
+        for (long first = 100; first < 115; first += 3)
+        {
+            var rewriting = Task.Run(store.Defragment, Cancelled);
+            for (var revision = first; revision < first + 3; revision++)
+            {
+                StateFixture.Put(store, revision, 1, valueBytes: 20_000);
+                store.Flush();
+            }
+
+            await Assert.ThrowsAsync<DiskFullException>(() => rewriting.WaitAsync(AnswerMax, Cancelled));
+        }
+
+        Assert.False(store.Failed.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Defragmentation_frees_deleted_data_without_space_for_a_copy()
+    {
+        await using var disk = await MountedDisk.Small(megabytes: 16);
+        using var store = RocksDbStateStore.Open(Path.Combine(disk.Folder.FullName, "store"), StateFixture.Options);
+        StateFixture.Put(store, 2, 120, valueBytes: 100_000);
+        store.Flush();
+        var changes = new StateChanges();
+        for (var revision = 2; revision < 112; revision++)
+        {
+            changes.Remove(new Revision(revision, 0));
+        }
+
+        store.Commit(changes, store.LoadMetadata());
+        store.Defragment();
+
+        Assert.InRange(store.SizeBytes, 1_000_000, 2_000_000);
+        Assert.Equal(10, store.Scan(default, long.MaxValue).Count());
     }
 
     private static void Fill(RocksDbStateStore store, int valueBytes)

@@ -27,6 +27,9 @@ internal sealed unsafe class RocksDbDatabase : SafeHandle
     private readonly nint _writeOptions = RocksDbNative.CreateWriteOptions();
     private readonly nint _flushOptions = RocksDbNative.CreateFlushOptions();
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TableRewrite _rewrite;
+    private readonly Lock _mergesGate = new();
+    private bool? _isMerging;
     private Exception? _firstFailure;
     private volatile IOException? _compactionFailure;
 
@@ -34,6 +37,7 @@ internal sealed unsafe class RocksDbDatabase : SafeHandle
         : base(0, ownsHandle: true)
     {
         Directory = directory;
+        _rewrite = new TableRewrite(this);
         RocksDbNative.SetVerifyChecksums(_readOptions, 1);
         RocksDbNative.SetVerifyChecksums(_singleReadOptions, 1);
         RocksDbNative.SetFillCache(_singleReadOptions, 0);
@@ -50,6 +54,15 @@ internal sealed unsafe class RocksDbDatabase : SafeHandle
 
     /// <summary>Gets a task that completes with the first failure to read or write the database.</summary>
     public Task<Exception> Failed => _failed.Task;
+
+    /// <summary>Gets the free space on the database's disk.</summary>
+    public long FreeBytes => RealFileSystem.Instance.GetFreeBytes(Directory);
+
+    /// <summary>Gets the size of the tables on the disk.</summary>
+    public long TableBytes => (long)Sum("rocksdb.total-sst-files-size");
+
+    /// <summary>Gets the approximate size of the commits that are only in memory.</summary>
+    public long UnflushedBytes => (long)Sum("rocksdb.cur-size-all-mem-tables");
 
     public override bool IsInvalid => handle == 0;
 
@@ -131,16 +144,16 @@ internal sealed unsafe class RocksDbDatabase : SafeHandle
     }
 
     /// <summary>Makes the commits in memory durable, atomically for all column families.</summary>
-    public void Flush()
+    public void Flush() => TableRewrite.BetweenSteps(() =>
     {
         using var use = Use();
         RequireSpace();
         RocksDbNative.Flush(handle, _flushOptions, _families, _families.Length, out var error);
         ThrowIfAny(error);
-    }
+    });
 
     /// <summary>Creates a copy of the database from hard links. It includes the commits in memory.</summary>
-    public void Checkpoint(string directory)
+    public void Checkpoint(string directory) => TableRewrite.BetweenSteps(() =>
     {
         using var use = Use();
         RequireSpace();
@@ -149,12 +162,20 @@ internal sealed unsafe class RocksDbDatabase : SafeHandle
         RocksDbNative.CreateCheckpoint(checkpoint, directory, logBytesForFlush: 0, out error);
         RocksDbNative.DestroyCheckpointObject(checkpoint);
         RocksDbErrors.ThrowIfAny(error, directory);
-    }
+    });
 
     /// <summary>Rewrites the files of a range of keys, which removes deleted and replaced data from the disk.</summary>
     /// <param name="first">The first key; empty for all keys.</param>
     /// <param name="end">The first key after the range; empty for all keys.</param>
-    public void Compact(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
+    public void Rewrite(byte[] first, byte[] end)
+    {
+        using var use = Use();
+        _rewrite.Run(first, end);
+        AdjustMerges();
+    }
+
+    /// <summary>Runs a step of <see cref="Rewrite"/>, regardless of the free space.</summary>
+    public void Compact(ColumnFamily family, ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
     {
         using var use = Use();
         var errorsBefore = Sum("rocksdb.background-errors");
@@ -165,10 +186,8 @@ internal sealed unsafe class RocksDbDatabase : SafeHandle
         fixed (byte* firstStart = first)
         fixed (byte* endStart = end)
         {
-            foreach (var family in _families)
-            {
-                RocksDbNative.CompactRange(handle, family, options, firstStart, (nuint)first.Length, endStart, (nuint)end.Length);
-            }
+            var columns = _families[(int)family];
+            RocksDbNative.CompactRange(handle, columns, options, firstStart, (nuint)first.Length, endStart, (nuint)end.Length);
         }
 
         RocksDbNative.DestroyCompactOptions(options);
@@ -286,16 +305,38 @@ internal sealed unsafe class RocksDbDatabase : SafeHandle
         var database = RocksDbNative.Open(_options, Directory, FamilyNames.Length, FamilyNames, familyOptions, _families, out error);
         RocksDbErrors.ThrowIfAny(error, Directory);
         SetHandle(database);
+        _isMerging = options.MergesFiles ? true : null;
     }
 
     /// <summary>Checks that a flush has space. RocksDB accepts no more writes after one that failed.</summary>
     private void RequireSpace()
     {
-        var needed = (long)Sum("rocksdb.cur-size-all-mem-tables");
-        var free = RealFileSystem.Instance.GetFreeBytes(Directory);
+        AdjustMerges();
+        var (needed, free) = (UnflushedBytes, FreeBytes);
         if (free < needed)
         {
             throw new DiskFullException($"{Directory}: no space is left on the disk: {needed} bytes are needed, and {free} are free.");
+        }
+    }
+
+    /// <summary>
+    /// Pauses the background merges of revisions while one could fill the disk. RocksDB would retry it every second, and a flush at such a
+    /// moment would fail.
+    /// </summary>
+    private void AdjustMerges()
+    {
+        lock (_mergesGate)
+        {
+            var hasSpace = FreeBytes - (2 * UnflushedBytes) >= Math.Min(2 * TableBytes, TableRewrite.AmpleBytes);
+            if (_isMerging == !hasSpace)
+            {
+                var revisions = _families[(int)ColumnFamily.Revisions];
+                RocksDbNative.SetOptions(handle, revisions, 1, ["disable_auto_compactions"], [hasSpace ? "false" : "true"], out var error);
+
+                // The option takes effect even if RocksDB cannot write its file of options, which the store never reads.
+                _isMerging = hasSpace;
+                RocksDbNative.Free(error);
+            }
         }
     }
 

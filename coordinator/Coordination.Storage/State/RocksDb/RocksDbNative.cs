@@ -249,6 +249,33 @@ internal static unsafe partial class RocksDbNative
     public static partial void CompactRange(
         nint database, nint family, nint options, byte* start, nuint startBytes, byte* end, nuint endBytes);
 
+    [LibraryImport(Library, EntryPoint = "rocksdb_disable_manual_compaction")]
+    public static partial void DisableManualCompaction(nint database);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_enable_manual_compaction")]
+    public static partial void EnableManualCompaction(nint database);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_set_options_cf", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial void SetOptions(nint database, nint family, int count, string[] names, string[] values, out nint error);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles")]
+    public static partial nint ListTables(nint database);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_count")]
+    public static partial int CountTables(nint tables);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_column_family_name")]
+    public static partial nint TableFamily(nint tables, int position);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_size")]
+    public static partial nuint TableSize(nint tables, int position);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_largestkey")]
+    public static partial byte* TableLastKey(nint tables, int position, out nuint bytes);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_destroy")]
+    public static partial void DestroyTables(nint tables);
+
     [LibraryImport(Library, EntryPoint = "rocksdb_verify_checksum")]
     public static partial void VerifyChecksums(nint database, out nint error);
 }

@@ -4,7 +4,8 @@ namespace Coordination.Storage.State.RocksDb;
 
 /// <summary>
 /// RocksDB's options, most of them in its text format, where an unknown option is an error. All levels have the same compression, so that
-/// files, whose revisions do not overlap, can move to lower levels without being rewritten.
+/// files, whose revisions do not overlap, can move to lower levels without being rewritten. Merges are small and files are not
+/// preallocated, so that they need little free space.
 /// </summary>
 internal static class RocksDbSettings
 {
@@ -52,6 +53,8 @@ internal static class RocksDbSettings
         arena_block_size={ArenaBlockBytes};
         max_write_buffer_number=2;
         max_background_jobs=2;
+        max_compaction_bytes={2 * TableRewrite.StepBytes};
+        allow_fallocate=false;
         disable_auto_compactions={Text(!options.MergesFiles)};
         max_open_files=-1;
         max_file_opening_threads={Math.Clamp(tables / TablesPerThread, 1, OpeningThreadsMax)};

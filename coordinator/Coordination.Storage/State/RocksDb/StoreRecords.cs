@@ -40,12 +40,12 @@ internal sealed class StoreRecords : IDisposable
     public string Directory => _database.Directory;
 
     /// <summary>Gets the approximate size of the commits that are only in memory, including those of stores in the same database.</summary>
-    public long UnflushedBytes => (long)_database.Sum("rocksdb.cur-size-all-mem-tables");
+    public long UnflushedBytes => _database.UnflushedBytes;
 
     /// <summary>Gets the approximate size on disk and in memory.</summary>
     public long SizeBytes => IsShared
         ? (long)_database.SizeOf(_prefix, _end)
-        : (long)_database.Sum("rocksdb.total-sst-files-size") + UnflushedBytes;
+        : _database.TableBytes + UnflushedBytes;
 
     /// <summary>Gets the approximate size without deleted data. In a shared database it is not known.</summary>
     public long SizeInUseBytes => IsShared
@@ -151,7 +151,7 @@ internal sealed class StoreRecords : IDisposable
     public void Compact()
     {
         using var use = Use();
-        _database.Compact(_prefix, _end);
+        _database.Rewrite(_prefix, _end);
     }
 
     /// <summary>Records a failure before the caller throws it.</summary>
