@@ -59,6 +59,9 @@ public sealed class RaftNode
     /// <summary>Gets the last index that is known to be committed.</summary>
     public LogIndex Committed => _core.Log.Committed;
 
+    /// <summary>Gets the entries that will be applied before the next proposal of a leader.</summary>
+    public ReadOnlyMemory<Entry> Unapplied => _core.Log.Slice(_core.Log.Applied.Next(), _core.Log.LastIndex, long.MaxValue, int.MaxValue);
+
     /// <summary>
     /// Gets the leader's last round of heartbeats that a majority has answered: <see cref="ulong.MaxValue"/> if the leader is the only
     /// voter, and 0 on other replicas.

@@ -119,6 +119,7 @@ internal sealed class Applier(
         Volatile.Write(ref _publishedIndex, state.AppliedIndex);
         MetadataChanges.Publish(state.View.Metadata.Version);
         watches.Missed();
+        leases.Replaced();
     }
 
     /// <summary>Removes a part of the compacted history.</summary>
@@ -241,6 +242,11 @@ internal sealed class Applier(
     {
         if (result.Error != ApplyError.None)
         {
+            if (command is LeaseCheckpointCommand postponed)
+            {
+                leases.Postpone(postponed.Remaining);
+            }
+
             if (command is LeaseRevokeCommand refused)
             {
                 leases.Refused(refused.Id);

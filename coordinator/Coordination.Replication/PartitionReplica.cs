@@ -65,6 +65,11 @@ public sealed class PartitionReplica
     /// <summary>Gets a value that indicates whether the alarm CORRUPT is active in the partition.</summary>
     public bool IsCorrupt => _loop.IsCorrupt;
 
+    /// <summary>
+    /// Gets a value that indicates whether <see cref="RaiseNoSpaceAsync"/> was ever called. Its alarm can be committed at any later time.
+    /// </summary>
+    public bool HasRaisedNoSpace { get; private set; }
+
     /// <summary>Gets the leases of the partition.</summary>
     public PartitionLeases Leases { get; }
 
@@ -94,6 +99,9 @@ public sealed class PartitionReplica
 
     /// <summary>Gets the current stall of this member's disk, or null.</summary>
     public DiskStall? DiskStall => _health?.Stall;
+
+    /// <summary>Gets the space on this member's disk that clients' writes can still take.</summary>
+    public long UsableDiskBytes => _disks?.Own.UsableBytes ?? long.MaxValue;
 
     /// <summary>
     /// Gets a token that is cancelled while the other replicas continue without this one, because its disk is stalled. Each such period has
@@ -132,6 +140,13 @@ public sealed class PartitionReplica
     /// </summary>
     public Task<ProposalOutcome> ProposeAsync(Command command) => _loop.ProposeAsync(EncodedCommand.From(_loop.Partition, command));
 
+    /// <summary>Proposes the alarm NOSPACE of this member, because its quota or its memory is used up.</summary>
+    public Task<ProposalOutcome> RaiseNoSpaceAsync()
+    {
+        HasRaisedNoSpace = true;
+        return ProposeAsync(new AlarmCommand(AlarmAction.Activate, Id, AlarmKind.NoSpace));
+    }
+
     /// <summary>Proposes an encoded command, whose bytes must not change any more.</summary>
     /// <inheritdoc cref="ProposeAsync(Command)"/>
     /// <exception cref="FormatException">The bytes are not a command.</exception>
@@ -164,7 +179,7 @@ public sealed class PartitionReplica
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
     internal Task<ulong> FindLogBaseAsync() => _loop.QueryCoreAsync(static node => node.GetStatus().SnapshotIndex.Value);
 
-    /// <summary>Waits until all compacted history is removed from the store.</summary>
+    /// <summary>Waits until all compacted history is removed from the store, or the disk is too full to continue.</summary>
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
     public Task CompactionFinishedAsync() => _loop.CompactionFinishedAsync();
 

@@ -196,6 +196,8 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
 
     public Task RunInBackgroundAsync(Action<IDurableStateStore> work) => _maintenance.RunInBackgroundAsync(() => work(Store));
 
+    public void ReleaseLog() => CallUnlessStopped(() => _maintenance.ReleaseLog(_node, _applier));
+
     public ReplicaStatus GetStatus()
     {
         var published = Published;
@@ -276,7 +278,6 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         return stopped.Task;
     }
 
-    /// <summary>Runs a pass.</summary>
     public void Execute()
     {
         Supervise();
@@ -350,7 +351,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _snapshots.AfterPass();
         _maintenance.AfterPass(_node, _applier);
         _isAsleep = _node.IsQuiesced && _proposals.Waiting == 0 && _reads.Waiting == 0 && Members.Waiting == 0;
-        if (_applier.State.HasCompactionWork)
+        if (_applier.State.HasCompactionWork && _options.Disk?.CanRemoveHistory != false)
         {
             // Remove only one part in each pass, so that new input is not delayed.
             _applier.Compact(_options.CompactionSliceChanges);
@@ -445,7 +446,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         if (serves && _leadingTerm != term)
         {
             _leadingTerm = term;
-            _applier.Leases.StartLeading(_applier.State.Leases, _options.TickInterval * _options.ElectionTimeoutTicks);
+            _applier.Leases.StartLeading(_applier.State.Leases, _options.TickInterval * _options.ElectionTimeoutTicks, term);
         }
         else if (!leads && _leadingTerm != 0)
         {

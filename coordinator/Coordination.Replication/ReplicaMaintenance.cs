@@ -2,9 +2,7 @@ using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
-using Coordination.Replication.Proposals;
 using Coordination.Replication.Snapshots;
-using Coordination.StateMachine.Commands;
 using Coordination.Storage.Files;
 using Coordination.Storage.State;
 using Microsoft.Extensions.Logging;
@@ -17,11 +15,6 @@ namespace Coordination.Replication;
 /// </summary>
 internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplicaOptions options, ILogger logger)
 {
-    /// <summary>The maximum number of revocations every 500 ms, which is a thousand a second, as in etcd.</summary>
-    private const int RevocationsMax = 500;
-
-    private const int CheckpointsMax = 1_000;
-
     /// <summary>The size of the entries that a witness removes at a time.</summary>
     private const long WitnessCutBytes = 1L << 20;
 
@@ -31,13 +24,9 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     /// <summary>The factor by which a flush may take longer than a write of the log, because it writes much more.</summary>
     private const int FlushTimeFactor = 10;
 
-    private static readonly TimeSpan LeaseCheckInterval = TimeSpan.FromMilliseconds(500);
-
     private readonly BackgroundWork _background = new(options.Scheduler);
     private readonly List<TaskCompletionSource> _compactionWaiters = [];
-    private readonly List<long> _due = [];
-    private readonly long _leaseCheckTicks = Math.Max(1, (long)(LeaseCheckInterval / options.TickInterval));
-    private readonly long _checkpointTicks = Math.Max(1, (long)(options.LeaseCheckpointInterval / options.TickInterval));
+    private readonly LeaseProposals _leases = new(storage.Partition, options);
     private readonly DiskWait _flushWait = new();
     private bool _isFlushing;
     private bool _isLimited;
@@ -114,12 +103,9 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         }
 
         var isDue = applied - _flushedIndex >= (ulong)options.FlushEntries || applier.AppliedBytes - _flushedBytes >= flushBytes;
-        if (isDue && !_isFlushing)
+        if (isDue)
         {
-            _isFlushing = true;
-            _flushedIndex = applied;
-            _flushedBytes = applier.AppliedBytes;
-            _ = FlushAsync().OrFailAsync(Fail);
+            StartFlush(applier);
         }
 
         var savesSpace = options.Disk is { } disk && (node.Membership.Voters.Count == 1 ? disk.IsScarce : disk.State != DiskState.Free);
@@ -127,6 +113,25 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         {
             _hasSavedSpace = savesSpace;
             Cut(node, applied, keepsEntries: !savesSpace);
+        }
+    }
+
+    /// <summary>
+    /// Called repeatedly while this replica keeps the oldest segment of a log that is too large. One call flushes the state, and the next
+    /// one cuts the log, so that followers have time to get the entries.
+    /// </summary>
+    public void ReleaseLog(RaftNode node, Applier applier)
+    {
+        var status = node.GetStatus();
+        var durable = new LogIndex(_durableIndex);
+        var target = options.IsWitness ? LogIndex.Min(durable, node.Released) : Retention.Limit(status, durable);
+        if (target > status.SnapshotIndex)
+        {
+            Cut(node, target);
+        }
+        else if (applier.State.AppliedIndex > _durableIndex && options.Disk?.CanRemoveHistory != false)
+        {
+            StartFlush(applier);
         }
     }
 
@@ -168,58 +173,19 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
 
         // A group with leases must not sleep, since they expire.
         node.StaysAwake = !applier.Leases.IsEmpty;
-        if (IsDue(_leaseCheckTicks))
-        {
-            Revoke(node, applier.Leases);
-        }
-
-        // The state can have checkpoints even if the option is off now, and renewals wait for their removal.
-        RemoveCheckpoints(node, applier.Leases);
-        if (options.LeaseCheckpoints && IsDue(_checkpointTicks))
-        {
-            Checkpoint(node, applier.Leases.TakeCheckpoints(options.LeaseCheckpointInterval));
-        }
-
-        bool IsDue(long intervalTicks) => tick % intervalTicks < ticksPassed;
+        _leases.OnTick(node, applier, tick, ticksPassed);
     }
 
-    private void RemoveCheckpoints(RaftNode node, LeaseTimers leases)
+    private void StartFlush(Applier applier)
     {
-        foreach (var resets in leases.TakeCheckpointResets().Chunk(CheckpointsMax))
+        if (!_isFlushing)
         {
-            if (Propose(node, new LeaseCheckpointCommand(resets)) != ProposalStatus.Accepted)
-            {
-                leases.Postpone(resets);
-            }
+            _isFlushing = true;
+            _flushedIndex = applier.State.AppliedIndex;
+            _flushedBytes = applier.AppliedBytes;
+            _ = FlushAsync().OrFailAsync(Fail);
         }
     }
-
-    private void Revoke(RaftNode node, LeaseTimers leases)
-    {
-        leases.TakeDue(_due, RevocationsMax);
-        foreach (var id in _due)
-        {
-            // Propose the revocation in the term in which the lease expired. If the leader is replaced, its entry is, too.
-            if (Propose(node, new LeaseRevokeCommand(id)) != ProposalStatus.Accepted)
-            {
-                leases.Postpone(id);
-            }
-        }
-
-        _due.Clear();
-    }
-
-    private void Checkpoint(RaftNode node, IReadOnlyList<LeaseRemaining> remaining)
-    {
-        foreach (var part in remaining.Chunk(CheckpointsMax))
-        {
-            // A rejected checkpoint only makes the remaining time less accurate after a change of leader.
-            Propose(node, new LeaseCheckpointCommand(part));
-        }
-    }
-
-    private ProposalStatus Propose(RaftNode node, Command command) =>
-        node.Propose(EncodedCommand.From(storage.Partition, command).Bytes).Status;
 
     private ulong Flush(IDurableStateStore store)
     {

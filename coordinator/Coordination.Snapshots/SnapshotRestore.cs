@@ -106,7 +106,8 @@ public sealed class SnapshotRestore
         foreach (var entry in _snapshot.Read(SnapshotBuckets.Leases))
         {
             var lease = Parse(Protocol.Etcd.Records.Lease.Parser, entry.Value);
-            _changes.SetLease(new StoredLease(lease.ID, lease.TTL, lease.RemainingTTL));
+            // A checkpoint is dropped, because the lease can have been renewed after the snapshot.
+            _changes.SetLease(new StoredLease(lease.ID, lease.TTL, RemainingSeconds: 0));
             leases.Add(lease.ID);
         }
 

@@ -21,6 +21,9 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     /// <summary>The space that all entries of the log leave free, for terms and votes. Without these, the member cannot vote.</summary>
     private const long ReservedForVotesBytes = 4L << 20;
 
+    /// <summary>The space that the removal of history leaves free. It must also work when the log has taken all that it may.</summary>
+    private const long ReservedInRemovalBytes = 2L << 20;
+
     /// <summary>The free space below which the node writes its state to disk more often, since that shortens the log.</summary>
     private const long ScarceBytes = 256L << 20;
 
@@ -48,6 +51,21 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
             return Volatile.Read(ref _freeBytes) < ScarceBytes;
         }
     }
+
+    /// <summary>Gets the space that clients' writes can still take.</summary>
+    public long UsableBytes
+    {
+        get
+        {
+            ReadIfOld();
+            return Math.Max(0, Volatile.Read(ref _spareBytes) - ReservedBytes);
+        }
+    }
+
+    /// <summary>
+    /// Gets a value that indicates whether more compacted history can be removed. The deletions take space until the store is rewritten.
+    /// </summary>
+    public bool CanRemoveHistory => !IsScarce || HasSpaceFor(ReservedInRemovalBytes - ReservedBytes);
 
     /// <summary>Gets the state of the disk.</summary>
     public DiskState State
@@ -96,6 +114,9 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
         Read();
         return bytes <= Volatile.Read(ref _spareBytes) - ReservedBytes;
     }
+
+    /// <summary>Called when files were deleted, so that the free space is read again.</summary>
+    public void OnFreed() => Volatile.Write(ref _nextReading, long.MinValue);
 
     private bool TryUse(long bytes, long reservedBytes)
     {

@@ -22,8 +22,8 @@ public sealed class FreedSpace
     public bool IsPending => _replica.View.RemovalRevision > Volatile.Read(ref _reclaimedRevision);
 
     /// <summary>
-    /// Rewrites the store if that <see cref="IsPending"/>, and if the disk has space for a copy. Concurrent calls share the work. Commands
-    /// and reads continue in the meantime. Never fails: the store reports its own errors, and the space then stays in use.
+    /// Rewrites the store if that <see cref="IsPending"/>, as far as the disk has space. Concurrent calls share the work. Commands and
+    /// reads continue in the meantime. Never fails: the store reports its own errors, and the space then stays in use.
     /// </summary>
     public async Task ReclaimAsync()
     {
@@ -34,6 +34,10 @@ public sealed class FreedSpace
             await RunUnlessRunningAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    /// <summary>Like <see cref="ReclaimAsync"/>, but also without a compaction: deleted leases and users leave data, too.</summary>
+    public async Task RewriteAsync() =>
+        await (IsPending ? ReclaimAsync() : RunUnlessRunningAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private Task RunUnlessRunningAsync()
     {
@@ -48,10 +52,12 @@ public sealed class FreedSpace
         var revision = _replica.View.RemovalRevision;
         await _replica.CompactionFinishedAsync().ConfigureAwait(false);
 
-        // A store that fills the disk while it writes files stops the member.
-        if (_disk?.HasSpaceFor(_replica.SizeBytes) != false)
+        // On a full disk, the removal continues only after a rewrite has made space.
+        var isRemoved = !await _replica.QueryAsync(static state => state.HasCompactionWork).ConfigureAwait(false);
+        await _replica.DefragmentAsync().ConfigureAwait(false);
+        _disk?.OnFreed();
+        if (isRemoved)
         {
-            await _replica.DefragmentAsync().ConfigureAwait(false);
             Volatile.Write(ref _reclaimedRevision, revision);
         }
     }

@@ -45,6 +45,7 @@ public sealed class PartitionHost : IAsyncDisposable
     private readonly DiskSampler _sampler;
     private readonly PartitionLifecycle _lifecycle;
     private readonly StateMemoryLimit _stateMemory;
+    private readonly LogSizeLimit _logSize;
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PartitionHostOptions _options;
     private readonly ILogger _logger;
@@ -78,6 +79,7 @@ public sealed class PartitionHost : IAsyncDisposable
         };
         _lifecycle = new PartitionLifecycle(factory, _committer, _failed.Task, logger);
         _stateMemory = new StateMemoryLimit(options, _lifecycle, logger);
+        _logSize = new LogSizeLimit(_committer, disk, time);
     }
 
     /// <summary>Gets the id of the cluster.</summary>
@@ -474,6 +476,7 @@ public sealed class PartitionHost : IAsyncDisposable
         }
 
         Health.OnTick(_lifecycle.Hosted.All, _sampler.Take(_lifecycle.Hosted.All));
+        _logSize.OnTick(_lifecycle.Hosted);
         _stateMemory.OnTick();
         Disks.OnTick(_lifecycle.Hosted);
     }

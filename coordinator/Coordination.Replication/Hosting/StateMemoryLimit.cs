@@ -57,7 +57,7 @@ internal sealed class StateMemoryLimit(PartitionHostOptions options, PartitionLi
             return;
         }
 
-        var outcome = await replica.ProposeAsync(new AlarmCommand(AlarmAction.Activate, _alarm.Member, _alarm.Kind)).ConfigureAwait(false);
+        var outcome = await replica.RaiseNoSpaceAsync().ConfigureAwait(false);
         if (outcome.End == ProposalEnd.Applied)
         {
             ReplicaLog.StateMemoryFull(logger, replica.Partition, UsedBytes >> 20, options.StateMemoryBytesMax >> 20);

@@ -7,8 +7,8 @@ namespace Coordination.Replication.Hosting;
 internal static class StoreDefragmentation
 {
     /// <summary>
-    /// Defragments the store of each partition. The stores in the shared database are rewritten together, after the history that is being
-    /// removed from them is gone.
+    /// Defragments the store of each partition, after the history that is being removed from it is gone. The stores in the shared database
+    /// are rewritten together.
     /// </summary>
     public static async Task RunAsync(IReadOnlyList<HostedPartition> partitions, RocksDbDirectories stores)
     {
@@ -16,6 +16,7 @@ internal static class StoreDefragmentation
             static hosted => hosted.Loop.Store is RocksDbStateStore { IsShared: true });
         foreach (var separate in byKind[false])
         {
+            await UnlessDroppedAsync(separate, separate.Replica.CompactionFinishedAsync).ConfigureAwait(false);
             await UnlessDroppedAsync(separate, separate.Replica.DefragmentAsync).ConfigureAwait(false);
         }
 

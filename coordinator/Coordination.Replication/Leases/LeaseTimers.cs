@@ -7,7 +7,7 @@ namespace Coordination.Replication.Leases;
 /// Tracks when leases expire, on a <see cref="LeaseClock"/> that stops while renewals are impossible. Only the leader's runs. A new leader
 /// gives each lease its full time to live, or the last checkpoint, plus an election timeout. Renewals and queries come from any thread,
 /// all other calls from the replica's loop. The loop proposes the revocation of expired leases in its own term, so that a replaced leader
-/// revokes nothing.
+/// revokes nothing. <see cref="InheritedLeases"/> limits what repeated leader changes add.
 /// </summary>
 public sealed class LeaseTimers
 {
@@ -22,11 +22,15 @@ public sealed class LeaseTimers
     private readonly Dictionary<long, TimedLease> _leases = [];
     private readonly PriorityQueue<TimedLease, long> _byExpiry = new();
     private readonly List<LeaseRemaining> _checkpointResets = [];
+    private readonly InheritedLeases _inherited;
+    private readonly ExpiredLeases _expired;
     private bool _isLeading;
 
     internal LeaseTimers(TimeProvider time, TimeSpan electionTimeout)
     {
         _time = new LeaseClock(time, electionTimeout / 2);
+        _inherited = new InheritedLeases(_time);
+        _expired = new ExpiredLeases(time.TimestampFrequency);
         MinTtlSeconds = (long)Math.Ceiling(electionTimeout.TotalSeconds * 1.5);
     }
 
@@ -156,16 +160,16 @@ public sealed class LeaseTimers
     }
 
     /// <summary>Called when this replica becomes the leader.</summary>
-    internal void StartLeading(IReadOnlyList<StoredLease> leases, TimeSpan extension)
+    internal void StartLeading(IReadOnlyList<StoredLease> leases, TimeSpan extension, ulong term = 0)
     {
         lock (_gate)
         {
             ClearLocked();
             _isLeading = true;
-            foreach (var stored in leases)
-            {
-                AddLocked(stored.Id, stored.TtlSeconds, stored.RemainingSeconds, extension);
-            }
+            var (now, grace) = (_time.GetTimestamp(), (long)(extension.TotalSeconds * _time.TimestampFrequency));
+            TimedLease[] inherited = [.. leases.Select(stored => NewLease(stored, now + grace))];
+            _inherited.Start(inherited, grace, term);
+            Array.ForEach(inherited, AddLocked);
         }
     }
 
@@ -176,6 +180,15 @@ public sealed class LeaseTimers
         {
             ClearLocked();
             _isLeading = false;
+        }
+    }
+
+    /// <summary>Called when a snapshot has replaced the state.</summary>
+    internal void Replaced()
+    {
+        lock (_gate)
+        {
+            _inherited.ForgetAll();
         }
     }
 
@@ -198,7 +211,7 @@ public sealed class LeaseTimers
         {
             if (_isLeading)
             {
-                AddLocked(id, ttlSeconds, 0, TimeSpan.Zero);
+                AddLocked(NewLease(new StoredLease(id, ttlSeconds, 0), _time.GetTimestamp()));
             }
         }
     }
@@ -208,6 +221,7 @@ public sealed class LeaseTimers
     {
         lock (_gate)
         {
+            _inherited.Forget(id);
             if (_leases.Remove(id, out var lease))
             {
                 // Renewals that waited for the removal of a checkpoint fail, because the lease no longer exists.
@@ -235,8 +249,19 @@ public sealed class LeaseTimers
         {
             for (var i = 0; i < remaining.Count; i++)
             {
-                if (remaining[i].Seconds == 0 && _leases.TryGetValue(remaining[i].Id, out var lease)
-                    && lease.CheckpointRemoval is { } takingBack)
+                var lease = _leases.GetValueOrDefault(remaining[i].Id);
+                if (remaining[i].Seconds > 0)
+                {
+                    if (lease is { IsInherited: true })
+                    {
+                        _inherited.Remember(lease);
+                    }
+
+                    continue;
+                }
+
+                _inherited.Forget(remaining[i].Id);
+                if (lease?.CheckpointRemoval is { } takingBack)
                 {
                     lease.IsCheckpointed = false;
                     lease.CheckpointRemoval = null;
@@ -246,41 +271,34 @@ public sealed class LeaseTimers
         }
     }
 
-    /// <summary>Called when the removal of checkpoints could not be proposed. It is proposed again.</summary>
-    internal void Postpone(IReadOnlyList<LeaseRemaining> resets)
+    /// <summary>Called when checkpoints were not proposed or not applied. The removals among them are proposed again.</summary>
+    internal void Postpone(IReadOnlyList<LeaseRemaining> checkpoints)
     {
         lock (_gate)
         {
-            _checkpointResets.AddRange(resets);
+            _checkpointResets.AddRange(
+                checkpoints.Where(each => each.Seconds == 0 && _leases.GetValueOrDefault(each.Id)?.CheckpointRemoval is not null));
         }
     }
 
-    /// <summary>Adds the ids of expired leases whose revocation must be proposed now.</summary>
-    internal void TakeDue(List<long> due, int countMax)
+    /// <summary>Adds the ids of expired leases whose revocation must be proposed now. Returns whether more may be waiting.</summary>
+    /// <param name="due">Receives the ids.</param>
+    /// <param name="costMax">The cost after which no further lease is added.</param>
+    /// <param name="costOf">Returns the cost of revoking a lease; null for 1.</param>
+    internal bool TakeDue(List<long> due, int costMax, Func<long, int>? costOf = null)
     {
-        lock (_gate)
+        CollectExpired();
+        for (var cost = 0L; cost < costMax; cost += costOf?.Invoke(due[^1]) ?? 1)
         {
-            var now = _time.GetTimestamp();
-            while (due.Count < countMax && _byExpiry.TryPeek(out var lease, out var scheduled) && scheduled <= now)
+            if (TryTakeExpired() is not { } id)
             {
-                _byExpiry.Dequeue();
-                var isCurrent = _leases.TryGetValue(lease.Id, out var current) && ReferenceEquals(current, lease);
-                if (!isCurrent)
-                {
-                    continue;
-                }
-
-                if (lease.Expiry > now)
-                {
-                    // The lease was renewed after it was queued.
-                    _byExpiry.Enqueue(lease, lease.Expiry);
-                    continue;
-                }
-
-                lease.Revocation ??= NewDecision();
-                due.Add(lease.Id);
+                return false;
             }
+
+            due.Add(id);
         }
+
+        return true;
     }
 
     /// <summary>Called when the revocation of a lease could not be proposed. It is proposed again at the next check.</summary>
@@ -306,7 +324,7 @@ public sealed class LeaseTimers
             List<LeaseRemaining> remaining = [];
             foreach (var lease in _leases.Values)
             {
-                var seconds = (lease.Expiry - now) / _time.TimestampFrequency;
+                var seconds = (lease.Expiry - now + _time.TimestampFrequency - 1) / _time.TimestampFrequency;
                 if (lease.TtlSeconds > interval.TotalSeconds && seconds > 0 && lease.Revocation is null && lease.CheckpointRemoval is null)
                 {
                     remaining.Add(new LeaseRemaining(lease.Id, Math.Min(seconds, lease.TtlSeconds)));
@@ -315,6 +333,15 @@ public sealed class LeaseTimers
             }
 
             return remaining;
+        }
+    }
+
+    /// <inheritdoc cref="InheritedLeases.TakeCheckpoints"/>
+    internal IReadOnlyList<LeaseRemaining> TakeInheritedCheckpoints(int countMax)
+    {
+        lock (_gate)
+        {
+            return Listening.IsCompleted ? _inherited.TakeCheckpoints(countMax) : [];
         }
     }
 
@@ -336,6 +363,50 @@ public sealed class LeaseTimers
 
     private static TaskCompletionSource<LeaseRenewal> NewDecision() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private void CollectExpired()
+    {
+        lock (_gate)
+        {
+            var now = _time.GetTimestamp();
+            while (_byExpiry.TryPeek(out var lease, out var scheduled) && scheduled <= now)
+            {
+                _byExpiry.Dequeue();
+                if (!IsCurrentLocked(lease))
+                {
+                    continue;
+                }
+
+                if (lease.Expiry > now)
+                {
+                    // The lease was renewed after it was queued.
+                    _byExpiry.Enqueue(lease, lease.Expiry);
+                    continue;
+                }
+
+                _expired.Add(lease);
+            }
+        }
+    }
+
+    private long? TryTakeExpired()
+    {
+        lock (_gate)
+        {
+            while (_expired.TryTake(out var lease))
+            {
+                if (IsCurrentLocked(lease))
+                {
+                    lease.Revocation ??= NewDecision();
+                    return lease.Id;
+                }
+            }
+
+            return null;
+        }
+    }
+
+    private bool IsCurrentLocked(TimedLease lease) => _leases.GetValueOrDefault(lease.Id) == lease;
+
     /// <summary>Gives a lease its full time again, unless it has expired.</summary>
     private bool TryExtendLocked(TimedLease lease, long now)
     {
@@ -345,18 +416,19 @@ public sealed class LeaseTimers
         }
 
         lease.Expiry = now + Ticks(lease.TtlSeconds);
+        lease.IsInherited = false;
         return true;
     }
 
-    private void AddLocked(long id, long ttlSeconds, long remainingSeconds, TimeSpan extension)
+    private TimedLease NewLease(StoredLease stored, long start) => new(stored.Id, stored.TtlSeconds)
     {
-        var seconds = remainingSeconds > 0 ? remainingSeconds : ttlSeconds;
-        var lease = new TimedLease(id, ttlSeconds)
-        {
-            Expiry = _time.GetTimestamp() + Ticks(seconds) + (long)(extension.TotalSeconds * _time.TimestampFrequency),
-            IsCheckpointed = remainingSeconds > 0,
-        };
-        _leases[id] = lease;
+        Expiry = start + Ticks(stored.RemainingSeconds > 0 ? stored.RemainingSeconds : stored.TtlSeconds),
+        IsCheckpointed = stored.RemainingSeconds > 0,
+    };
+
+    private void AddLocked(TimedLease lease)
+    {
+        _leases[lease.Id] = lease;
         _byExpiry.Enqueue(lease, lease.Expiry);
     }
 
@@ -380,6 +452,8 @@ public sealed class LeaseTimers
 
         _leases.Clear();
         _byExpiry.Clear();
+        _expired.Clear();
+        _inherited.Stop();
         _checkpointResets.Clear();
     }
 

@@ -13,6 +13,9 @@ internal sealed class TimedLease(long id, long ttlSeconds)
     /// <summary>Gets or sets a value that indicates whether the state has, or will have, a checkpoint that a renewal must remove.</summary>
     public bool IsCheckpointed { get; set; }
 
+    /// <summary>Gets or sets a value that indicates whether the lease is unchanged since this replica became the leader.</summary>
+    public bool IsInherited { get; set; }
+
     /// <summary>
     /// Set while a checkpoint is being removed. Completes when it is, when the lease is revoked, or when this replica is no longer the
     /// leader.
@@ -27,6 +30,7 @@ internal sealed class TimedLease(long id, long ttlSeconds)
     /// <summary>Completes all pending renewals.</summary>
     public void End(LeaseRenewal answer)
     {
+        IsInherited = false;
         CheckpointRemoval?.TrySetResult(answer);
         Revocation?.TrySetResult(answer);
     }

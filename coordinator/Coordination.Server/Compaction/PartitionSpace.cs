@@ -1,5 +1,4 @@
 using Coordination.Replication;
-using Coordination.Replication.Hosting;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
@@ -9,12 +8,11 @@ using Coordination.StateMachine.Partitions;
 namespace Coordination.Server.Compaction;
 
 /// <summary>
-/// Makes space in one replica when its quota or the memory of its member is nearly full. It first gives back what earlier compactions have
-/// freed. If no retention is set, it then compacts the older half of the history, and after that all but the last minutes. It also ends
-/// this member's alarm NOSPACE once enough space is free. Only the <see cref="SpaceKeeper"/>'s loop uses it.
+/// Makes space in one replica when its quota, or the memory or disk of its member, is nearly full. It first gives back what earlier
+/// compactions have freed. If no retention is set, it then compacts the older half of the history, and after that all but the last minutes.
+/// It also ends alarms NOSPACE once enough space is free. Only the <see cref="SpaceKeeper"/>'s loop uses it.
 /// </summary>
-internal sealed partial class PartitionSpace(
-    PartitionReplica replica, PartitionHost host, NodeOptions options, TimeProvider time, ILogger logger)
+internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptions options, TimeProvider time, ILogger logger)
 {
     /// <summary>The share of a limit from which space is made. Alerts and the doctor begin at 80%.</summary>
     private const double ShortShare = 0.75;
@@ -25,23 +23,31 @@ internal sealed partial class PartitionSpace(
     /// <summary>The share below which writes are accepted again.</summary>
     private const double WritableShare = 0.9;
 
-    /// <summary>A store that stays nearly full is rewritten when it has grown by this share of the quota.</summary>
+    /// <summary>A store that stays nearly full is rewritten when it has grown by this share of its limit.</summary>
     private const double GrowthShare = 0.05;
 
     /// <summary>Otherwise, it is rewritten after a pause: the duration of the last rewrite times this factor.</summary>
     private const int PauseFactor = 30;
 
-    private readonly Alarm _alarm = new(host.MemberId, AlarmKind.NoSpace);
-    private readonly RecentRevisions? _recent =
-        options.AutoCompaction is { CompactsWhenFull: true, KeptWhenFull: { } kept } ? new RecentRevisions(kept, time) : null;
+    private readonly SpaceAlarms _alarms = new(replica, logger);
+    private readonly RecentRevisions? _recent = options.AutoCompaction.KeptWhenFull is { } kept ? new RecentRevisions(kept, time) : null;
 
     private StoreView? _measuredView;
-    private double _quotaShare;
-    private bool _wasShort;
     private bool _hasHalved;
-    private (long Timestamp, TimeSpan Duration, double Share) _lastReclaim;
+    private (long Timestamp, TimeSpan Duration, double Share, long Revision, ulong Index) _lastReclaim;
 
-    private bool IsAlarmed => replica.GetStatus().Alarms.Contains(_alarm);
+    /// <summary>Gets the size of the store as it was last measured.</summary>
+    public long SizeBytes { get; private set; }
+
+    /// <summary>Gets or sets the size of the other stores on the disk.</summary>
+    public long OtherStoresBytes { get; set; }
+
+    /// <summary>Gets the share that all stores have of the disk space that they can grow into.</summary>
+    public double DiskShare => (SizeBytes + OtherStoresBytes) / (1.0 + SizeBytes + OtherStoresBytes + replica.UsableDiskBytes);
+
+    private double QuotaShare => options.QuotaBytes is { } quota ? (double)SizeBytes / quota : 0;
+
+    private double StoreShare => Math.Max(QuotaShare, DiskShare);
 
     /// <summary>Makes space if it is short. Returns whether it was.</summary>
     /// <param name="memoryShare">The used share of the memory for all partitions.</param>
@@ -54,40 +60,35 @@ internal sealed partial class PartitionSpace(
         _recent?.Note(view.Revision);
 
         // Reading the size takes too long for a thousand idle partitions.
-        if (view != _measuredView || _quotaShare >= RelievedShare)
+        if (view != _measuredView || StoreShare >= RelievedShare)
         {
-            MeasureQuota();
+            Measure();
         }
 
-        var isShort = Math.Max(memoryShare, _quotaShare) >= ShortShare && view.Ownership.Phase == PartitionPhase.Serving;
+        var isShort = Math.Max(memoryShare, StoreShare) >= ShortShare && view.Ownership.Phase == PartitionPhase.Serving;
         if (isShort)
         {
-            _wasShort = true;
             await MakeSpaceAsync(measureMemory, stopping);
             memoryShare = measureMemory();
         }
 
-        var share = Math.Max(memoryShare, _quotaShare);
-        if (_wasShort && share < WritableShare && _recent?.Aged is not null && IsAlarmed)
-        {
-            await DisarmAsync(stopping);
-        }
-
-        if (_wasShort && share < RelievedShare)
-        {
-            (_wasShort, _hasHalved) = (IsAlarmed, false);
-        }
-
+        // A full disk raises no alarm.
+        await _alarms.DisarmAsync(Math.Max(memoryShare, QuotaShare) < WritableShare, isStarting: _recent?.Aged is null, stopping);
+        _hasHalved &= Math.Max(memoryShare, StoreShare) >= RelievedShare;
         return isShort;
     }
 
     private async Task MakeSpaceAsync(Func<double> measureMemory, CancellationToken stopping)
     {
         // Another member or a client may have compacted enough.
-        await ReclaimAsync(isUrgent: IsAlarmed, stopping);
+        await ReclaimAsync(isUrgent: _alarms.IsOwnActive || DiskShare >= WritableShare, stopping);
         var (view, memoryShare) = (replica.View, measureMemory());
         var oldest = Math.Max(1, view.CompactRevision);
-        if (Math.Max(memoryShare, _quotaShare) < ShortShare || _recent?.Aged is not { } aged || aged <= oldest)
+        var share = Math.Max(memoryShare, StoreShare);
+
+        // Waiting for a partition without a leader would delay the others.
+        var canCompact = options.AutoCompaction.CompactsWhenFull && replica.GetStatus().Leader != 0;
+        if (share < ShortShare || !canCompact || _recent?.Aged is not { } aged || aged <= oldest)
         {
             return;
         }
@@ -103,52 +104,39 @@ internal sealed partial class PartitionSpace(
         }
 
         _hasHalved = true;
-        var resource = memoryShare > _quotaShare ? "memory" : "quota";
-        LogCompacted(logger, replica.Partition, revision, resource, (int)(100 * Math.Max(memoryShare, _quotaShare)));
+        var resource = memoryShare > StoreShare ? "memory" : DiskShare > QuotaShare ? "disk" : "quota";
+        LogCompacted(logger, replica.Partition, revision, resource, (int)(100 * share));
         await ReclaimAsync(isUrgent: isFirst, stopping);
     }
 
-    /// <summary>Waits until compacted history has left the memory, and the quota if that is short.</summary>
+    /// <summary>Waits until compacted history has left the memory, and the store if that is short of space.</summary>
     private async Task ReclaimAsync(bool isUrgent, CancellationToken stopping)
     {
-        if (!replica.FreedSpace.IsPending)
+        // Leases and users have no history, so any change can have freed space.
+        var (revision, index) = (replica.View.RemovalRevision, replica.GetStatus().AppliedIndex);
+        if (!replica.FreedSpace.IsPending && !(_alarms.IsOwnActive && index != _lastReclaim.Index))
         {
             return;
         }
 
+        // A rewrite that lacked disk space is repeated only after the pause.
         await replica.CompactionFinishedAsync().WaitAsync(stopping);
-        var isDue = isUrgent || _quotaShare >= _lastReclaim.Share + GrowthShare
+        var isDue = (isUrgent && revision > _lastReclaim.Revision) || StoreShare >= _lastReclaim.Share + GrowthShare
             || time.GetElapsedTime(_lastReclaim.Timestamp) >= _lastReclaim.Duration * PauseFactor;
-        if (_quotaShare >= ShortShare && isDue)
+        if (StoreShare >= ShortShare && isDue)
         {
             var began = time.GetTimestamp();
-            await replica.FreedSpace.ReclaimAsync().WaitAsync(stopping);
-            MeasureQuota();
-            _lastReclaim = (time.GetTimestamp(), time.GetElapsedTime(began), _quotaShare);
+            await replica.FreedSpace.RewriteAsync().WaitAsync(stopping);
+            Measure();
+            _lastReclaim = (time.GetTimestamp(), time.GetElapsedTime(began), StoreShare, revision, index);
         }
     }
 
-    private async Task DisarmAsync(CancellationToken stopping)
-    {
-        var outcome = await replica.ProposeAsync(new AlarmCommand(AlarmAction.Deactivate, _alarm.Member, _alarm.Kind)).WaitAsync(stopping);
-        if (outcome.End == ProposalEnd.Applied)
-        {
-            LogDisarmed(logger, replica.Partition);
-        }
-    }
-
-    private void MeasureQuota()
-    {
-        _measuredView = replica.View;
-        _quotaShare = options.QuotaBytes is { } quota ? (double)replica.SizeBytes / quota : 0;
-    }
+    private void Measure() => (_measuredView, SizeBytes) = (replica.View, replica.SizeBytes);
 
     [LoggerMessage(
         5203, LogLevel.Warning,
         "compacted partition {Partition} to revision {Revision}, because the {Resource} of this member was {Percent}% full; set "
         + "--auto-compaction-retention to choose how much history is kept")]
     private static partial void LogCompacted(ILogger logger, uint partition, long revision, string resource, int percent);
-
-    [LoggerMessage(5204, LogLevel.Information, "partition {Partition} has space again: disarmed the alarm NOSPACE of this member")]
-    private static partial void LogDisarmed(ILogger logger, uint partition);
 }

@@ -6,7 +6,7 @@ namespace Coordination.Server.Compaction;
 
 /// <summary>
 /// Makes space before this member would refuse writes, with a <see cref="PartitionSpace"/> for each of its replicas. Every member does
-/// that, not only leaders, because each has its own quota and memory. Runs from its creation until it is disposed.
+/// that, not only leaders, because each has its own quota, memory and disk. Runs from its creation until it is disposed.
 /// </summary>
 internal sealed class SpaceKeeper : IAsyncDisposable
 {
@@ -39,16 +39,21 @@ internal sealed class SpaceKeeper : IAsyncDisposable
     {
         _partitions = _host.Partitions.ToDictionary(
             static replica => replica,
-            replica => _partitions.GetValueOrDefault(replica) ?? new PartitionSpace(replica, _host, _options, _time, _logger));
+            replica => _partitions.GetValueOrDefault(replica) ?? new PartitionSpace(replica, _options, _time, _logger));
 
-        // The partitions share the memory. Compact them by the size of their history, largest first, until enough is free.
+        // The partitions share the memory and the disk. Compact those first that take most of the scarcer one, until enough is free.
         var memory = MeasureMemory();
-        foreach (var (replica, space) in _partitions.OrderByDescending(static each => each.Key.View.HistoryMemoryBytes))
+        var storesBytes = _partitions.Values.Sum(static space => space.SizeBytes);
+        var isDiskScarcer = _partitions[_host.Default].DiskShare > memory;
+        var largestFirst = _partitions.OrderByDescending(each => isDiskScarcer ? each.Value.SizeBytes : each.Key.View.HistoryMemoryBytes);
+        foreach (var (replica, space) in largestFirst)
         {
+            space.OtherStoresBytes = storesBytes - space.SizeBytes;
             try
             {
                 // Only a partition that had something to do can have freed memory.
                 memory = await space.KeepAsync(memory, MeasureMemory, stopping) ? MeasureMemory() : memory;
+                storesBytes = space.OtherStoresBytes + space.SizeBytes;
             }
             catch (InvalidOperationException failure) when (replica.IsStopped || failure is ObjectDisposedException)
             {

@@ -135,6 +135,28 @@ public sealed class LeaseTimersTests
         Assert.Equal([5L, 6L, 7L, 8L, 9L, 10L], Due());
     }
 
+    [Theory]
+    [InlineData(5, 1)]
+    [InlineData(60, 55)]
+    public void Mass_expiry_does_not_delay_another_lease(int massTtl, int secondsLater)
+    {
+        Lead();
+        for (long id = 1; id <= 30_000; id++)
+        {
+            _timers.Granted(id, massTtl);
+        }
+
+        Advance(secondsLater + 0.1);
+        _timers.Granted(-1, 5);
+        Advance(5);
+
+        // Each lease has so many keys that only two fit into a tick.
+        var due = new List<long>();
+        Assert.True(_timers.TakeDue(due, 1_000, static _ => 500));
+        Assert.Contains(-1, due);
+        Assert.Equal(29_999, Due().Count);
+    }
+
     [Fact]
     public async Task Renewal_completes_when_the_checkpoint_is_removed()
     {

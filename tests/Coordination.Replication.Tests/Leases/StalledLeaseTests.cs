@@ -64,6 +64,30 @@ public sealed class StalledLeaseTests
         Assert.Equal((ReadEnd.Confirmed, TenHours), (renewal.End, renewal.GrantedSeconds));
     }
 
+    [Fact]
+    public async Task Restarts_do_not_keep_an_abandoned_lease()
+    {
+        await using var fixture = new HostFixture { Time = _time, Options = new() { ElectionTimeoutTicks = 20 } };
+        await fixture.OpenAsync();
+        await fixture.ApplyAsync(new LeaseGrantCommand(1, 10));
+        await fixture.ApplyAsync(new LeaseGrantCommand(2, 10));
+
+        for (var restarts = 0; restarts < 3; restarts++)
+        {
+            await fixture.CloseAsync();
+            await fixture.OpenAsync();
+            for (var seconds = 0; seconds < 6; seconds++)
+            {
+                _time.Advance(Second);
+                await TickAsync(fixture.Host);
+            }
+
+            Assert.Equal(10, (await fixture.Replica.Leases.RenewAsync(1)).GrantedSeconds);
+        }
+
+        Assert.Equal(0, (await fixture.Replica.Leases.RenewAsync(2)).GrantedSeconds);
+    }
+
     /// <summary>Adds a tick, and waits until the replica has taken it.</summary>
     private static async Task TickAsync(PartitionHost host)
     {

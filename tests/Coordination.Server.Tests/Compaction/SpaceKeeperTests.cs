@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Coordination.Api.Watching;
 using Coordination.EmbeddedNodes;
+using Coordination.Processes;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication.Hosting;
 using Coordination.Server.Compaction;
@@ -112,6 +113,58 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
         Assert.Equal(-1, Host.Default.View.CompactRevision);
     }
 
+    [Theory]
+    [InlineData("committed late", 0)]
+    [InlineData("with a retention", 0)]
+    [InlineData("before a restart", 0)]
+    [InlineData("of a former member", 0)]
+    [InlineData("by an operator", 1)]
+    public async Task An_alarm_ends_although_no_round_has_seen_its_shortage(string origin, int alarmsLeft)
+    {
+        var retention = new AutoCompactionOptions(origin == "with a retention" ? TimeSpan.FromHours(1) : null, null);
+        var space = Keep(NodeOptions.Default with { AutoCompaction = retention });
+        var alarm = new AlarmCommand(AlarmAction.Activate, origin == "of a former member" ? 99 : Host.MemberId, AlarmKind.NoSpace);
+        var raisedAt = origin is "before a restart" or "of a former member" ? 0 : 8;
+        for (var minute = 0; minute < 10; minute++)
+        {
+            if (minute == raisedAt)
+            {
+                var isOwn = origin is "committed late" or "with a retention";
+                await (isOwn ? Host.RaiseStateMemoryAlarmAsync(Host.Default) : Host.Default.ProposeAsync(alarm));
+                Assert.Single(Host.Default.GetStatus().Alarms);
+            }
+
+            await PassAMinuteAsync(space);
+        }
+
+        Assert.Equal(alarmsLeft, Host.Default.GetStatus().Alarms.Count);
+    }
+
+    [Theory]
+    [InlineData("key", true)]
+    [InlineData("b/key", true)]
+    [InlineData("key", false)]
+    public async Task A_compaction_frees_a_disk_that_is_smaller_than_the_quota(string key, bool isAutomatic)
+    {
+        await using var disk = await MountedDisk.Small(megabytes: 40);
+        var retention = new AutoCompactionOptions(null, null) { KeptWhenFull = isAutomatic ? TimeSpan.FromSeconds(1) : null };
+        await using var node = await SingleNode.StartAsync(
+            options => options with { DataDirectory = Path.Combine(disk.Folder.FullName, "data"), AutoCompaction = retention });
+        using var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
+        await node.Client.CreateAsync("b/");
+
+        // Twice the disk. The other partition is idle, and must not keep the shared log.
+        for (var put = 0; put < 640; put++)
+        {
+            if (!await TryPutAsync(channel, key))
+            {
+                var home = node.Node.Foundation.Store.Default;
+                await (isAutomatic ? Task.CompletedTask : home.ProposeAsync(new CompactCommand(home.View.Revision)));
+                await Eventually.Holds(() => TryPutAsync(channel, key));
+            }
+        }
+    }
+
     [Fact]
     public async Task A_node_makes_space_in_every_partition_without_an_operator()
     {
@@ -158,7 +211,7 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
         }
     }
 
-    private PartitionSpace Keep(NodeOptions options) => new(Host.Default, Host, options with { QuotaBytes = Quota }, _time, _logs);
+    private PartitionSpace Keep(NodeOptions options) => new(Host.Default, options with { QuotaBytes = Quota }, _time, _logs);
 
     private double MeasureMemory() => (double)Host.StateMemoryBytes / Host.StateMemoryBytesMax;
 

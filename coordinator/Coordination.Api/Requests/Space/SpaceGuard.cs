@@ -112,8 +112,7 @@ internal sealed partial class SpaceGuard(
         if (!replica.GetStatus().Alarms.Contains(alarm))
         {
             // However it ends, the request is refused: if the alarm could not be raised, the next request will.
-            var outcome = await replica.ProposeAsync(new AlarmCommand(AlarmAction.Activate, alarm.Member, alarm.Kind))
-                .ConfigureAwait(false);
+            var outcome = await replica.RaiseNoSpaceAsync().ConfigureAwait(false);
             if (outcome.End == ProposalEnd.Applied)
             {
                 LogRaised(replica.Partition, replica.SizeBytes, quota.QuotaBytes);

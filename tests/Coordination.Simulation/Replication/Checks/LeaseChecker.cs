@@ -14,7 +14,7 @@ namespace Coordination.Simulation.Replication.Checks;
 /// <summary>
 /// Checks leases. A leader may revoke an expired lease only after its time has passed on the leader's clock. The time starts with the
 /// latest of its grant, its last renewal there, and the start of the leadership, which gives every lease its full time and an election
-/// timeout more.
+/// timeout more. A machine that leads again can resume its timer if the lease has had a checkpoint ever since.
 /// </summary>
 internal sealed class LeaseChecker(WorldServices world, StoreModel model, IReadOnlyList<Machine> machines)
 {
@@ -39,7 +39,9 @@ internal sealed class LeaseChecker(WorldServices world, StoreModel model, IReadO
         }
 
         var leader = machines[leadership.Machine];
-        var due = DueAt(revoke.Id, lease, leadership, leader);
+        var since = Math.Min(lease.CheckpointedSince ?? ulong.MaxValue, entry.Term.Value);
+        var due = _leaderships.Where(each => each.Value.Machine == leader.Index && each.Key.Value >= since && each.Key <= entry.Term)
+            .Min(each => DueAt(revoke.Id, lease, each.Value, leader));
         var now = SimulatedClock.At(world, leader, world.Now);
         if (now < due)
         {
@@ -74,6 +76,16 @@ internal sealed class LeaseChecker(WorldServices world, StoreModel model, IReadO
                 break;
             case LeaseRevokeCommand revoke:
                 _leases.Remove(revoke.Id);
+                break;
+            case LeaseCheckpointCommand checkpoint:
+                foreach (var remaining in checkpoint.Remaining)
+                {
+                    if (_leases.TryGetValue(remaining.Id, out var lease))
+                    {
+                        lease.CheckpointedSince = remaining.Seconds == 0 ? null : lease.CheckpointedSince ?? term.Value;
+                    }
+                }
+
                 break;
         }
     }
@@ -112,6 +124,9 @@ internal sealed class LeaseChecker(WorldServices world, StoreModel model, IReadO
         public long TtlSeconds => ttlSeconds;
 
         public long GrantedAt => grantedAt;
+
+        /// <summary>Gets or sets the term of the first checkpoint after the last removal of one.</summary>
+        public ulong? CheckpointedSince { get; set; }
 
         public SortedDictionary<int, long> Renewals { get; } = [];
     }
