@@ -136,6 +136,9 @@ public sealed class PartitionState
     /// <summary>Gets the revoked leases that may still have keys in other partitions, by id. For the applying thread.</summary>
     public IReadOnlyList<PendingRevocation> PendingRevocations => _revocations.Pending;
 
+    /// <summary>Gets the partitions of all <see cref="PendingRevocations"/>. For the applying thread.</summary>
+    public IReadOnlyList<uint> RevokingPartitions => _revocations.Partitions;
+
     /// <summary>Gets the greatest token of a revocation that this partition applied. For the applying thread.</summary>
     public ulong LeaseWatermark => _revocations.Watermark;
 
@@ -155,6 +158,21 @@ public sealed class PartitionState
     /// Returns this partition's keys of a lease or shadow, in order; null if the lease does not exist. For the applying thread.
     /// </summary>
     public IReadOnlyCollection<byte[]>? FindLeaseKeys(long id) => _leases.TryFind(id, out var lease) ? lease.Keys : null;
+
+    /// <summary>
+    /// Returns whether a user may write at least one of this partition's keys of a lease; null if there are none. For the applying thread.
+    /// </summary>
+    public bool? CanWriteAnyLeaseKey(long id, AccessRules rules, string user)
+    {
+        ArgumentNullException.ThrowIfNull(rules);
+        return _leases.TryFind(id, out var lease) && lease.Keys.Count > 0 ? rules.CanWriteAnyKeyOf(user, lease) : null;
+    }
+
+    /// <summary>Returns whether a lease is among the <see cref="PendingRevocations"/>. For the applying thread.</summary>
+    public bool IsRevocationPending(long id) => _revocations.IsPending(id);
+
+    /// <summary>Finds the oldest and the newest <see cref="PendingRevocations"/> of a partition. For the applying thread.</summary>
+    public IReadOnlyList<PendingRevocation> FindPendingRevocations(uint partition, int countMax) => _revocations.Find(partition, countMax);
 
     /// <summary>Applies the command of the log entry at <paramref name="index"/>.</summary>
     public ApplyResult Apply(ulong index, ulong term, Command command)

@@ -1,3 +1,4 @@
+using Coordination.Api.Requests.Space;
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
@@ -11,8 +12,11 @@ namespace Coordination.Api.Access;
 /// Reads and changes users and roles in the cluster's metadata. Each change also writes the status, on condition that it is unchanged, so
 /// changes come one after another, and each is checked against all earlier ones. Thread-safe.
 /// </summary>
-internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers members)
+internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers members, SpaceGuard space)
 {
+    /// <summary>A new password can make a row this much longer, because its counter has a variable length.</summary>
+    private const int FreeGrowthBytes = 2;
+
     /// <summary>Reads the users and roles for an administrator.</summary>
     /// <exception cref="Grpc.Core.RpcException">The caller is no administrator, or the cluster has no leader.</exception>
     public async Task<MetadataSnapshot> ReadAsync(Caller caller)
@@ -74,6 +78,12 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
             if (writes.Count == 0 && changed.IsEnabled == status.IsEnabled)
             {
                 return;
+            }
+
+            // A full cluster can still withdraw permissions and replace passwords.
+            if (SpaceCost.Of(writes, current) is > FreeGrowthBytes and var bytes)
+            {
+                await space.UseAsync(bytes).ConfigureAwait(false);
             }
 
             changed = changed with { Changes = status.Changes + 1 };

@@ -1,5 +1,6 @@
 using Coordination.Api.Access;
 using Coordination.Api.Requests;
+using Coordination.Partitioning.Leases;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
@@ -12,9 +13,9 @@ namespace Coordination.Api.Etcd;
 
 /// <summary>
 /// Decides by the keys of leases who may use them, as etcd does: only users who may read all keys of all leases can list them, and only
-/// users who may write all keys of a lease can renew or revoke it. Thread-safe.
+/// users who may write all keys of a lease can revoke it. <see cref="LeaseHolders"/> decides about renewals. Thread-safe.
 /// </summary>
-internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, PartitionStores stores)
+internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, PartitionStores stores, LeaseHolders holders)
 {
     /// <summary>All possible keys. Users who may use all of them need no look at the leases.</summary>
     private static readonly KeyRange All = KeyRange.Between([0], null);
@@ -38,17 +39,13 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
         }
     }
 
-    /// <summary>
-    /// Checks that the caller may renew a lease. Only counts the keys in the first partition, so that a lease does not expire because
-    /// another partition has no leader.
-    /// </summary>
+    /// <summary>Checks that the caller may renew a lease.</summary>
     /// <exception cref="Grpc.Core.RpcException">The caller may not.</exception>
     public async ValueTask CheckRenewalAsync(long id, Caller caller)
     {
-        if (!caller.CanWrite(All))
+        if (caller.User is { } user && !caller.CanWrite(All))
         {
-            Require(await partition.QueryAsync(state => (state.FindLeaseKeys(id) ?? []).All(key => CanWrite(caller, key)))
-                .ConfigureAwait(false));
+            Require(await holders.CanRenewAsync(id, user).ConfigureAwait(false));
         }
     }
 

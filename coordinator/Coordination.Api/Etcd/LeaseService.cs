@@ -84,14 +84,14 @@ internal sealed class LeaseService(
 
         await partition.ReadAsync().ConfigureAwait(false);
         var found = await partition.QueryAsync(
-            state => (Keys: KeysOf(state, id), Elsewhere: state.FindLeasePartitions(id), state.View.Revision)).ConfigureAwait(false);
+            state => (Keys: KeysOf(state, request), Elsewhere: state.FindLeasePartitions(id), state.View.Revision)).ConfigureAwait(false);
         var response = new LeaseTimeToLiveResponse { Header = partition.Header(found.Revision), ID = id, TTL = -1 };
         if (found.Keys is { } keys && answer.GrantedSeconds > 0)
         {
             // A negative value means an unknown lease. This one exists until its revocation is applied.
             response.TTL = Math.Max(0, answer.RemainingSeconds);
             response.GrantedTTL = answer.GrantedSeconds;
-            foreach (var key in request.Keys ? keys : [])
+            foreach (var key in keys)
             {
                 response.Keys.Add(Bytes.ToByteString(key));
             }
@@ -133,8 +133,9 @@ internal sealed class LeaseService(
         return response;
     }
 
-    /// <summary>Copies the keys, because the state changes its own set.</summary>
-    private static byte[][]? KeysOf(PartitionState state, long id) => state.FindLeaseKeys(id) is { } keys ? [.. keys] : null;
+    /// <summary>Copies the keys if they are requested, because the state changes its own set.</summary>
+    private static byte[][]? KeysOf(PartitionState state, LeaseTimeToLiveRequest request) =>
+        state.FindLeaseKeys(request.ID) is { } keys ? [.. request.Keys ? keys : []] : null;
 
     /// <summary>A random positive number: the chance that it is taken is that of a broken disk.</summary>
     private static long NewId()

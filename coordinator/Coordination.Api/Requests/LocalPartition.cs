@@ -70,7 +70,7 @@ internal sealed class LocalPartition(
     /// <inheritdoc/>
     public async ValueTask<PutResponse> PutAsync(PutRequest request, CommandCaller? caller)
     {
-        await space.UseAsync(SpaceCost.Of(request)).ConfigureAwait(false);
+        await space.UseAsync(SpaceCost.Of(request, replica.View)).ConfigureAwait(false);
         RequestChecks.Check(request);
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
         var outcome = await WriteAsync(
@@ -93,7 +93,7 @@ internal sealed class LocalPartition(
     /// <inheritdoc/>
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CommandCaller? caller)
     {
-        await space.UseAsync(SpaceCost.Of(request)).ConfigureAwait(false);
+        await space.UseAsync(SpaceCost.Of(request, replica.View)).ConfigureAwait(false);
         RequestChecks.Check(request, options.MaxTransactionOperations);
         if (RequestChecks.IsReadOnly(request, out var isSerializable))
         {

@@ -9,10 +9,16 @@ namespace Coordination.Partitioning.Leases;
 
 /// <summary>
 /// Ends revoked leases in every partition that may have keys of them. Partition 0 stores which revocations are left, so a new leader of it
-/// continues them. Each lease is ended at least once in every partition, with retries until it succeeds. Thread-safe.
+/// continues them. Each lease is ended at least once in every partition, with retries until it succeeds. Each partition has its own
+/// batches, so one without a quorum delays no other. Thread-safe.
 /// </summary>
 internal sealed partial class LeaseRevocations : IAsyncDisposable
 {
+    private const int BatchMax = 2_000;
+
+    /// <summary>The revocations that a partition must answer before it gets the rest of a batch.</summary>
+    private const int ProbesMax = 32;
+
     /// <summary>How soon a lease that expired is looked for; a client that revokes one does not wait for this.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -22,6 +28,7 @@ internal sealed partial class LeaseRevocations : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly SemaphoreSlim _wanted = new(0);
+    private readonly Dictionary<uint, Task> _batches = [];
     private readonly BackgroundTask _task;
 
     public LeaseRevocations(
@@ -55,8 +62,7 @@ internal sealed partial class LeaseRevocations : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _task.DisposeAsync();
 
-    private Task<bool> IsPendingAsync(long lease) =>
-        _home.QueryAsync(state => state.PendingRevocations.Any(pending => pending.Lease == lease));
+    private Task<bool> IsPendingAsync(long lease) => _home.QueryAsync(state => state.IsRevocationPending(lease));
 
     private async Task RunAsync(CancellationToken stopping)
     {
@@ -68,10 +74,21 @@ internal sealed partial class LeaseRevocations : IAsyncDisposable
             return;
         }
 
+        foreach (var (partition, batch) in _batches.Where(static each => each.Value.IsCompleted).ToList())
+        {
+            // Reports an unexpected failure.
+            _batches.Remove(partition);
+            await batch.WaitAsync(stopping).ConfigureAwait(false);
+        }
+
         if (_home.Replica.IsLeader)
         {
-            // Calls that wait for other members when the node stops end later.
-            await EndAllAsync().WaitAsync(stopping).ConfigureAwait(false);
+            var partitions = await _home.QueryAsync(static state => state.RevokingPartitions).WaitAsync(stopping).ConfigureAwait(false);
+            foreach (var partition in partitions.Where(partition => !_batches.ContainsKey(partition)))
+            {
+                // Calls that wait for other members when the node stops end later.
+                _batches.Add(partition, EndAllAsync(partition));
+            }
         }
 
         // However many wait, one round is for all of them.
@@ -81,41 +98,54 @@ internal sealed partial class LeaseRevocations : IAsyncDisposable
         }
     }
 
-    private async Task EndAllAsync()
+    /// <summary>Sends batches to a partition for as long as they make progress.</summary>
+    private async Task EndAllAsync(uint partition)
     {
-        var pending = await _home.QueryAsync(static state => state.PendingRevocations).ConfigureAwait(false);
-        if (pending.Count == 0)
+        try
         {
-            return;
+            while (_home.Replica.IsLeader && await EndBatchAsync(partition).ConfigureAwait(false) is { Count: > 0 } ended)
+            {
+                FinishedRevocation[] finished = [.. ended.Select(each => new FinishedRevocation(each.Lease, each.Incarnation, partition))];
+                await _home.ExecuteAsync(new RevocationsFinishedCommand(finished)).ConfigureAwait(false);
+            }
         }
-
-        var ended = await Task.WhenAll(
-            from revocation in pending
-            from partition in revocation.Partitions.Ids
-            select EndAsync(revocation, partition)).ConfigureAwait(false);
-        FinishedRevocation[] finished = [.. ended.OfType<FinishedRevocation>()];
-        if (finished.Length > 0)
+        catch (RefusedException refusal)
         {
-            await _home.ExecuteAsync(new RevocationsFinishedCommand(finished)).ConfigureAwait(false);
+            LogPostponed(refusal.Message);
         }
     }
 
-    private async Task<FinishedRevocation?> EndAsync(PendingRevocation revocation, uint partition)
+    /// <summary>Returns the revocations that are finished in the partition.</summary>
+    private async Task<IReadOnlyList<PendingRevocation>> EndBatchAsync(uint partition)
     {
-        var finished = new FinishedRevocation(revocation.Lease, revocation.Incarnation, partition);
+        var batch = await _home.QueryAsync(state => state.FindPendingRevocations(partition, BatchMax)).ConfigureAwait(false);
         var map = _maps.Current;
         if (map.Find(partition) is not { } entry)
         {
             // It was dropped, and any keys are in the surrounding partition. But while it is replaced because it was lost, its keys must
             // not find a later lease with the same id.
-            return map.FindRepairOf(partition) is null ? finished : null;
+            return map.FindRepairOf(partition) is null ? batch : [];
         }
 
+        var store = _stores.For(entry);
+        var results = await Task.WhenAll(batch.Take(ProbesMax).Select(each => EndAsync(store, each))).ConfigureAwait(false);
+        if (results.All(static result => result is not null))
+        {
+            var rest = await Task.WhenAll(batch.Skip(ProbesMax).Select(each => EndAsync(store, each))).ConfigureAwait(false);
+            results = [.. results, .. rest];
+        }
+
+        PendingRevocation[] ended = [.. batch.Take(results.Length).Where((_, position) => results[position] == ApplyError.None)];
+        return ended.Length == 0 || await IsMovingAsync(partition).ConfigureAwait(false) ? [] : ended;
+    }
+
+    /// <summary>Returns null if the partition has not answered.</summary>
+    private async Task<ApplyError?> EndAsync(IPartitionStore store, PendingRevocation revocation)
+    {
         try
         {
-            var outcome = await _stores.For(entry)
-                .ApplyAsync(new LeaseEndCommand(revocation.Lease, revocation.Incarnation, revocation.Token)).ConfigureAwait(false);
-            return outcome.Error == ApplyError.None && !await IsMovingAsync(partition).ConfigureAwait(false) ? finished : null;
+            var command = new LeaseEndCommand(revocation.Lease, revocation.Incarnation, revocation.Token);
+            return (await store.ApplyAsync(command).ConfigureAwait(false)).Error;
         }
         catch (RefusedException refusal)
         {

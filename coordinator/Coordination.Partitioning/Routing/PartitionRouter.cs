@@ -25,15 +25,18 @@ internal sealed class PartitionRouter
     private readonly PartitionMaps _maps;
     private readonly PartitionStores _stores;
     private readonly SharedLeases _leases;
+    private readonly LeaseHolders _holders;
     private readonly TimeSpan _requestTimeout;
     private readonly TimeProvider _time;
 
     public PartitionRouter(
-        PartitionMaps maps, PartitionStores stores, SharedLeases leases, EtcdServiceOptions options, TimeProvider time)
+        PartitionMaps maps, PartitionStores stores, SharedLeases leases, LeaseHolders holders, EtcdServiceOptions options,
+        TimeProvider time)
     {
         _maps = maps;
         _stores = stores;
         _leases = leases;
+        _holders = holders;
         _requestTimeout = options.RequestTimeout;
         _time = time;
     }
@@ -54,7 +57,7 @@ internal sealed class PartitionRouter
         request, caller, static (self, map, request, who) =>
         {
             var owner = map.OwnerOf(request.Key.Span);
-            return request.Lease == 0 || owner.Id == 0
+            return request.Lease == 0 || map.IsSingle
                 ? self._stores.For(owner).PutAsync(request, who)
                 : self.SharedAsync(owner, [request.Lease], request, who, static (store, request, who) => store.PutAsync(request, who));
         });
@@ -79,7 +82,7 @@ internal sealed class PartitionRouter
             }
 
             var scope = TxnTarget.Of(request, map);
-            return scope.Leases.Count == 0 || scope.Partition.Id == 0
+            return scope.Leases.Count == 0
                 ? self._stores.For(scope.Partition).TxnAsync(request, who)
                 : self.SharedAsync(
                     scope.Partition, scope.Leases, request, who, static (store, request, who) => store.TxnAsync(request, who));
@@ -140,17 +143,25 @@ internal sealed class PartitionRouter
         }
     }
 
-    /// <summary>A request that attaches keys to leases, outside the partition that is the leases' home.</summary>
+    /// <summary>A request that attaches keys to leases, in a cluster with several partitions.</summary>
     private async ValueTask<TResponse> SharedAsync<TRequest, TResponse>(
         PartitionEntry owner, IReadOnlyCollection<long> wanted, TRequest request, CommandCaller? who,
         Func<IPartitionStore, TRequest, CommandCaller?, ValueTask<TResponse>> call)
     {
+        if (who is { User.Length: > 0 })
+        {
+            foreach (var lease in wanted)
+            {
+                await _holders.CheckAttachAsync(lease, who.User, owner.Id).ConfigureAwait(false);
+            }
+        }
+
         var store = _stores.For(owner);
         try
         {
             return await call(store, request, who).ConfigureAwait(false);
         }
-        catch (RefusedException refusal) when (refusal.Refusal == Refusals.LeaseNotFound)
+        catch (RefusedException refusal) when (refusal.Refusal == Refusals.LeaseNotFound && owner.Id != 0)
         {
             // As a rule it has not been shared with the partition yet.
             foreach (var lease in wanted)

@@ -93,7 +93,8 @@ internal static class NodeServices
             provider.GetRequiredService<PartitionReplica>().Metadata, provider.GetRequiredService<NodeIdentity>().MemberId));
         services.AddSingleton<ITokenFormat, SimpleTokens>();
         services.AddSingleton(static provider => new UserDirectory(
-            provider.GetRequiredService<PartitionReplica>().Metadata, provider.GetRequiredService<ClusterMembers>()));
+            provider.GetRequiredService<PartitionReplica>().Metadata, provider.GetRequiredService<ClusterMembers>(),
+            provider.GetRequiredService<LocalPartition>().Space));
         services.AddSingleton<UserService>();
         services.AddSingleton<RoleService>();
     }
@@ -131,6 +132,7 @@ internal static class NodeServices
         services.AddSingleton<PartitionAlarms>();
         services.AddSingleton<PartitionParts>();
         services.AddSingleton<SharedLeases>();
+        services.AddSingleton<LeaseHolders>();
         services.AddSingleton<PartitionRouter>();
         services.AddSingleton<AccessCopies>();
         services.AddSingleton(static provider => new MemberEditor(

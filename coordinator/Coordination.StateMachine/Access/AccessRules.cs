@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Coordination.StateMachine.Apply;
+using Coordination.StateMachine.Leases;
 using Coordination.StateMachine.Metadata;
 using Coordination.StateMachine.Mvcc.Index;
 
@@ -49,6 +50,9 @@ public sealed class AccessRules
 
     /// <summary>Returns whether a user may write all keys of a range. Does not check whether access control is enabled.</summary>
     public bool CanWrite(string user, KeyRange range) => FindPermissions(user)?.CanWrite(range) == true;
+
+    /// <summary>Returns whether a user may write at least one key of a lease.</summary>
+    internal bool CanWriteAnyKeyOf(string user, Lease lease) => FindPermissions(user)?.CanWriteAny(lease) == true;
 
     /// <summary>Finds what a caller may do.</summary>
     /// <param name="caller">The caller.</param>

@@ -81,19 +81,6 @@ internal static class CommandAccess
     /// <param name="user">The user.</param>
     /// <param name="lease">The lease; 0 for none.</param>
     /// <param name="leases">All leases; null for requests that only read, which use none.</param>
-    private static bool CanWriteKeysOf(UserPermissions user, long lease, LeaseTable? leases)
-    {
-        if (lease != 0 && leases is not null && leases.TryFind(lease, out var found))
-        {
-            foreach (var key in found.Keys)
-            {
-                if (!user.CanWrite(key))
-                {
-                    return false;
-                }
-            }
-        }
-
-        return true;
-    }
+    private static bool CanWriteKeysOf(UserPermissions user, long lease, LeaseTable? leases) =>
+        lease == 0 || leases is null || !leases.TryFind(lease, out var found) || user.CanWriteAll(found);
 }

@@ -40,6 +40,22 @@ internal sealed class KeyRangeSet
         && found.Contains(range.Start)
         && (found.End is null || (range.End is { } end && end.AsSpan().SequenceCompareTo(found.End) <= 0));
 
+    /// <summary>Returns whether the set contains all keys of a lease. Takes one step per range, however many keys the lease has.</summary>
+    public bool ContainsAll(Lease lease)
+    {
+        var key = lease.FirstKey;
+        while (key is not null && FindBefore(key) is { } range && range.Contains(key))
+        {
+            key = lease.FindKeyFrom(range.End);
+        }
+
+        return key is null;
+    }
+
+    /// <summary>Returns whether the set contains a key of a lease. Takes one step per range at most.</summary>
+    public bool ContainsAny(Lease lease) => lease.FirstKey is { } first
+        && (Contains(first) || _ranges.Any(range => lease.FindKeyFrom(range.Start) is { } key && range.Contains(key)));
+
     /// <summary>Finds the last range that starts at a key or before it.</summary>
     private KeyRange? FindBefore(ReadOnlySpan<byte> key)
     {

@@ -1,3 +1,4 @@
+using Coordination.StateMachine.Leases;
 using Coordination.StateMachine.Metadata;
 using Coordination.StateMachine.Mvcc.Index;
 
@@ -40,6 +41,12 @@ internal sealed class UserPermissions
 
     /// <summary>Returns whether the user may write a key.</summary>
     public bool CanWrite(ReadOnlySpan<byte> key) => _isRoot || _writable.Contains(key);
+
+    /// <summary>Returns whether the user may write all keys of a lease.</summary>
+    public bool CanWriteAll(Lease lease) => _isRoot || _writable.ContainsAll(lease);
+
+    /// <summary>Returns whether the user may write at least one key of a lease.</summary>
+    public bool CanWriteAny(Lease lease) => _isRoot || _writable.ContainsAny(lease);
 
     private static KeyRangeSet KeysOf(IReadOnlyList<KeyPermission> permissions, PermissionKind kind) =>
         KeyRangeSet.Of(permissions.Where(permission => permission.Allows(kind)).Select(static permission => permission.Range));

@@ -18,6 +18,13 @@ internal sealed class Lease(StoredLease stored)
     /// <summary>Gets the attached keys, in order.</summary>
     public IReadOnlyCollection<byte[]> Keys => _keys;
 
+    /// <summary>Gets the first attached key; null if there is none.</summary>
+    public byte[]? FirstKey => _keys.Min;
+
+    /// <summary>Finds the first attached key that is not before a key. A null key is after all others.</summary>
+    public byte[]? FindKeyFrom(byte[]? key) =>
+        key is not null && _keys.Max is { } last && ByteOrder.Instance.Compare(key, last) <= 0 ? _keys.GetViewBetween(key, last).Min : null;
+
     /// <summary>Attaches a key. Returns false if it is attached already.</summary>
     public bool Attach(byte[] key) => _keys.Add(key);
 

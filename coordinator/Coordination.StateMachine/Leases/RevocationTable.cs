@@ -11,6 +11,10 @@ internal sealed class RevocationTable(StateChanges changes)
 {
     private readonly SortedDictionary<(long Lease, ulong Incarnation), PendingRevocation> _pending = [];
     private readonly Dictionary<long, int> _pendingByLease = [];
+    private readonly SortedDictionary<uint, SortedSet<(ulong Token, long Lease, ulong Incarnation)>> _pendingByPartition = [];
+
+    /// <summary>Gets the partitions that have not applied all revocations yet.</summary>
+    public IReadOnlyList<uint> Partitions => [.. _pendingByPartition.Keys];
 
     /// <summary>Gets the revocations that some partition has not applied yet, by lease.</summary>
     public IReadOnlyList<PendingRevocation> Pending => [.. _pending.Values];
@@ -33,6 +37,14 @@ internal sealed class RevocationTable(StateChanges changes)
     /// <summary>Returns whether other partitions may still have keys of a revoked lease with this id.</summary>
     public bool IsPending(long lease) => _pendingByLease.ContainsKey(lease);
 
+    /// <summary>
+    /// Finds revocations that a partition has not applied yet. Of too many, it returns the oldest and the newest ones, so that a backlog
+    /// neither starves nor delays later revocations.
+    /// </summary>
+    public IReadOnlyList<PendingRevocation> Find(uint partition, int countMax) => _pendingByPartition.TryGetValue(partition, out var all)
+        ? [.. all.Take(countMax / 2).Union(all.Reverse().Take(countMax / 2)).Select(each => _pending[(each.Lease, each.Incarnation)])]
+        : [];
+
     public void Add(PendingRevocation revocation)
     {
         AddPending(revocation);
@@ -46,6 +58,13 @@ internal sealed class RevocationTable(StateChanges changes)
         if (!_pending.TryGetValue(key, out var revocation) || !revocation.Partitions.Contains(finished.Partition))
         {
             return;
+        }
+
+        var ofPartition = _pendingByPartition[finished.Partition];
+        ofPartition.Remove((revocation.Token, revocation.Lease, revocation.Incarnation));
+        if (ofPartition.Count == 0)
+        {
+            _pendingByPartition.Remove(finished.Partition);
         }
 
         var rest = revocation with { Partitions = revocation.Partitions.Without(finished.Partition) };
@@ -74,6 +93,15 @@ internal sealed class RevocationTable(StateChanges changes)
     {
         _pending.Add((revocation.Lease, revocation.Incarnation), revocation);
         _pendingByLease[revocation.Lease] = _pendingByLease.GetValueOrDefault(revocation.Lease) + 1;
+        foreach (var partition in revocation.Partitions.Ids)
+        {
+            if (!_pendingByPartition.TryGetValue(partition, out var ofPartition))
+            {
+                _pendingByPartition.Add(partition, ofPartition = []);
+            }
+
+            ofPartition.Add((revocation.Token, revocation.Lease, revocation.Incarnation));
+        }
     }
 
     private void RemovePending((long Lease, ulong Incarnation) key)

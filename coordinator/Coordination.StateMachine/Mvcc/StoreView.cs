@@ -111,6 +111,9 @@ public sealed class StoreView
             ? new CopyReader(this, copy.Revision).Read(After(KeyRange.OfPrefix(copy.Prefix), after), keysMax, bytesMax)
             : null;
 
+    /// <summary>Returns the length of a key's current value; 0 if the key does not exist.</summary>
+    public int GetValueLength(ReadOnlySpan<byte> key) => _index.Find(key) is { IsTombstone: false } newest ? newest.ValueLength : 0;
+
     /// <summary>Reads the keys of a range at a revision, in parts of a limited size.</summary>
     /// <param name="range">The range.</param>
     /// <param name="revision">The revision, not greater than that of the view.</param>

@@ -1,4 +1,6 @@
 using Coordination.Protocol.Etcd;
+using Coordination.StateMachine.Metadata;
+using Coordination.StateMachine.Mvcc;
 using Google.Protobuf.Collections;
 
 namespace Coordination.Api.Requests.Space;
@@ -11,20 +13,30 @@ internal static class SpaceCost
 
     private const long KeyBytes = 256;
 
-    public static long Of(PutRequest request) => KeyBytes + request.Key.Length + request.Value.Length;
+    /// <summary>A put that keeps its value stores that value again. Its size is taken from <paramref name="view"/>.</summary>
+    public static long Of(PutRequest request, StoreView? view = null) =>
+        KeyBytes + request.Key.Length + (request.IgnoreValue ? view?.GetValueLength(request.Key.Span) ?? 0 : request.Value.Length);
 
-    /// <summary>The branch that takes more; nested transactions are not counted.</summary>
-    public static long Of(TxnRequest request) => Math.Max(Of(request.Success), Of(request.Failure));
+    /// <summary>The branch that takes more. Unlike in etcd, nested transactions count.</summary>
+    public static long Of(TxnRequest request, StoreView? view = null) => Math.Max(Of(request.Success, view), Of(request.Failure, view));
 
-    private static long Of(RepeatedField<RequestOp> operations)
+    /// <summary>The size of new rows, and the growth of the others. Rows have no history.</summary>
+    public static long Of(IReadOnlyList<MetadataWrite> writes, MetadataSnapshot current) => writes.Sum(write =>
+        write.Value is not { } value ? 0
+        : current.Rows.TryGetValue(write.Key, out var row) ? Math.Max(0, value.Length - row.Value.Length)
+        : KeyBytes + write.Key.Length + value.Length);
+
+    private static long Of(RepeatedField<RequestOp> operations, StoreView? view)
     {
         long cost = 0;
         for (var i = 0; i < operations.Count; i++)
         {
-            if (operations[i].RequestCase == RequestOp.RequestOneofCase.RequestPut)
+            cost += operations[i].RequestCase switch
             {
-                cost += Of(operations[i].RequestPut);
-            }
+                RequestOp.RequestOneofCase.RequestPut => Of(operations[i].RequestPut, view),
+                RequestOp.RequestOneofCase.RequestTxn => Of(operations[i].RequestTxn, view),
+                _ => 0,
+            };
         }
 
         return cost;

@@ -29,6 +29,6 @@ public sealed class RequestSizeTests
     {
         Assert.Equal(256 + 1 + 5, SpaceCost.Of(new PutRequest { Key = Key("k"), Value = Key("value") }));
         Assert.Equal(2 * (256 + 1), SpaceCost.Of(new TxnRequest { Success = { Put("a") }, Failure = { Put("a"), Put("b"), Delete("c") } }));
-        Assert.Equal(0, SpaceCost.Of(Always(Delete("a"), Range("b"), Nested(Always(Put("c"))))));
+        Assert.Equal(256 + 1, SpaceCost.Of(Always(Delete("a"), Range("b"), Nested(Always(Put("c"))))));
     }
 }

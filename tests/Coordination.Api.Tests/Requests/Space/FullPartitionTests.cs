@@ -60,6 +60,44 @@ public sealed class FullPartitionTests
         Assert.Same(ofServices, node.Node.Services.GetRequiredService<PartitionStores>().FindLocal(0));
     }
 
+    [Theory]
+    [InlineData("nested put")]
+    [InlineData("kept value")]
+    [InlineData("permission")]
+    public async Task Every_kind_of_write_stops_at_the_quota(string kind)
+    {
+        await using var node = await SingleNode.StartAsync(static options => options with { QuotaBytes = Quota });
+        using var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
+        var (keys, auth) = (new KV.KVClient(channel), new Auth.AuthClient(channel));
+        var large = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(ValueSize));
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("key"), Value = large };
+        var inner = new TxnRequest { Success = { new RequestOp { RequestPut = put } } };
+        var nested = new TxnRequest { Success = { new RequestOp { RequestTxn = inner } } };
+        var permission = new Permission { Key = large };
+        await keys.PutAsync(put, cancellationToken: Token);
+        var roles = Enumerable.Range(0, Quota / ValueSize).Select(static number => $"role{number}").ToList();
+        foreach (var role in roles)
+        {
+            await auth.RoleAddAsync(new() { Name = role }, cancellationToken: Token);
+        }
+
+        await AssertRefusedAsync(StatusCode.ResourceExhausted, async () =>
+        {
+            foreach (var role in roles)
+            {
+                Task write = kind switch
+                {
+                    "nested put" => keys.TxnAsync(nested, cancellationToken: Token).ResponseAsync,
+                    "kept value" => keys.PutAsync(new() { Key = put.Key, IgnoreValue = true }, cancellationToken: Token).ResponseAsync,
+                    _ => auth.RoleGrantPermissionAsync(new() { Name = role, Perm = permission }, cancellationToken: Token).ResponseAsync,
+                };
+                await write;
+            }
+        });
+
+        await auth.RoleDeleteAsync(new() { Role = roles[0] }, cancellationToken: Token);
+    }
+
     [Fact]
     public async Task Members_without_a_replica_show_and_disarm_the_alarm_too()
     {
