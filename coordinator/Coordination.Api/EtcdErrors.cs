@@ -126,7 +126,7 @@ internal static class EtcdErrors
 
     /// <summary>The error of a defragmentation that found no space: as in etcd, the text of what went wrong.</summary>
     public static Status CannotDefragment(string reason) => new(
-        StatusCode.Unknown, $"etcdserver: to defragment takes as much space again as the data has; nothing is lost: {reason}");
+        StatusCode.Unknown, $"etcdserver: the defragmentation is incomplete; nothing is lost: {reason}");
 
     /// <summary>Returns the status of a refusal.</summary>
     public static Status Of(Refusal refusal) => new((StatusCode)refusal.Kind, refusal.Text);

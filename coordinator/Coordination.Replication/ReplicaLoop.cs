@@ -278,6 +278,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         return stopped.Task;
     }
 
+    /// <summary>Runs a pass.</summary>
     public void Execute()
     {
         Supervise();

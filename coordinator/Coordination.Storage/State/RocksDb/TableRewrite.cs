@@ -121,6 +121,8 @@ internal sealed unsafe class TableRewrite(RocksDbDatabase database)
 
     private bool TryRewriteAlone(Step step)
     {
+        // The lock prefers writers, and a flush that waited for all steps would count as a stalled disk.
+        SpinWait.SpinUntil(static () => Disk.WaitingReadCount == 0, CleanupWait);
         Disk.EnterWriteLock();
         try
         {
