@@ -20,6 +20,7 @@ internal static class BackupListCommand
     private static async Task<int> RunAsync(Invocation invocation)
     {
         var listing = new Listing("time", "age", "revision", "keys", "size", "encrypted", "changes until", "place");
+        List<string> damages = [];
         if (invocation.Parsed.Count > 0)
         {
             using var archive = ArchiveFlags.Open(invocation.Parsed);
@@ -27,15 +28,20 @@ internal static class BackupListCommand
             foreach (var file in files.Where(static file => file.Kind == BackupFileKind.Description).Reverse())
             {
                 var last = files.LastOrDefault(other => other.Backup == file.Backup && other.Kind == BackupFileKind.Changes);
-                Add(listing, await archive.ReadDescriptionAsync(file, CancellationToken.None), last?.Time);
+                if (await TryReadAsync(() => archive.ReadDescriptionAsync(file, CancellationToken.None), damages) is { } backup)
+                {
+                    Add(listing, backup, last?.Time);
+                }
             }
 
             var newest = files.LastOrDefault(static file => file.Kind == BackupFileKind.Description)?.Backup;
             foreach (var file in files.Where(static file => file.Kind == BackupFileKind.Gap))
             {
-                var gap = await archive.ReadGapAsync(file, CancellationToken.None);
-                await Console.Error.WriteLineAsync(
-                    $"{(file.Backup == newest ? "warning" : "note")}: failed at {BackupTime.Show(gap.Time)}: {gap.Error}");
+                if (await TryReadAsync(() => archive.ReadGapAsync(file, CancellationToken.None), damages) is { } gap)
+                {
+                    await Console.Error.WriteLineAsync(
+                        $"{(file.Backup == newest ? "warning" : "note")}: failed at {BackupTime.Show(gap.Time)}: {gap.Error}");
+                }
             }
         }
         else if ((await BackupStateKey.ReadAsync(invocation.Connection)).State is { } state)
@@ -52,7 +58,24 @@ internal static class BackupListCommand
         }
 
         invocation.Output.Write(listing.ToReply("There are no backups. 'coordctl backup save' makes one."));
-        return ExitCode.Success;
+        return damages.Count == 0
+            ? ExitCode.Success
+            : throw new CommandException(ExitCode.Error, $"{string.Join(' ', damages)} To use a listed backup, give its time with --at.");
+    }
+
+    /// <summary>A damaged file must not hide the other backups.</summary>
+    private static async Task<T?> TryReadAsync<T>(Func<Task<T>> read, List<string> damages)
+        where T : class
+    {
+        try
+        {
+            return await read();
+        }
+        catch (CommandException damage)
+        {
+            damages.Add(damage.Message);
+            return null;
+        }
     }
 
     private static void Add(Listing listing, BackupDescription backup, DateTime? changesUntil)

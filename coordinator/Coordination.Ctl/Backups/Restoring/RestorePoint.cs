@@ -16,12 +16,14 @@ internal sealed class RestorePoint : IDisposable
     ];
 
     private readonly BackupArchive _archive;
+    private readonly BackupFile[] _points;
     private readonly BackupFile _last;
     private readonly ScratchFolder _scratch = new();
 
-    private RestorePoint(BackupArchive archive, BackupFile last, bool isFixed)
+    private RestorePoint(BackupArchive archive, BackupFile[] points, BackupFile last, bool isFixed)
     {
         _archive = archive;
+        _points = points;
         _last = last;
         IsFixed = isFixed;
     }
@@ -48,7 +50,7 @@ internal sealed class RestorePoint : IDisposable
             var last = points.LastOrDefault(file => file.Time <= at) ?? throw new CommandException(ExitCode.Error, points.Length == 0
                 ? $"{archive.Address} has no good backup. Check the name of the place."
                 : $"{archive.Address} has no backup that old. The oldest one is of {BackupTime.Show(points[0].Time)}.");
-            return new RestorePoint(archive, last, at <= points[^1].Time);
+            return new RestorePoint(archive, points, last, at <= points[^1].Time);
         }
         catch
         {
@@ -78,11 +80,11 @@ internal sealed class RestorePoint : IDisposable
         while (file.Kind == BackupFileKind.Changes)
         {
             var current = file;
-            (var path, file) = await _archive.ReadAsync(file, _scratch, copy => (copy, ReadPrevious(current, copy)), default);
+            (var path, file) = await ReadAsync(file, copy => (copy, ReadPrevious(current, copy)));
             changes.Push((current, path));
         }
 
-        var store = await _archive.ReadAsync(file, _scratch, Restore, CancellationToken.None);
+        var store = await ReadAsync(file, Restore);
         try
         {
             if (changes.Count > 0)
@@ -91,12 +93,18 @@ internal sealed class RestorePoint : IDisposable
                 {
                     foreach (var next in changes)
                     {
-                        _archive.Explain(next.File, () => ChangeFile.Read(next.Path, replay.AddLease, replay.Apply));
+                        file = next.File;
+                        _archive.Explain(file, () => ChangeFile.Read(next.Path, replay.AddLease, replay.Apply));
                     }
                 });
             }
 
             return store;
+        }
+        catch (CommandException damage)
+        {
+            store.Dispose();
+            throw PointToOlder(file, damage);
         }
         catch
         {
@@ -115,6 +123,29 @@ internal sealed class RestorePoint : IDisposable
         ChangeFile.Read(path) is var previous && previous.Backup == file.Backup && previous.Time < file.Time
             ? previous
             : throw new InvalidDataException("it belongs to another backup");
+
+    private async Task<T> ReadAsync<T>(BackupFile file, Func<string, T> read)
+    {
+        try
+        {
+            return await _archive.ReadAsync(file, _scratch, read, CancellationToken.None);
+        }
+        catch (Exception failure) when (failure is CommandException or IOException && file.IsEncrypted == _archive.IsEncrypted)
+        {
+            throw PointToOlder(file, failure);
+        }
+    }
+
+    /// <summary>Names the newest state that does not need a file. The operator decides, because that state lacks later writes.</summary>
+    private CommandException PointToOlder(BackupFile unusable, Exception failure)
+    {
+        var older = _points.LastOrDefault(
+            point => point.Time < _last.Time && (point.Backup != unusable.Backup || point.Time < unusable.Time));
+        var advice = older is null
+            ? "The place has no older state."
+            : $"For the newest state that does not need this file, repeat the command with --at={BackupTime.Show(older.Time)}";
+        return new CommandException(ExitCode.Error, $"{failure.Message} {advice}");
+    }
 
     private RestoredStore Restore(string path)
     {

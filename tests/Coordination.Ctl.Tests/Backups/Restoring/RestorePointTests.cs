@@ -122,6 +122,24 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public async Task Damaged_backup_points_to_the_older_one()
+    {
+        await using var site = await BackupSite.Start();
+        await site.Run("save");
+        var older = BackupSite.TimeIn(await site.Run("list"));
+        await site.Run("save");
+        var newest = Directory.GetFiles(site.Place, "*.db").Max(StringComparer.Ordinal)!;
+        await File.WriteAllTextAsync(newest, "damaged", Cancelled);
+
+        Assert.Contains($"--at={older}", await site.Fail("restore", $"--data-dir={site.PathOf("data")}"));
+        Assert.Contains($"--at={older}", await site.Fail("restore-prefix", "a/"));
+        await site.Run("export", site.PathOf("state.db"), $"--at={older}");
+        await File.WriteAllTextAsync(Path.ChangeExtension(newest, "json"), "damaged", Cancelled);
+        var list = await CtlProgram.Try(CtlProgram.Path, site.Cluster.Url, ["backup", "list", site.Place]);
+        Assert.Equal((1, older), (list.ExitCode, BackupSite.TimeIn(list.Output)));
+    }
+
+    [Fact]
     public async Task Missing_changes_are_never_skipped()
     {
         await using var site = await BackupSite.Start();
@@ -138,7 +156,9 @@ public sealed class RestorePointTests
         var first = Directory.GetFiles(site.Place, "*.changes").Min(StringComparer.Ordinal)!;
         File.Delete(first);
 
-        Assert.Contains(first, await site.Fail("export", site.PathOf("state.db")));
+        var missing = await site.Fail("export", site.PathOf("state.db"));
+        Assert.Contains(first, missing);
+        await site.Run("export", site.PathOf("older.db"), $"--at={BackupSite.TimeIn(missing)}");
         Assert.Contains("has no backup that old", await site.Fail("export", site.PathOf("state.db"), "--at=2020-01-01T00:00Z"));
         Assert.Contains(
             "all members must restore the same state",
