@@ -59,9 +59,10 @@ internal sealed class ClusterService(
     /// <summary>Removes a member permanently, after other members have the replicas that partitions need.</summary>
     public async ValueTask<MemberRemoveResponse> RemoveAsync(MemberRemoveRequest request)
     {
+        var up = await responding.FindAsync().ConfigureAwait(false);
         var needing = await editor.RemoveAsync(
-            request.ID, current => _rules.CheckRemoval(current, request.ID, FindConnected()),
-            await responding.FindAsync().ConfigureAwait(false)).ConfigureAwait(false);
+            request.ID, current => _rules.CheckRemoval(current, request.ID, FindConnected(), up.Contains(request.ID)), up)
+            .ConfigureAwait(false);
         await AwaitAsync(
             group => !group.Voters.Contains(request.ID) && !group.Learners.Contains(request.ID), request.ID,
             needing.Count == 0 ? EtcdErrors.TimedOut : EtcdErrors.StillDraining(needing)).ConfigureAwait(false);

@@ -47,8 +47,9 @@ internal sealed record MemberRules(bool IsStrict, int LearnersMax)
     /// <param name="current">The members.</param>
     /// <param name="removed">The id of the removed one.</param>
     /// <param name="connected">The members that are connected to this one for a while, with this one.</param>
+    /// <param name="responds">Whether the removed one responds now, even if it has only just connected.</param>
     /// <exception cref="RefusedException">The member does not exist, or cannot be removed.</exception>
-    public void CheckRemoval(IReadOnlyList<ClusterMember> current, ulong removed, IReadOnlySet<ulong> connected)
+    public void CheckRemoval(IReadOnlyList<ClusterMember> current, ulong removed, IReadOnlySet<ulong> connected, bool responds = false)
     {
         var member = Get(current, removed);
         ClusterMember[] rest = [.. current.Where(other => other is { IsLearner: false, IsDraining: false } && other.Id != removed)];
@@ -68,15 +69,16 @@ internal sealed record MemberRules(bool IsStrict, int LearnersMax)
         }
 
         // The removal of a member that is down, or has no vote, does not make the majority smaller.
+        var isUp = responds || connected.Contains(removed);
         ClusterMember[] voters = [.. rest.Where(static other => other.IsVoter)];
         var hasMajority = voters.Count(other => connected.Contains(other.Id)) >= MajorityOf(voters.Length);
-        if (member.IsVoter && (voters.All(static other => other.IsWitness) || (IsStrict && connected.Contains(removed) && !hasMajority)))
+        if (member.IsVoter && (voters.All(static other => other.IsWitness) || (IsStrict && isUp && !hasMajority)))
         {
             throw new RefusedException(MemberRefusals.Unhealthy);
         }
 
         // The group would postpone this removal until both remaining members with data have the log.
-        if (IsStrict && connected.Contains(removed) && CountBesideWitness(rest) == 2
+        if (IsStrict && isUp && CountBesideWitness(rest) == 2
             && rest.Any(other => !other.IsWitness && !connected.Contains(other.Id)))
         {
             throw new RefusedException(MemberRefusals.Unhealthy);
