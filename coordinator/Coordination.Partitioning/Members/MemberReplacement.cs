@@ -101,7 +101,7 @@ internal sealed partial class MemberReplacement : IAsyncDisposable
 
     [LoggerMessage(
         3055, LogLevel.Warning,
-        "member {Lost:x} ('{LostName}') is unreachable for too long and cannot be replaced now: that needs a learner with the data, a "
-        + "majority of the voters, and a majority of the replicas of each partition")]
+        "member {Lost:x} ('{LostName}') is unreachable for too long and cannot be replaced now: that needs a learner with the data in a "
+        + "suitable zone, a majority of the voters, and a majority of the replicas of each partition; replace a witness manually")]
     private partial void LogBlocked(ulong lost, string lostName);
 }

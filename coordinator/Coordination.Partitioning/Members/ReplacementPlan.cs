@@ -13,7 +13,7 @@ internal sealed record ReplacementPlan(ClusterMember Lost, ClusterMember Standby
 
     /// <summary>
     /// Returns the next replacement, or null if none is possible. It is safe only if a majority of the voters responds before and after
-    /// each step, and if no partition loses its majority with the member.
+    /// each step, and if no partition loses its majority with the member. A witness is never replaced, because a standby has data.
     /// </summary>
     /// <param name="members">The members.</param>
     /// <param name="group">The group of partition 0, as its leader knows it.</param>
@@ -29,13 +29,36 @@ internal sealed record ReplacementPlan(ClusterMember Lost, ClusterMember Standby
 
         // The group has one more voter for a moment, and the standby responds, too.
         var isSafe = voters.Count(present.Contains) + 1 >= MajorityOf(voters.Length + 1);
-        var lost = members.FirstOrDefault(member =>
-            !member.IsLearner && silent.Contains(member.Id)
+        var lost = members.Where(member =>
+            member is { IsLearner: false, IsWitness: false } && silent.Contains(member.Id)
             && map.All.All(entry => entry.Id == 0 || SurvivesWithout(entry, member.Id, present)));
-        var standby = members.FirstOrDefault(member =>
+        var standbys = members.Where(member =>
             member is { IsLearner: true, IsWitness: false, HasStarted: true } && present.Contains(member.Id)
             && HasCaughtUp(group, member.Id));
-        return isSettled && isSafe && lost is not null && standby is not null ? new ReplacementPlan(lost, standby) : null;
+        var plans =
+            from member in lost
+            from standby in standbys
+            where KeepsZones(members, member, standby)
+            orderby standby.Zone == member.Zone descending
+            select new ReplacementPlan(member, standby);
+        return isSettled && isSafe ? plans.FirstOrDefault() : null;
+    }
+
+    /// <summary>
+    /// Returns whether the members stay spread at least as evenly over the zones. Beside a witness, the standby must be in the same zone,
+    /// so that each of two sites keeps a majority together with the witness.
+    /// </summary>
+    private static bool KeepsZones(IReadOnlyList<ClusterMember> members, ClusterMember lost, ClusterMember standby)
+    {
+        if (lost.Zone.Length > 0 && members.Any(static member => member.IsWitness))
+        {
+            return standby.Zone == lost.Zone;
+        }
+
+        return CountOthers(standby.Zone) <= CountOthers(lost.Zone);
+
+        int CountOthers(string zone) =>
+            zone.Length == 0 ? 0 : members.Count(member => !member.IsLearner && member.Id != lost.Id && member.Zone == zone);
     }
 
     private static bool SurvivesWithout(PartitionEntry entry, ulong lost, IReadOnlySet<ulong> present) =>

@@ -116,6 +116,43 @@ public sealed class MemberReplacementTests
         Assert.Equal(isPossible, plan is not null);
     }
 
+    /// <summary>The first member is lost. W is a witness, small letters are learners, and each member has a digit for its zone.</summary>
+    [Theory]
+    [InlineData("ABCde", "12321", "e")]
+    [InlineData("ABCde", "12341", "e")]
+    [InlineData("ABCd", "1234", "d")]
+    [InlineData("ABCd", "1232", null)]
+    [InlineData("ABCd", "1122", "d")]
+    [InlineData("ABCDWe", "112231", "e")]
+    [InlineData("ABCDWe", "112232", null)]
+    [InlineData("ABCDWe", "112233", null)]
+    [InlineData("WABd", "3123", null)]
+    [InlineData("WABd", "    ", null)]
+    public void Replacement_keeps_the_spread_over_zones_and_the_witness(string members, string zones, string? standby)
+    {
+        var all = members.Zip(zones, static (name, zone) => new ClusterMember(name, $"{name}", [], ["http://localhost:1"])
+        {
+            IsLearner = char.IsLower(name),
+            IsWitness = name == 'W',
+            Zone = $"{zone}".Trim(),
+        }).ToList();
+        var group = new ReplicaMembers
+        {
+            Voters = [.. all.Where(static member => member.IsVoter).Select(static member => member.Id)],
+            OutgoingVoters = [],
+            Learners = [.. all.Where(static member => member.IsLearner).Select(static member => member.Id)],
+            IsCommitted = true,
+            CommitIndex = 10,
+            Progress = [.. all.Select(static member => new MemberProgress(member.Id, 10, IsRecentlyActive: true, member.IsLearner))],
+        };
+        var map = PartitionMap.Of(1, [new PartitionEntry { Id = 0, Prefix = [], Replicas = group.Voters, Stage = PartitionStage.Serving }]);
+
+        var plan = ReplacementPlan.Find(
+            all, group, map, new HashSet<ulong> { members[0] }, all.Skip(1).Select(static member => member.Id).ToHashSet());
+
+        Assert.Equal(standby, plan?.Standby.Name);
+    }
+
     private static async Task<int> CountReplacedAsync(EmbeddedCluster cluster)
     {
         using var http = new HttpClient();
