@@ -19,7 +19,7 @@ internal sealed class V2Response(LocalPartition partition)
         SetCluster(http);
         http.Response.Headers["X-Etcd-Index"] = Text(index);
         http.Response.Headers["X-Raft-Index"] = Text((long)status.AppliedIndex);
-        http.Response.Headers["X-Raft-Term"] = Text((long)status.Term);
+        http.Response.Headers["X-Raft-Term"] = Text((long)partition.Term);
     }
 
     /// <summary>Sends an event as the whole response.</summary>

@@ -26,9 +26,10 @@ internal sealed class MaintenanceService(
         var replica = partition.Replica;
         var status = replica.GetStatus();
         var cluster = members.Version;
+        var header = partition.Header(replica.View.Revision);
         var response = new StatusResponse
         {
-            Header = partition.Header(replica.View.Revision),
+            Header = header,
             Version = EtcdVersion.Server,
             DbSize = replica.SizeBytes,
             DbSizeInUse = Math.Min(replica.SizeInUseBytes, replica.SizeBytes),
@@ -36,7 +37,7 @@ internal sealed class MaintenanceService(
             Leader = status.Leader,
             RaftIndex = status.CommittedIndex,
             RaftAppliedIndex = status.AppliedIndex,
-            RaftTerm = status.Term,
+            RaftTerm = header.RaftTerm,
             IsLearner = VoterKeeper.IsLearner(replica),
             StorageVersion = cluster.Current.ToString(),
             DowngradeInfo = new DowngradeInfo

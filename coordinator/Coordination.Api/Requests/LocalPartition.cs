@@ -40,6 +40,7 @@ internal sealed class LocalPartition(
     private const long PartBytesMax = 512 * 1024;
 
     private readonly HistoryHashes _hashes = new();
+    private readonly ClientTerm _term = new(first);
 
     /// <inheritdoc/>
     public PartitionReplica Replica => replica;
@@ -47,6 +48,9 @@ internal sealed class LocalPartition(
     public NodeIdentity Identity => identity;
 
     public SpaceGuard Space => space;
+
+    /// <summary>Gets the term that clients see.</summary>
+    public ulong Term => _term.Of(replica.Term);
 
     /// <inheritdoc/>
     public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CommandCaller? caller)
@@ -253,7 +257,7 @@ internal sealed class LocalPartition(
         ClusterId = identity.ClusterId,
         MemberId = identity.MemberId,
         Revision = revision,
-        RaftTerm = term,
+        RaftTerm = _term.Of(term),
     };
 
     private async ValueTask<TxnResponse> ReadAsync(TxnOperation operation, StoreView view, CommandCaller? caller)

@@ -12,6 +12,9 @@ internal interface IWatchFeeds
     /// <summary>Gets the current revision of partition 0 on this member.</summary>
     long Revision { get; }
 
+    /// <summary>Returns the term that clients see in the responses of a feed.</summary>
+    ulong GetClientTerm(ulong feedTerm);
+
     /// <summary>Opens a feed of a partition; returns null if no member with a replica is known.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="failures">The number of earlier feeds that ended. Each time, another member is used.</param>

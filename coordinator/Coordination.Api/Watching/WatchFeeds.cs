@@ -22,6 +22,9 @@ internal sealed class WatchFeeds(PartitionHost host, PartitionMaps maps, Partiti
     public long Revision => host.Default.View.Revision;
 
     /// <inheritdoc/>
+    public ulong GetClientTerm(ulong feedTerm) => stores.Term.Of(feedTerm);
+
+    /// <inheritdoc/>
     public IWatchFeed? Open(uint partition, int failures)
     {
         if (stores.FindReplica(partition) is { } replica)

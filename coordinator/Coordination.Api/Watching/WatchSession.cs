@@ -108,7 +108,7 @@ internal sealed class WatchSession
                     // Not in a separate method, whose state would be allocated whenever the connection is busy.
                     for (var left = responses; !left.IsEmpty;)
                     {
-                        left = left[_writer.Write(_output, left.Span, (input.Feed ?? _feeds.Default).Term)..];
+                        left = left[_writer.Write(_output, left.Span, _sources.GetClientTerm((input.Feed ?? _feeds.Default).Term))..];
                         _client.OnSent(_writer.Responses, _writer.Bytes);
                         var flushed = await _output.FlushAsync(_ending.Token).ConfigureAwait(false);
                         if (flushed.IsCompleted)

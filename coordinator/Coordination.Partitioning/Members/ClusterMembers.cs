@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Requests;
+using Coordination.Partitioning.Routing;
 using Coordination.Replication.Directories;
 using Coordination.Replication.Metadata;
 using Coordination.StateMachine.Metadata;
@@ -42,7 +43,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>The number of members that can be in a group with a witness and four other voters.</summary>
     private const byte FourVotersAndWitness = 9;
 
-    private const byte Latest = FourVotersAndWitness;
+    /// <summary>The number of members that report one term for all partitions.</summary>
+    private const byte CommonTerm = 10;
+
+    private const byte Latest = CommonTerm;
 
     private static readonly TimeSpan PublishRetry = TimeSpan.FromMilliseconds(500);
 
@@ -93,6 +97,10 @@ internal sealed partial class ClusterMembers(
             return ClusterVersion.Read(known, Read(known));
         }
     }
+
+    /// <summary>Returns whether a member runs a release that reports the term of a key's partition to clients.</summary>
+    public static bool ShowsPartitionTerms(MetadataSnapshot known) =>
+        MemberRows.Read(known, []).Any(member => member.HasStarted && MemberRows.FindFeatures(known, member.Id) < CommonTerm);
 
     /// <summary>Returns the members in the cluster's metadata.</summary>
     public IReadOnlyList<ClusterMember> Read(MetadataSnapshot metadata) => MemberRows.Read(metadata, identity.Members);
@@ -246,6 +254,7 @@ internal sealed partial class ClusterMembers(
             [
                 MemberRows.Write(known, self with { Name = name, ClientUrls = clientUrls }),
                 MemberRows.WriteFeatures(SelfId, Latest),
+                .. ClientTerm.WriteOffset(known),
                 ClusterVersion.Write(SelfId, version),
                 MemberRows.WriteZone(SelfId, zone),
                 MemberRows.WriteLeaderZone(SelfId, leaderZone),

@@ -23,6 +23,9 @@ internal sealed class PartitionStores(
     private readonly ConcurrentDictionary<uint, ILocalPartition> _local = new();
     private readonly ShownRevisions _shown = new();
 
+    /// <summary>Gets the term that clients see.</summary>
+    public ClientTerm Term { get; } = new(host.Default);
+
     /// <summary>Partition 0, of which every member has a replica.</summary>
     public IPartitionStore Default => Through(host.Default, maps.Current.Default);
 
@@ -148,6 +151,10 @@ internal sealed class PartitionStores(
             _shown.Raise(entry.Id, left.Replica.View.Revision);
         }
 
-        return new RemotePartition(entry, network.CallAsync, _shown, options, time) { GetAnswerProgress = network.GetAnswerProgress };
+        return new RemotePartition(entry, network.CallAsync, _shown, options, time)
+        {
+            GetAnswerProgress = network.GetAnswerProgress,
+            Term = Term,
+        };
     }
 }

@@ -35,6 +35,9 @@ internal sealed class RemotePartition(
     /// <summary>Gets <see cref="ReplicaNetwork.GetAnswerProgress"/>.</summary>
     public Func<ulong, long> GetAnswerProgress { get; init; } = static _ => 0;
 
+    /// <summary>Gets the term of this member, which replaces that of the responding one; null to keep that.</summary>
+    public ClientTerm? Term { get; init; }
+
     /// <inheritdoc/>
     public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CommandCaller? caller)
     {
@@ -128,6 +131,7 @@ internal sealed class RemotePartition(
     private T Showing<T>(T response, ResponseHeader header)
     {
         shown.Raise(entry.Id, header.Revision);
+        header.RaftTerm = Term?.Of(header.RaftTerm) ?? header.RaftTerm;
         return response;
     }
 

@@ -11,6 +11,8 @@ internal sealed class FailingFeeds(IWatchFeeds feeds) : IWatchFeeds
 
     public long Revision => feeds.Revision;
 
+    public ulong GetClientTerm(ulong feedTerm) => feedTerm;
+
     public IWatchFeed? Open(uint partition, int failures) => new FailingFeed();
 
     public Task WaitForChangeAsync(CancellationToken cancellationToken) => feeds.WaitForChangeAsync(cancellationToken);

@@ -24,6 +24,8 @@ internal sealed class ModelCluster : IWatchFeeds
     /// <summary>Gets a value that indicates whether keys are being moved.</summary>
     public bool IsMoving => _move is not null;
 
+    public ulong GetClientTerm(ulong feedTerm) => feedTerm;
+
     public IWatchFeed? Open(uint partition, int failures)
     {
         if (Map.Find(partition) is null || !_partitions.TryGetValue(partition, out var found))
