@@ -1,6 +1,7 @@
 using Coordination.Client;
 using Coordination.Orleans;
 using Coordination.Orleans.Embedded;
+using Coordination.Silo.Gateway;
 using Coordination.Silo.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -42,6 +43,8 @@ public static class EmbeddedCoordinationExtensions
         builder.Services.AddHostedService(static services => services.GetRequiredService<EmbeddedNode>());
         builder.Services.TryAddSingleton(ClientOf);
         ReplicaGrains.AddTo(builder, static services => services.GetRequiredService<EmbeddedNode>().Hosting);
+        ApplicationGateway.CheckSenders(builder);
+        builder.AddIncomingGrainCallFilter<ClientCallFilter>();
         if (options.HasDataDirectory)
         {
             builder.Configure<SiloOptions>(silo => silo.SiloName = NodeOptionsTranslator.NameOf(options));

@@ -9,6 +9,9 @@ namespace Coordination.Orleans;
 internal sealed class ProviderValidator(IServiceProvider services, CoordinationProviderOptions options, string provider)
     : IConfigurationValidator
 {
+    /// <summary>Gets the beginning of the provider's keys.</summary>
+    public string Prefix => options.Prefix;
+
     /// <inheritdoc/>
     public void ValidateConfiguration() => options.GetClient(services, provider);
 }

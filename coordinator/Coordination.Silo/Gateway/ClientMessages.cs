@@ -17,24 +17,31 @@ namespace Coordination.Silo.Gateway;
 /// four bytes each. A header begins with flags (4 bytes), an id (8), type and key of the sender, those of the target, and the silos of
 /// both. Orleans keeps this format so that its releases can be mixed.
 /// </remarks>
-internal sealed class ClientMessages(SiloAddress gateway, int messageBytesMax)
+/// <param name="gateway">The address of a server's gateway; null for that of an application, where only senders are checked.</param>
+/// <param name="messageBytesMax">The size limit of a message body.</param>
+internal sealed class ClientMessages(SiloAddress? gateway, int messageBytesMax)
 {
     private const int LengthBytes = sizeof(int);
     private const int PreambleBytesMax = 1024;
-    private const int HeaderBytesMax = 16 * 1024;
     private const uint HasCacheUpdates = 1 << 7;
     private const int DirectionShift = 16;
     private const uint Request = 1;
+    private const uint Response = 2;
     private const uint OneWay = 3;
 
-    private readonly byte[] _gateway = Encode(gateway);
+    private readonly byte[]? _gateway = gateway is null ? null : Encode(gateway);
 
     /// <summary>Gets the key prefix of the client that Orleans hosts inside each silo.</summary>
     public static ReadOnlySpan<byte> HostedClient => "hosted-"u8;
 
+    public int HeaderBytesMax { get; init; } = 16 * 1024;
+
+    /// <summary>Gets Orleans' cluster id, which is in the preamble and can contain <see cref="HostedClient"/>.</summary>
+    public string ClusterId { get; init; } = string.Empty;
+
     /// <summary>Copies the preamble, and removes it from the input. Returns false if it is incomplete.</summary>
     /// <exception cref="InvalidDataException">It is not allowed.</exception>
-    public static bool TryCopyPreamble(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output)
+    public bool TryCopyPreamble(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output)
     {
         var reader = new SequenceReader<byte>(input);
         if (!reader.TryReadLittleEndian(out int length))
@@ -49,7 +56,8 @@ internal sealed class ClientMessages(SiloAddress gateway, int messageBytesMax)
         }
 
         var preamble = input.Slice(0, LengthBytes + length).ToArray();
-        Require(preamble.AsSpan().IndexOf(HostedClient) < 0, "it has the name of a silo");
+        var inClusterId = Encoding.UTF8.GetBytes(ClusterId).AsSpan().Count(HostedClient);
+        Require(preamble.AsSpan().Count(HostedClient) <= inClusterId, "it has the name of a silo");
         output.Write(preamble);
         input = input.Slice(preamble.Length);
         return true;
@@ -66,7 +74,9 @@ internal sealed class ClientMessages(SiloAddress gateway, int messageBytesMax)
         }
 
         Require((uint)headerBytes <= HeaderBytesMax, "a message has too long a header");
-        Require((uint)bodyBytes <= messageBytesMax, "a message is far above --max-request-bytes");
+        Require(
+            (uint)bodyBytes <= messageBytesMax,
+            _gateway is null ? "a message is above MaxMessageBodySize" : "a message is far above --max-request-bytes");
         if (reader.Remaining < (long)headerBytes + bodyBytes)
         {
             return false;
@@ -131,12 +141,28 @@ internal sealed class ClientMessages(SiloAddress gateway, int messageBytesMax)
         return header[start..position];
     }
 
+    private static void WriteLengths(IBufferWriter<byte> output, int headerBytes, int bodyBytes)
+    {
+        var lengths = output.GetSpan(2 * LengthBytes);
+        BinaryPrimitives.WriteInt32LittleEndian(lengths, headerBytes);
+        BinaryPrimitives.WriteInt32LittleEndian(lengths[LengthBytes..], bodyBytes);
+        output.Advance(2 * LengthBytes);
+    }
+
     private void CopyHeader(ReadOnlySpan<byte> header, int bodyBytes, IBufferWriter<byte> output)
     {
         var position = sizeof(uint) + sizeof(long);
         var isFromClient = ReadField(header, ref position, isName: true).SequenceEqual("sys.client"u8)
             && !ReadField(header, ref position, isName: true).StartsWith(HostedClient);
         var flags = BinaryPrimitives.ReadUInt32LittleEndian(header);
+        if (_gateway is null)
+        {
+            Require(isFromClient || ((flags >> DirectionShift) & 0xF) == Response, "it called in the name of a silo or a grain");
+            WriteLengths(output, header.Length, bodyBytes);
+            output.Write(header);
+            return;
+        }
+
         Require(
             isFromClient && ((flags >> DirectionShift) & 0xF) is Request or OneWay && (flags & HasCacheUpdates) == 0,
             "a message is not the call of a client");
@@ -154,10 +180,7 @@ internal sealed class ClientMessages(SiloAddress gateway, int messageBytesMax)
         var before = header[..position];
         ReadField(header, ref position, isName: false);
         var after = header[position..];
-        var lengths = output.GetSpan(2 * LengthBytes);
-        BinaryPrimitives.WriteInt32LittleEndian(lengths, before.Length + _gateway.Length + after.Length);
-        BinaryPrimitives.WriteInt32LittleEndian(lengths[LengthBytes..], bodyBytes);
-        output.Advance(2 * LengthBytes);
+        WriteLengths(output, before.Length + _gateway.Length + after.Length, bodyBytes);
         output.Write(before);
         output.Write(_gateway);
         output.Write(after);

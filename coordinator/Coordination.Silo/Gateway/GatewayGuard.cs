@@ -56,7 +56,7 @@ internal sealed partial class GatewayGuard(ClientMessages messages, ILogger logg
             for (var hasPreamble = false; await input.ReadAsync() is { IsCanceled: false } read;)
             {
                 var rest = read.Buffer;
-                hasPreamble = hasPreamble || ClientMessages.TryCopyPreamble(ref rest, output);
+                hasPreamble = hasPreamble || messages.TryCopyPreamble(ref rest, output);
                 while (hasPreamble && messages.TryCopy(ref rest, output))
                 {
                 }

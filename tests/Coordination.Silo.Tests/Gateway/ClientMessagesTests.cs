@@ -48,6 +48,24 @@ public sealed class ClientMessagesTests
         Assert.Throws<InvalidDataException>(() => _messages.TryCopy(ref input, new ArrayBufferWriter<byte>()));
     }
 
+    [Theory]
+    [InlineData(Request, "sys.client", "a", true)]
+    [InlineData(2 << 16, "observer", "a", true)]
+    [InlineData(Request, "sys.client", "hosted-127.0.0.1:2380@1", false)]
+    [InlineData(Request, "counter", "1", false)]
+    [InlineData(3 << 16, "counter", "1", false)]
+    public void The_gateway_of_an_application_checks_only_the_senders_of_calls(uint flags, string sender, string key, bool isAllowed)
+    {
+        var message = Message(flags, sender, key, "counter", silo: "elsewhere");
+        var input = new ReadOnlySequence<byte>(message);
+        var output = new ArrayBufferWriter<byte>();
+
+        var failure = Record.Exception(() => new ClientMessages(gateway: null, messageBytesMax: 100).TryCopy(ref input, output));
+
+        Assert.Equal(isAllowed ? null : typeof(InvalidDataException), failure?.GetType());
+        Assert.Equal(isAllowed ? message : [], output.WrittenSpan.ToArray());
+    }
+
     [Fact]
     public void A_message_above_the_limit_is_refused_before_it_has_arrived()
     {
