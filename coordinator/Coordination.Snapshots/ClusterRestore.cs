@@ -25,8 +25,8 @@ public static class ClusterRestore
         {
             Remove(unfinished);
             RealFileSystem.Instance.CreateDirectory(unfinished);
-            var identity = request.Identity;
-            var restored = FillStore(unfinished, request);
+            var (restored, hash) = FillStore(unfinished, request);
+            var identity = request.Identity with { Incarnation = new Incarnation(Id: 0, Term: 0, hash) };
 
             // A folder inside the data directory would make it exist too early. The log's usual folder is on the same disk.
             if (request.LogDirectory is { } folder && !IsInside(folder, target))
@@ -69,14 +69,14 @@ public static class ClusterRestore
         }
     }
 
-    private static StoreMetadata FillStore(string directory, RestoreRequest request)
+    private static (StoreMetadata Restored, ulong Hash) FillStore(string directory, RestoreRequest request)
     {
         using var snapshot = SnapshotFile.Open(request.Path, Path.Combine(directory, "snapshot"), request.SkipsDigest);
         using var store = RocksDbStateStore.Open(RestoredGroup.GetStoreDirectory(directory), new StateStoreOptions());
         var restored = SnapshotRestore.Run(
             snapshot.Content, store, request.RevisionsAdded, request.MarksCompacted, request.Progress);
         store.Flush();
-        return restored;
+        return (restored, RestoredHash.Of(snapshot.Content, restored));
     }
 
     private static bool IsInside(string folder, string directory) =>

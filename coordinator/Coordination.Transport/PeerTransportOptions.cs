@@ -10,6 +10,12 @@ public sealed record PeerTransportOptions
     /// <summary>Gets the id of the cluster.</summary>
     public required ClusterId Cluster { get; init; }
 
+    /// <summary>Gets the ids that the cluster had before all other members were removed. Callers with one of them have to stop.</summary>
+    public IReadOnlyList<ClusterId> FormerClusters { get; init; } = [];
+
+    /// <summary>Gets the explanation for a caller with another cluster id; null for a message that names both ids.</summary>
+    public string? MismatchReason { get; init; }
+
     /// <summary>Gets the id of this member.</summary>
     public required MemberId Member { get; init; }
 

@@ -34,6 +34,14 @@ internal static class FolderChecks
             throw CommandException.BadArguments("the directories belong to different clusters; examine those of one at a time");
         }
 
+        if (all.Select(static one => one.Member.Identity).Where(static identity => identity.Incarnation is not { IsPending: true })
+            .DistinctBy(static identity => identity.PeerClusterId).Count() > 1)
+        {
+            var latest = all.MaxBy(static one => one.Member.Identity.Incarnation?.Term ?? 0).Folder;
+            throw CommandException.BadArguments(
+                $"some directories are from before the restore or --force-new-cluster that {latest} continues; leave them out");
+        }
+
         return
         [
             .. from one in all

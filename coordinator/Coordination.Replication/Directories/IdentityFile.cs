@@ -20,6 +20,7 @@ public static class IdentityFile
     private const string FormatOfJoined = "3";
     private const string FormatWithWitness = "4";
     private const string FormatOfRestored = "5";
+    private const string FormatWithIncarnation = "6";
     private const string FormatOfOneMember = "1";
     private const string ClusterField = "cluster-id ";
     private const string MemberField = "member-id ";
@@ -28,6 +29,7 @@ public static class IdentityFile
     private const string WitnessField = "initial-witness ";
     private const string JoinedLine = "joined";
     private const string RestoredField = "restored-revision ";
+    private const string IncarnationField = "incarnation ";
     private const string ChecksumField = "sha256 ";
     private const int LinesMin = 6;
     private const int LengthMax = 64 * 1024;
@@ -69,12 +71,14 @@ public static class IdentityFile
     internal static string Serialize(StoredIdentity identity)
     {
         var content = new StringBuilder();
-        var format = identity.RestoredRevision is not null ? FormatOfRestored
+        var format = identity.Incarnation is not null ? FormatWithIncarnation
+            : identity.RestoredRevision is not null ? FormatOfRestored
             : identity.Members.Any(static member => member.IsWitness) ? FormatWithWitness
             : identity.HasJoined ? FormatOfJoined
             : Format;
         content.Append(CultureInfo.InvariantCulture, $"{Title}{format}\n{ClusterField}{identity.ClusterId:x16}\n");
         content.Append(CultureInfo.InvariantCulture, $"{MemberField}{identity.MemberId:x16}\n");
+        content.Append(identity.Incarnation is { } incarnation ? $"{IncarnationField}{incarnation}\n" : string.Empty);
         content.Append(identity.HasJoined ? $"{JoinedLine}\n" : string.Empty);
         if (identity.RestoredRevision is { } restored)
         {
@@ -95,11 +99,12 @@ public static class IdentityFile
     {
         var lines = text.Split('\n');
         var format = lines[0].StartsWith(Title, StringComparison.Ordinal) ? lines[0][Title.Length..] : string.Empty;
-        if (format.Length > 0 && format is not (Format or FormatOfJoined or FormatWithWitness or FormatOfRestored or FormatOfOneMember))
+        if (format.Length > 0 && format is not (
+            Format or FormatOfJoined or FormatWithWitness or FormatOfRestored or FormatWithIncarnation or FormatOfOneMember))
         {
             throw new DataDirectoryException(
                 $"{path}: the data directory has format {format}, and this version knows formats {FormatOfOneMember} to "
-                + $"{FormatOfRestored} only; run the version that wrote it, or give another --data-dir.");
+                + $"{FormatWithIncarnation} only; run the version that wrote it, or give another --data-dir.");
         }
 
         var end = text.LastIndexOf(ChecksumField, StringComparison.Ordinal);
@@ -107,6 +112,14 @@ public static class IdentityFile
         if (isWhole && TryReadId(lines[1], ClusterField, out var cluster) && TryReadId(lines[2], MemberField, out var member))
         {
             var rest = lines[3..^2];
+            var incarnation = format == FormatWithIncarnation ? ReadIncarnation(rest) : null;
+            if (incarnation is not null)
+            {
+                // The remaining lines are those of an earlier format.
+                rest = rest[1..];
+                format = rest[0].StartsWith(RestoredField, StringComparison.Ordinal) ? FormatOfRestored : FormatWithWitness;
+            }
+
             var restored = 0UL;
             var members = (format, rest) switch
             {
@@ -122,6 +135,7 @@ public static class IdentityFile
                 return new StoredIdentity(cluster, member, members)
                 {
                     HasJoined = rest[0] == JoinedLine,
+                    Incarnation = incarnation,
                     RestoredRevision = format == FormatOfRestored ? (long)restored : null,
                 };
             }
@@ -131,6 +145,11 @@ public static class IdentityFile
             $"{path}: the file is damaged: its checksum does not fit its content. Restore the data directory from a copy, or give another "
             + "--data-dir.");
     }
+
+    private static Incarnation? ReadIncarnation(string[] lines) =>
+        lines is [var line, _, ..] && line.StartsWith(IncarnationField, StringComparison.Ordinal)
+            ? Incarnation.Parse(line[IncarnationField.Length..])
+            : null;
 
     private static List<InitialMember>? ReadMembers(string[] lines)
     {

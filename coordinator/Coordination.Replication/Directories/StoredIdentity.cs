@@ -25,4 +25,10 @@ public sealed record StoredIdentity(ulong ClusterId, ulong MemberId, IReadOnlyLi
     /// Gets the revision of a restored state, which the cluster must raise before this member serves clients; otherwise null.
     /// </summary>
     public long? RestoredRevision { get; init; }
+
+    /// <summary>Gets the incarnation; null if the cluster was never restored or started with <c>--force-new-cluster</c>.</summary>
+    public Incarnation? Incarnation { get; init; }
+
+    /// <summary>Gets the id of the cluster in the peer protocol.</summary>
+    public ulong PeerClusterId => Incarnation?.Id ?? ClusterId;
 }

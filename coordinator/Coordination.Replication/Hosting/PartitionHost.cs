@@ -150,6 +150,7 @@ public sealed class PartitionHost : IAsyncDisposable
         try
         {
             recovery = new SkippedEntries(directory).RemoveFrom(recovery, entry => ReplicaLog.EntrySkipped(logger, entry));
+            recovery = RestoredGroup.RaiseTerm(recovery, new Term(options.FirstTerm));
             if (options.TakesOver)
             {
                 recovery = SoleMember.TakeOver(log, recovery, new ReplicaId(options.MemberId));

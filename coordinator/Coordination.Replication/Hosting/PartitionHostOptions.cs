@@ -15,6 +15,9 @@ public sealed record PartitionHostOptions
     /// <summary>Gets the id of the cluster.</summary>
     public required ulong ClusterId { get; init; }
 
+    /// <summary>Gets the lowest term of partition 0. It must not decrease between starts, because the log may not have it yet.</summary>
+    public ulong FirstTerm { get; init; }
+
     /// <summary>Gets the id of the member, which is also the id of its replicas.</summary>
     public required ulong MemberId { get; init; }
 

@@ -34,4 +34,19 @@ public static class RestoredGroup
         log.WriteBatch();
         log.Sync();
     }
+
+    /// <summary>Moves partition 0 to a later term, as a message of that term would. Does nothing if it has reached the term.</summary>
+    internal static WalRecovery RaiseTerm(WalRecovery recovery, Term term)
+    {
+        if (!recovery.Partitions.TryGetValue(default, out var first) || first.HardState.Term >= term)
+        {
+            return recovery;
+        }
+
+        var raised = first with { HardState = first.HardState with { Term = term, Vote = ReplicaId.None } };
+        return recovery with
+        {
+            Partitions = new SortedDictionary<PartitionId, RecoveredPartition>(recovery.Partitions.ToDictionary()) { [default] = raised },
+        };
+    }
 }

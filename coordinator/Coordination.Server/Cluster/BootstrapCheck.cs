@@ -25,9 +25,10 @@ internal sealed partial class BootstrapCheck(
         + "add it again, delete this directory, and start it with the settings that 'member add' prints.");
 
     /// <summary>Waits until the member may start.</summary>
+    /// <returns>The incarnation of the other members; null if they were not restored.</returns>
     /// <exception cref="NodeStartException">The member has run before.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task<Incarnation?> RunAsync(CancellationToken cancellationToken)
     {
         var quorum = identity.HasJoined ? 1 : (identity.Members.Count / 2) + 1;
         var began = time.GetTimestamp();
@@ -45,7 +46,7 @@ internal sealed partial class BootstrapCheck(
             var asked = 1 + answers.Count(static answer => answer.HasBegun is not null);
             if (asked >= quorum)
             {
-                return;
+                return answers.Select(static answer => answer.Incarnation).MaxBy(static incarnation => incarnation?.Term ?? 0);
             }
 
             if (time.GetElapsedTime(began) >= nextReport)
@@ -73,7 +74,7 @@ internal sealed partial class BootstrapCheck(
                     CheckWitness(answer, url);
                 }
 
-                return new Answer(answer.HasRun(identity.MemberId), null);
+                return new Answer(answer.HasRun(identity.MemberId), null, answer.Report?.Incarnation);
             }
 
             problem = answer.Problem
@@ -109,5 +110,6 @@ internal sealed partial class BootstrapCheck(
     /// <summary>The answer of another member.</summary>
     /// <param name="HasBegun">Whether this member has run before; null if the other one did not answer.</param>
     /// <param name="Problem">Why the other member did not answer.</param>
-    private readonly record struct Answer(bool? HasBegun, string? Problem);
+    /// <param name="Incarnation">The incarnation of the other member.</param>
+    private readonly record struct Answer(bool? HasBegun, string? Problem, Incarnation? Incarnation = null);
 }

@@ -110,6 +110,7 @@ internal sealed class ClusterJoin(NodeOptions options, MemberListReader reader, 
             ])
         {
             HasJoined = true,
+            Incarnation = cluster.Report?.Incarnation,
         };
     }
 }

@@ -54,7 +54,9 @@ internal sealed class ClusterNetwork : IAsyncDisposable
         var time = local.Time;
         var self = new PeerTransportOptions
         {
-            Cluster = new ClusterId(identity.ClusterId),
+            Cluster = new ClusterId(identity.PeerClusterId),
+            FormerClusters = [.. (identity.Incarnation?.Removed ?? []).Select(static id => new ClusterId(id))],
+            MismatchReason = local.Incarnation.MismatchReason,
             Member = new MemberId(identity.MemberId),
             AcceptsDirectConnections = true,
             Security = tls is null ? null : tls.SecureAsync,
@@ -77,9 +79,11 @@ internal sealed class ClusterNetwork : IAsyncDisposable
             port = local.Ports.Peer.Count == 0 ? null : await PeerPort.OpenAsync(
                 local.Ports.Peer, replicas.Network,
                 open => PeerApplication.Build(
-                    open, watches, members, replicas.Participants, witnesses, skipped, local.Options.Elastic, time, local.Loggers),
+                    open, watches, members, replicas.Participants, witnesses, skipped, local.Incarnation, local.Options.Elastic, time,
+                    local.Loggers),
                 local.Meters, local.Loggers);
-            foreach (var member in identity.Members.Where(member => !local.TakesOver && member.Id != identity.MemberId))
+            var connects = !local.TakesOver && !local.Incarnation.IsPending;
+            foreach (var member in identity.Members.Where(member => connects && member.Id != identity.MemberId))
             {
                 await replicas.Network.SetAsync(new MemberId(member.Id), [.. member.PeerUrls.Select(static url => new Uri(url))]);
             }

@@ -6,6 +6,7 @@ using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication.Network;
 using Coordination.Server.Http;
+using Coordination.Server.Incarnations;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Cluster;
@@ -30,11 +31,13 @@ internal static class MemberEndpoints
     /// <summary>Returns the path at which a new member becomes a witness.</summary>
     public static string WitnessPathOf(ulong member) => string.Create(CultureInfo.InvariantCulture, $"{Path}/{member:x}/witness");
 
-    public static void Map(IEndpointRouteBuilder endpoints, ClusterMembers members, Participants participants, WitnessAdmission witnesses)
+    public static void Map(
+        IEndpointRouteBuilder endpoints, ClusterMembers members, Participants participants, WitnessAdmission witnesses,
+        LocalIncarnation incarnation)
     {
         endpoints.MapPut(Path + "/{id}/witness", context => AdmitAsync(context, members, witnesses));
         endpoints.MapGet("/version", context => HttpEndpoints.AnswerVersionAsync(context, members));
-        endpoints.MapGet(Path, context => AnswerAsync(context, members, participants));
+        endpoints.MapGet(Path, context => AnswerAsync(context, members, participants, incarnation));
     }
 
     /// <summary>Answers when the member can start as a witness. A refusal that a retry does not change has the status 409.</summary>
@@ -73,8 +76,14 @@ internal static class MemberEndpoints
         }
     }
 
-    private static async Task AnswerAsync(HttpContext context, ClusterMembers members, Participants participants)
+    private static async Task AnswerAsync(
+        HttpContext context, ClusterMembers members, Participants participants, LocalIncarnation incarnation)
     {
+        if (incarnation.FindReport() is { } report)
+        {
+            context.Response.Headers[IncarnationReport.Header] = report.ToString();
+        }
+
         if (!members.IsKnown)
         {
             // An empty list would look like a cluster that has never run.

@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Members;
+using Coordination.Server.Incarnations;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Cluster;
@@ -11,6 +12,9 @@ internal sealed record MemberList(ulong ClusterId, IReadOnlyList<ClusterMember> 
 {
     /// <summary>Gets the ids of members without client URLs whose votes or acknowledgements the responding member has received.</summary>
     public IReadOnlyList<ulong> Participants { get; init; } = [];
+
+    /// <summary>Gets the incarnation of the responding member, which a response without a list can have too; null for none.</summary>
+    public IncarnationReport? Report { get; init; }
 
     /// <summary>Returns whether a member has run before. It votes a moment before it publishes its client URLs, so both count.</summary>
     public bool HasRun(ulong member) => Participants.Contains(member) || Members.Any(known => known.Id == member && known.HasStarted);

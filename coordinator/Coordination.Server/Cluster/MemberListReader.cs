@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json;
 using Coordination.Partitioning.Members;
 using Coordination.Replication.Directories;
+using Coordination.Server.Incarnations;
 using Coordination.Server.Tls;
 using Coordination.Transport.Links;
 
@@ -22,6 +23,19 @@ internal sealed class MemberListReader(OutgoingTls? tls)
     /// <summary>Grows with each timeout, so that members on busy machines find each other, too.</summary>
     private TimeSpan _timeout = FirstTimeout;
 
+    /// <summary>Tries the URLs of one member until it responds.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public async Task<MemberList> ReadAnyAsync(IReadOnlyList<string> urls, CancellationToken cancellationToken)
+    {
+        var response = new MemberList(0, [], "it has no peer URL");
+        for (var i = 0; i < urls.Count && response is { Problem: not null, Report: null }; i++)
+        {
+            response = await ReadAsync(urls[i], cancellationToken);
+        }
+
+        return response;
+    }
+
     /// <summary>Asks one member. Every problem is part of the answer.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<MemberList> ReadAsync(string url, CancellationToken cancellationToken)
@@ -33,16 +47,23 @@ internal sealed class MemberListReader(OutgoingTls? tls)
             using var http = new HttpClient(handler) { Timeout = timeout };
             var list = new Uri(UnixSocketUrl.Prepare(handler, new Uri(url), tls is null ? null : tls.SecureAsync), MemberEndpoints.Path);
             using var answer = await http.GetAsync(list, cancellationToken);
+            var report = answer.Headers.TryGetValues(IncarnationReport.Header, out var texts)
+                ? IncarnationReport.Parse(texts.First())
+                : null;
             if (!answer.IsSuccessStatusCode
                 || !answer.Headers.TryGetValues(MemberEndpoints.ClusterHeader, out var ids)
                 || !ulong.TryParse(ids.First(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var cluster))
             {
-                return new MemberList(0, [], $"what answers at {url} is not a member of a cluster, or has not started yet");
+                return new MemberList(0, [], $"what answers at {url} is not a member of a cluster, or has not started yet")
+                {
+                    Report = report,
+                };
             }
 
             using var json = JsonDocument.Parse(await answer.Content.ReadAsByteArrayAsync(cancellationToken));
             return new MemberList(cluster, [.. json.RootElement.EnumerateArray().Select(Read)])
             {
+                Report = report,
                 Participants =
                 [
                     .. json.RootElement.EnumerateArray().Where(static member => IsSet(member, MemberEndpoints.ParticipationField))

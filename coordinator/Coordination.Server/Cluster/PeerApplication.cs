@@ -4,6 +4,7 @@ using Coordination.Replication.Network;
 using Coordination.Server.Elastic;
 using Coordination.Server.Hosting;
 using Coordination.Server.Http;
+using Coordination.Server.Incarnations;
 using Coordination.Server.Listening;
 using Coordination.Server.Listening.Ports;
 using Coordination.Transport.Hosting;
@@ -19,7 +20,7 @@ internal static class PeerApplication
 
     public static WebApplication Build(
         OpenPorts ports, PeerWatches watches, ClusterMembers members, Participants participants, WitnessAdmission witnesses,
-        SkippedEntryAnswers skipped, ElasticEndpoints? elastic, TimeProvider time, ILoggerFactory loggers)
+        SkippedEntryAnswers skipped, LocalIncarnation incarnation, ElasticEndpoints? elastic, TimeProvider time, ILoggerFactory loggers)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -37,7 +38,7 @@ internal static class PeerApplication
         application.UseRouting();
         application.MapPeerTransport();
         application.MapGrpcService<PeerWatchService>();
-        MemberEndpoints.Map(application, members, participants, witnesses);
+        MemberEndpoints.Map(application, members, participants, witnesses, incarnation);
         skipped.Map(application);
         elastic?.Map(application);
         application.UseEndpoints(static _ => { });

@@ -31,7 +31,7 @@ internal static partial class RevisionStart
             if (member.Identity.RestoredRevision is { } restored)
             {
                 await raise.RaiseRestoredAsync(restored, cancellationToken);
-                member.Directory.FinishRestore();
+                member.Directory.Store(member.Identity with { RestoredRevision = null });
             }
 
             if (member.TakesOver && member.Options.RaiseRevisions)

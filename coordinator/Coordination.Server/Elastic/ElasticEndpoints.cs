@@ -22,6 +22,9 @@ internal sealed class ElasticEndpoints(ProcessReports reports)
     /// <summary>The header with the gRPC status code of a failed call. Without it, 4xx and 503 mean that no call was made.</summary>
     public const string StatusHeader = "X-Call-Status";
 
+    /// <summary>The header with the first term of the caller's incarnation. Members of earlier incarnations refuse the request.</summary>
+    public const string FirstTermHeader = "X-First-Term";
+
     private static readonly Metadata LeaderRequired = new() { { "hasleader", "true" } };
 
     private readonly NodeCalls _calls = new();
@@ -47,7 +50,9 @@ internal sealed class ElasticEndpoints(ProcessReports reports)
     private CoordinatorNode? Admit(HttpContext context)
     {
         var node = _node;
-        if (node is not null && context.Request.Headers[MemberEndpoints.ClusterHeader] == MemberEndpoints.DescribeCluster(node.ClusterId))
+        var firstTerm = ulong.TryParse(context.Request.Headers[FirstTermHeader], CultureInfo.InvariantCulture, out var term) ? term : 0;
+        if (node is not null && context.Request.Headers[MemberEndpoints.ClusterHeader] == MemberEndpoints.DescribeCluster(node.ClusterId)
+            && firstTerm <= (node.Foundation.Directory.Identity.Incarnation?.Term ?? 0))
         {
             return node;
         }

@@ -116,6 +116,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
     private async Task ResumeAsync(StoredIdentity owner)
     {
         _cluster.Members.KeepTo(owner.ClusterId);
+        _cluster.Members.KeepTo(owner.Incarnation);
         _cluster.Members.Known = [.. owner.Members.SelectMany(static member => member.PeerUrls.Take(1)).Append(_address).Distinct()];
         await ServeAsync(await StartAsync(OptionsOf(InitialClusterState.Existing, []), owner.MemberId), owner.MemberId);
     }
@@ -254,6 +255,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
     private async Task RunNodeAsync(CoordinatorNode node)
     {
         await using var running = node;
+        _cluster.Members.KeepTo(node.Foundation.Directory.Identity.Incarnation);
         _folder.DeletePermit();
         await using var director = new VoterDirector(node, _reports, _options);
         _endpoints.Attach(node);

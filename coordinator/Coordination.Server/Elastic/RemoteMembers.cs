@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text.Json;
+using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Coordination.Server.Tls;
 using Coordination.Transport.Links;
@@ -25,6 +26,7 @@ internal sealed class RemoteMembers : IDisposable
     private readonly HttpClient _http;
     private volatile IReadOnlyList<string> _known = [];
     private ulong _clusterId;
+    private ulong _firstTerm;
 
     public RemoteMembers(Func<CancellationToken, Task<IEnumerable<Uri>>> findSeeds, OutgoingTls? tls)
     {
@@ -53,6 +55,13 @@ internal sealed class RemoteMembers : IDisposable
     /// <summary>Keeps to the cluster of this process's data directory.</summary>
     public void KeepTo(ulong clusterId) => Volatile.Write(ref _clusterId, clusterId);
 
+    /// <summary>
+    /// Keeps members from before a restore from answering this process. They could report that its member was removed, and it would then
+    /// delete the restored data.
+    /// </summary>
+    public void KeepTo(Incarnation? incarnation) =>
+        Volatile.Write(ref _firstTerm, incarnation is { IsPending: true } ? ulong.MaxValue : incarnation?.Term ?? 0);
+
     /// <summary>Asks the known members and the seeds for the members.</summary>
     /// <returns>Whether any server answered, even one that is starting or that belongs to another cluster.</returns>
     public async Task<bool> SearchAsync(CancellationToken cancellationToken)
@@ -77,6 +86,7 @@ internal sealed class RemoteMembers : IDisposable
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(new Uri(member), path));
         request.Content = new ByteArrayContent(body);
         request.Headers.Add(MemberEndpoints.ClusterHeader, MemberEndpoints.DescribeCluster(ClusterId));
+        request.Headers.Add(ElasticEndpoints.FirstTermHeader, $"{Volatile.Read(ref _firstTerm)}");
         return await _http.SendAsync(request, cancellationToken);
     }
 

@@ -34,6 +34,7 @@ internal static class LayerOptions
         {
             DataDirectory = member.Directory.Path,
             ClusterId = identity.ClusterId,
+            FirstTerm = identity.Incarnation?.Term ?? 0,
             MemberId = identity.MemberId,
             Members = [.. identity.Members.Select(static initial => initial.Id)],
             Witnesses = [.. identity.Members.Where(static initial => initial.IsWitness).Select(static initial => initial.Id)],

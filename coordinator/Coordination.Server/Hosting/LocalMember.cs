@@ -4,6 +4,7 @@ using Coordination.Replication.Directories;
 using Coordination.Server.Bootstrap;
 using Coordination.Server.Cluster;
 using Coordination.Server.Identity;
+using Coordination.Server.Incarnations;
 using Coordination.Server.Logging;
 using Coordination.Server.Metrics;
 using Coordination.Server.Tls;
@@ -27,6 +28,7 @@ internal sealed class LocalMember : IAsyncDisposable
         Tls = tls;
         Reader = reader;
         Ports = new NodePorts(options, tls);
+        Incarnation = new LocalIncarnation(directory, reader, options.TimeProvider, logging.Loggers.CreateLogger<LocalIncarnation>());
         Members = new ClusterMembers(
             directory.Identity, directory.IsNew, options.TimeProvider, logging.Loggers.CreateLogger<ClusterMembers>());
     }
@@ -49,6 +51,8 @@ internal sealed class LocalMember : IAsyncDisposable
     public DataDirectory Directory { get; }
 
     public StoredIdentity Identity => Directory.Identity;
+
+    public LocalIncarnation Incarnation { get; }
 
     public NodeTls Tls { get; }
 

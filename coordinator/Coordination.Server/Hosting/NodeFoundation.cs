@@ -3,10 +3,12 @@ using Coordination.Api.Watching;
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Network;
 using Coordination.Server.Cluster;
 using Coordination.Server.Identity;
+using Coordination.Server.Incarnations;
 using Coordination.Server.Logging;
 using Coordination.Server.Metrics;
 using Coordination.StateMachine.Metadata;
@@ -22,12 +24,14 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
     private readonly LocalMember _member;
     private readonly ClusterNetwork _network;
     private readonly PeerDirectory _peers;
+    private readonly IncarnationWatch _watch;
 
-    private NodeFoundation(LocalMember member, ClusterNetwork network, PartitionHost store, PeerDirectory peers)
+    private NodeFoundation(LocalMember member, ClusterNetwork network, PartitionHost store, PeerDirectory peers, IncarnationWatch watch)
     {
         _member = member;
         _network = network;
         _peers = peers;
+        _watch = watch;
         Store = store;
         Partitions = new PartitionMaps(store.Default.Metadata, FindHosts, FindWitness);
         MapEditor = new PartitionMapEditor(store.Default.Metadata, Partitions);
@@ -80,9 +84,9 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
 
     /// <summary>
     /// Gets a task that completes with the reason when the node cannot continue: the store failed, or this member was removed from the
-    /// cluster.
+    /// cluster, or the cluster was restored without it.
     /// </summary>
-    public Task<Exception> Ended => Task.WhenAny(Store.Failed, _peers.Removed).Unwrap();
+    public Task<Exception> Ended => Task.WhenAny(Store.Failed, _peers.Removed, _watch.Outdated).Unwrap();
 
     /// <summary>
     /// Opens the peer ports and the store, and waits for a linearizable read, which needs a majority of the members. Owns
@@ -96,31 +100,44 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
         ClusterNetwork? network = null;
         PartitionHost? store = null;
         PeerDirectory? peers = null;
+        IncarnationWatch? watch = null;
         try
         {
+            member.Incarnation.Prepare(member.TakesOver);
             network = await ClusterNetwork.StartAsync(member);
-            await CheckBootstrapAsync(member, progress, cancellationToken);
+            if (await BootstrapAsync(member, progress, cancellationToken) is { } incarnation)
+            {
+                // A new network, so that no connection remains that was accepted under the previous id.
+                member.Incarnation.Join(incarnation);
+                (var previous, network) = (network, null);
+                await previous.DisposeAsync();
+                network = await ClusterNetwork.StartAsync(member);
+            }
+
             progress?.Report(StartPhase.Recovering);
             store = await OpenStoreAsync(member, network, cancellationToken);
             network.Attach(store);
             member.Members.Attach(store.Default.Metadata);
+            member.Incarnation.Attach(store.Default);
             await TakeOverAsync(member, store, cancellationToken);
             peers = new PeerDirectory(
                 network.Replicas.Network, store.Default, member.Members, member.Time,
                 member.Loggers.CreateLogger<PeerDirectory>());
+            watch = new IncarnationWatch(member, network.Replicas.Network);
             options.ReplicaOpened?.Invoke(store.Default);
 
             // A single member waits only until it has applied its own log.
             progress?.Report(member.Identity.Members.Count > 1 ? StartPhase.Joining : StartPhase.Recovering);
-            var ended = Task.WhenAny(store.Failed, peers.Removed).Unwrap();
+            var ended = Task.WhenAny(store.Failed, peers.Removed, watch.Outdated).Unwrap();
             await StartStep.RunAsync(stop => AwaitReadAsync(member, store, stop), ended, cancellationToken);
+            await StartStep.RunAsync(watch.CheckAsync, ended, cancellationToken);
             await StartStep.RunAsync(stop => RevisionStart.RunAsync(member, store, stop), ended, cancellationToken);
-            return new NodeFoundation(member, network, store, peers);
+            return new NodeFoundation(member, network, store, peers, watch);
         }
         catch
         {
             // Releases what was opened; the caller handles the exception.
-            await CloseAsync(member, network, store, peers);
+            await CloseAsync(member, network, store, peers, watch);
             throw;
         }
     }
@@ -137,20 +154,29 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await ClosingSteps.RunAsync(
-            Silo.DisposeAsync, ReplicaLifecycle.DisposeAsync, () => CloseAsync(_member, _network, Store, _peers));
+            Silo.DisposeAsync, ReplicaLifecycle.DisposeAsync, () => CloseAsync(_member, _network, Store, _peers, _watch));
     }
 
-    /// <summary>Prevents a member that lost its data from starting again with an empty log.</summary>
-    private static async Task CheckBootstrapAsync(
+    /// <summary>Waits for the other members at the first start. Prevents a member that lost its data from starting again.</summary>
+    /// <returns>The incarnation that a restored or empty directory has to join; otherwise null.</returns>
+    private static async Task<Incarnation?> BootstrapAsync(
         LocalMember member, IProgress<StartPhase>? progress, CancellationToken cancellationToken)
     {
+        if (member.Incarnation.IsPending)
+        {
+            progress?.Report(StartPhase.Joining);
+            return await member.Incarnation.AgreeAsync(cancellationToken);
+        }
+
         var identity = member.Identity;
         if (member.Directory.IsNew && identity.Members.Count > 1 && !identity.HasJoined)
         {
             progress?.Report(StartPhase.Joining);
             var check = new BootstrapCheck(identity, member.Reader, member.Time, member.Loggers.CreateLogger<BootstrapCheck>());
-            await check.RunAsync(cancellationToken);
+            return await check.RunAsync(cancellationToken);
         }
+
+        return null;
     }
 
     private static async Task<PartitionHost> OpenStoreAsync(
@@ -184,6 +210,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
     {
         if (member.TakesOver)
         {
+            member.Directory.Store(member.Identity);
             var takeover = new ClusterTakeover(store, member.Members, member.Loggers.CreateLogger<ClusterTakeover>());
             await StartStep.RunAsync(takeover.RunAsync, store.Failed, cancellationToken);
         }
@@ -206,9 +233,10 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
         }
     }
 
-    private static ValueTask CloseAsync(LocalMember member, ClusterNetwork? network, PartitionHost? store, PeerDirectory? peers)
+    private static ValueTask CloseAsync(
+        LocalMember member, ClusterNetwork? network, PartitionHost? store, PeerDirectory? peers, IncarnationWatch? watch)
     {
-        IAsyncDisposable?[] parts = [peers, store, network, member];
+        IAsyncDisposable?[] parts = [watch, peers, store, network, member];
         return new(ClosingSteps.RunAsync(parts.OfType<IAsyncDisposable>().Select(static part => (Func<ValueTask>)part.DisposeAsync)));
     }
 

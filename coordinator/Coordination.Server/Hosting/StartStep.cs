@@ -24,7 +24,7 @@ internal static class StartStep
             await stop.CancelAsync();
             await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var failure = await ended;
-            throw failure is MemberRemovedException
+            throw failure is MemberRemovedException or NodeStartException
                 ? failure
                 : new NodeStartException($"The store failed while the node started: {failure.Message.TrimEnd('.')}.", failure);
         }

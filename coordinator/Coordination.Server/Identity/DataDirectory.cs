@@ -14,7 +14,7 @@ internal sealed class DataDirectory : IDisposable
     private const string FolderOfEtcd = "member";
 
     private readonly IDisposable _lock;
-    private StoredIdentity? _identity;
+    private volatile StoredIdentity? _identity;
 
     private DataDirectory(string path, StoredIdentity? identity, IDisposable heldLock)
     {
@@ -89,13 +89,16 @@ internal sealed class DataDirectory : IDisposable
         _identity = identity;
     }
 
-    /// <summary>Stores that the revision of the restored state has been raised.</summary>
+    /// <summary>Changes the incarnation in memory only, so that a start that fails leaves the member in its cluster.</summary>
+    public void Stage(Incarnation incarnation) => _identity = Identity with { Incarnation = incarnation };
+
+    /// <summary>Stores a changed identity.</summary>
     /// <exception cref="NodeStartException">The directory cannot be written.</exception>
-    public void FinishRestore()
+    public void Store(StoredIdentity identity)
     {
         try
         {
-            Join(Identity with { RestoredRevision = null });
+            Join(identity);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -58,7 +58,9 @@ internal static class Handshake
     {
         if (cluster != self.Cluster)
         {
-            throw Refuse($"This is a member of cluster {self.Cluster}, but the call comes from a member of cluster {cluster}.");
+            throw self.FormerClusters.Contains(cluster) ? RefuseRemoved(from) : Refuse(
+                self.MismatchReason
+                ?? $"This is a member of cluster {self.Cluster}, but the call comes from a member of cluster {cluster}.");
         }
 
         if (to != self.Member)

@@ -141,14 +141,38 @@ public sealed class IdentityFileTests : IDisposable
         Assert.Equal((300, 2, false), (read.RestoredRevision, read.Members.Count, read.HasJoined));
     }
 
+    [Theory]
+    [InlineData(false, null, "initial-member ")]
+    [InlineData(true, null, "joined")]
+    [InlineData(false, 300L, "restored-revision ")]
+    public void Member_of_an_incarnation_has_format_6(bool hasJoined, long? revision, string next)
+    {
+        var incarnation = new Incarnation(0xa1, 0xb2, 0xc3) { Founders = [1, 3], Removed = [15] };
+        IdentityFile.Write(
+            RealFileSystem.Instance, _folder,
+            Sample with { Incarnation = incarnation, HasJoined = hasJoined, RestoredRevision = revision });
+
+        Assert.StartsWith(
+            $"""
+            coordination data directory, format 6
+            cluster-id cdf818194e3a8c32
+            member-id 8e9e05c52164694d
+            incarnation a1.b2.c3/1.3/f
+            {next}
+            """,
+            File.ReadAllText(FilePath), StringComparison.Ordinal);
+        var read = IdentityFile.Find(RealFileSystem.Instance, _folder)!;
+        Assert.Equal(("a1.b2.c3/1.3/f", hasJoined, revision), ($"{read.Incarnation}", read.HasJoined, read.RestoredRevision));
+    }
+
     [Fact]
     public void Another_format_is_refused_with_what_to_do()
     {
-        File.WriteAllText(FilePath, "coordination data directory, format 6\nwhatever\n");
+        File.WriteAllText(FilePath, "coordination data directory, format 7\nwhatever\n");
 
         var refusal = Assert.Throws<DataDirectoryException>(() => IdentityFile.Find(RealFileSystem.Instance, _folder));
 
-        Assert.Contains("has format 6, and this version knows formats 1 to 5 only", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("has format 7, and this version knows formats 1 to 6 only", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
