@@ -8,7 +8,17 @@ namespace Coordination.Recipes;
 /// <param name="Key">The name of the document in the store; the default one if the document does not exist.</param>
 /// <param name="Version">The current version; null if there is none or it cannot be read.</param>
 /// <param name="Problem">The reason why the document cannot be read, and what to do; otherwise null.</param>
-internal sealed record NamedVersion(Key Key, ConfigurationVersion? Version, string? Problem = null);
+internal sealed record NamedVersion(Key Key, ConfigurationVersion? Version, string? Problem = null)
+{
+    /// <summary>Gets the revision of the document's last change; 0 if it does not exist.</summary>
+    public long Revision { get; init; }
+
+    /// <summary>Gets the revision at which the document was created; 0 if it does not exist.</summary>
+    public long CreateRevision { get; init; }
+
+    /// <summary>Gets the number of the newest version, which a rollback does not lower; 0 if it is unknown.</summary>
+    public long Last { get; init; }
+}
 
 /// <summary>
 /// Follows the configuration document with a given name, for programs that have the name as a setting. The document <c>proxy</c> has the
@@ -61,27 +71,29 @@ internal static class NamedConfiguration
     private static async Task<(NamedVersion Found, Key? Missing)> FindAsync(
         CoordinationNamespace store, Key document, KeyValue? state, CancellationToken cancellationToken)
     {
+        var found = new NamedVersion(document, null) { Revision = RevisionOf(state), CreateRevision = state?.CreateRevision ?? 0 };
         long number;
         try
         {
-            number = ConfigurationState.Read(state).VersionFor(NoLabels);
+            var numbers = ConfigurationState.Read(state);
+            (number, found) = (numbers.VersionFor(NoLabels), found with { Last = Math.Max(numbers.Last, numbers.Current) });
         }
         catch (JsonException failure)
         {
-            return (new NamedVersion(document, null, failure.Message), null);
+            return (found with { Problem = failure.Message }, null);
         }
 
         if (number == 0)
         {
-            return (new NamedVersion(document, null), null);
+            return (found, null);
         }
 
         var key = document.Append(string.Create(CultureInfo.InvariantCulture, $"/versions/{number:d20}"));
         var read = await Retry.UntilAnsweredAsync(
             token => store.KeyValues.GetAsync(key, cancellationToken: token), cancellationToken).ConfigureAwait(false);
         return read.KeyValue is { } version
-            ? (new NamedVersion(document, new ConfigurationVersion(number, version.Value)), (Key?)null)
-            : (new NamedVersion(document, null, $"{StateKey(document)} names version {number}, but the key {key} does not exist."), key);
+            ? (found with { Version = new(number, version.Value), Revision = Math.Max(found.Revision, version.ModRevision) }, (Key?)null)
+            : (found with { Problem = $"{StateKey(document)} names version {number}, but the key {key} does not exist." }, key);
     }
 
     /// <summary>Waits until a state changes or the missing version is written.</summary>
