@@ -6,7 +6,7 @@ using System.Text.Json.Serialization;
 
 namespace Coordination.Proxy;
 
-/// <summary>The parsed configuration document; see docs/proxy.md. Invalid routes and settings are rejected one by one. Immutable.</summary>
+/// <summary>The parsed configuration document; see docs/proxy.md. Immutable.</summary>
 /// <param name="Version">The number of the version; 0 for none.</param>
 /// <param name="Services">The policies of services, by name.</param>
 /// <param name="Routes">The routes.</param>
@@ -19,6 +19,8 @@ internal sealed record ProxyDocument(
 {
     public const string NameDefault = "proxy";
 
+    private const int ErrorsShownMax = 3;
+
     public static ProxyDocument Empty { get; } = new(
         0, ImmutableDictionary.Create<string, ServicePolicy>(StringComparer.OrdinalIgnoreCase), [], []);
 
@@ -27,6 +29,15 @@ internal sealed record ProxyDocument(
 
     /// <summary>Gets the redirect to HTTPS and HSTS; null for none.</summary>
     public HttpsPolicy? Https { get; init; }
+
+    /// <summary>Gets what its access rules protect, including the invalid ones.</summary>
+    public IReadOnlyList<ProtectedPath> ProtectedPaths { get; init; } = [];
+
+    /// <summary>
+    /// Gets the errors of a document with access rules, which must not apply in part; null if there are none. In other documents, invalid
+    /// routes and settings are ignored one by one.
+    /// </summary>
+    public string? Rejection { get; init; }
 
     /// <summary>Unknown fields are errors, because only the proxy reads the document.</summary>
     private static readonly DocumentReader Reader = new(DocumentJson.Default, JsonUnmappedMemberHandling.Disallow);
@@ -104,8 +115,16 @@ internal sealed record ProxyDocument(
             }
         }
 
-        return protection.Apply(
-            new ProxyDocument(version, services.ToImmutable(), routes, refusals) { Https = https, Certificates = certificates });
+        var hasAccess = AccessSyntax.HasAccess(document.Root);
+        var ambiguities = hasAccess ? AccessSyntax.FindAmbiguities(document, document.Root) : [];
+        refusals.AddRange(ambiguities.Select(error => new Refusal("a field", source, error)));
+        var errors = string.Join(' ', refusals.Take(ErrorsShownMax).Select(static refusal => $"{refusal.Subject}: {refusal.Reason}"));
+        return protection.Apply(new ProxyDocument(version, services.ToImmutable(), routes, refusals)
+        {
+            Https = https,
+            Certificates = certificates,
+            Rejection = hasAccess && refusals.Count > 0 ? $"a document with access rules only applies without errors. {errors}" : null,
+        });
     }
 
     /// <summary>Reads a part of the document. If it is unreadable, this reports it and returns null.</summary>
@@ -176,7 +195,7 @@ internal sealed record ProxyDocument(
                 }
             }
 
-            if (routes.Count == accepted)
+            if (routes.Count == accepted || AccessSyntax.FindAmbiguities(document, member).Any())
             {
                 protection.NoteRejected(member);
             }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
 using Coordination.Protocol.V1;
@@ -53,6 +54,7 @@ internal static class ConfigCommand
                 new Documents(server.Calls).PutDocumentAsync(
                     new PutDocumentRequest { Name = name, Body = content }, call));
             invocation.Output.Line($"Version {response.Version} of '{name}' is in force.");
+            await MarkProtectedAsync(invocation, name);
             return ExitCode.Success;
         }
 
@@ -61,10 +63,27 @@ internal static class ConfigCommand
             await invocation.Connection.CallAsync((server, call) => new Documents(server.Calls)
                 .RollbackAsync(new RollbackRequest { Name = name, Version = version }, call));
             invocation.Output.Line($"Version {version} of '{name}' is in force.");
+            await MarkProtectedAsync(invocation, name);
             return ExitCode.Success;
         }
 
         return parsed.Is("history") ? await ShowHistoryAsync(invocation, name) : await ShowAsync(invocation, name);
+    }
+
+    /// <summary>Closes the document's protected services for other proxies, even if none of its own proxies is running.</summary>
+    private static async Task MarkProtectedAsync(Invocation invocation, string name)
+    {
+        try
+        {
+            if (name == ProxyDocument.NameDefault)
+            {
+                await ProtectionMark.UpdateAsync(invocation.Client.Root, ServiceRegistry.PrefixDefault, name, [], CancellationToken.None);
+            }
+        }
+        catch (CoordinationException)
+        {
+            // The version is published, and that needs no access to the registry. The proxies write the mark too, and report a failure.
+        }
     }
 
     private static async Task<int> ShowAsync(Invocation invocation, string name)

@@ -95,6 +95,9 @@ internal sealed record ServicePolicy
     /// <summary>Gets the port names of its routes with access rules, empty for the main port; null if it is not protected.</summary>
     public IReadOnlyList<string>? ProtectedPorts { get; init; }
 
+    /// <summary>Gets the hash of the access rule that mirrored requests to a protected service must pass; null to accept none.</summary>
+    public string? MirrorAccess { get; init; }
+
     /// <summary>Gets the local site and then the others that have the service; null if none has it. The planner sets it last.</summary>
     public IReadOnlyList<ServiceSite>? Sites { get; init; }
 
@@ -131,5 +134,6 @@ internal sealed record ServicePolicy
         CloseFormerLeader = other.CloseFormerLeader ?? CloseFormerLeader,
         CloseCritical = other.CloseCritical ?? CloseCritical,
         ProtectedPorts = other.ProtectedPorts ?? ProtectedPorts,
+        MirrorAccess = other.MirrorAccess ?? MirrorAccess,
     };
 }

@@ -49,6 +49,16 @@ internal static class HostNames
     /// <exception cref="ArgumentException">It is no host name.</exception>
     public static string ToAscii(string name) => name.All(char.IsAscii) ? name : Mapping.GetAscii(name);
 
+    /// <summary>Returns whether a declared host matches a name. Its port is ignored.</summary>
+    public static bool Matches(string declared, string name) => Split(declared).Name switch
+    {
+        ['*', ..] wildcard => name.AsSpan().EndsWith(wildcard.AsSpan(1), StringComparison.OrdinalIgnoreCase),
+        var exact => name.Equals(exact, StringComparison.OrdinalIgnoreCase),
+    };
+
+    /// <summary>Returns whether two declared hosts match a common name.</summary>
+    public static bool Overlap(string left, string right) => Matches(left, Split(right).Name) || Matches(right, Split(left).Name);
+
     private static string ToUnicode(string name) =>
         name.Contains(AsciiPrefix, StringComparison.Ordinal) ? Mapping.GetUnicode(name) : name;
 

@@ -63,4 +63,12 @@ internal sealed record RouteDeclaration
     public HeaderChanges ResponseHeaders { get; init; } = HeaderChanges.Nothing;
 
     public required string Source { get; init; }
+
+    /// <summary>Gets the prefix of all paths that instances receive by this route; empty if they can receive any path.</summary>
+    public string InstancePath => IsStripped ? string.Empty : Path.TrimEnd('/');
+
+    /// <summary>Gets a value that indicates whether access rules restrict who may use it.</summary>
+    public bool IsRestricted => AccessCheck.IsRestricted(Rules.Access);
+
+    public RouteDeclaration With(RouteProtection protection) => this with { Rules = Rules with { Protection = protection } };
 }

@@ -1,13 +1,29 @@
+using Yarp.ReverseProxy.Configuration;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
-/// <summary>Keeps TCP connections away from the ports that routes with access rules lead to, since the rules only check HTTP.</summary>
+/// <summary>Keeps TCP connections, and routes to other named ports, away from the ports that routes with access rules lead to.</summary>
 internal static class ProtectedPorts
 {
     /// <summary>Returns whether a URL of an instance is protected. URLs are compared because several names can have one port.</summary>
     public static bool Contains(ServicePolicy policy, DestinationState destination, string url) =>
-        policy.ProtectedPorts?.Any(port => DestinationTraits.FindAddress(destination, port.Length == 0 ? null : port) == url) == true;
+        Contains(policy.ProtectedPorts ?? [], destination.Model.Config, url);
+
+    /// <summary>Closes a route that would bypass a rule, because an instance gives a protected port a second name.</summary>
+    public static RouteDeclaration CloseIfShared(RouteDeclaration route, ClusterConfig? cluster, List<Refusal> refusals)
+    {
+        if (route.Rules.Protection is not { ReservedPorts: [_, ..] reserved } || cluster?.Destinations?.Values.Any(
+            one => DestinationTraits.FindAddress(one, route.Rules.Port) is { } url && Contains(reserved, one, url)) != true)
+        {
+            return route;
+        }
+
+        const string Reason = "it refuses all requests, because its port has the same number as that of a protected route. "
+            + "Set \"strip\": false on it, or use a separate port.";
+        refusals.Add(new Refusal($"route {route.Name}", route.Source, Reason) { Service = route.Service });
+        return route.With(RouteProtection.Closed);
+    }
 
     /// <summary>Reports the TCP routes whose connections are refused.</summary>
     public static IEnumerable<Refusal> FindRefusals(ProxyDocument document, IEnumerable<TcpRoute> routes) =>
@@ -18,4 +34,7 @@ internal static class ProtectedPorts
             $"TCP port {route.Listen}", "--tcp",
             $"its connections are refused, because they would bypass the access rules of the service '{target.Service}'. "
             + "Forward them to another named port.");
+
+    private static bool Contains(IReadOnlyList<string> ports, DestinationConfig destination, string url) =>
+        ports.Any(port => DestinationTraits.FindAddress(destination, port.Length == 0 ? null : port) == url);
 }

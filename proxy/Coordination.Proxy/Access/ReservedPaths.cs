@@ -4,7 +4,7 @@ namespace Coordination.Proxy;
 /// Keeps requests of one route away from the paths that another route of the service protects. Servers normalize paths in different ways:
 /// <c>//admin</c>, <c>/admin;x</c> and <c>/admin%2Fx</c> do not match the route <c>/admin</c>, but many servers treat them as that path.
 /// </summary>
-internal sealed class ReservedPaths(IEnumerable<string> prefixes)
+internal sealed class ReservedPaths(IEnumerable<string> prefixes, string? exactPrefix)
 {
     private const string Parent = "..";
 
@@ -20,6 +20,11 @@ internal sealed class ReservedPaths(IEnumerable<string> prefixes)
     public AccessRefusal? Check(PathString requested)
     {
         var path = requested.Value ?? string.Empty;
+        if (exactPrefix is not null && !path.StartsWith(exactPrefix, StringComparison.Ordinal))
+        {
+            return Reserved;
+        }
+
         if (_prefixes.Length == 0 && !path.AsSpan().ContainsAny('.', '%'))
         {
             return null;

@@ -21,14 +21,14 @@ internal sealed class RouteAccess(
             return context => RefuseAsync(context, Closed);
         }
 
-        var paths = new ReservedPaths(protection.ReservedPaths);
-        var headers = new IdentityHeaders(protection.IdentityHeaders);
+        var paths = new ReservedPaths(protection.ReservedPaths, protection.ExactPrefix);
+        var headers = new IdentityHeaders(protection);
         var (allowed, denied) = (NetworksOf(access.Networks), NetworksOf(access.Deny));
         var token = access.Jwt is { } jwt ? new TokenCheck(jwt, issuers.GetKeys(jwt), time) : null;
         var forward = access.Forward is { } entry ? new ForwardCheck(entry, authentication.Get(entry), scheme, time) : null;
         return async context =>
         {
-            headers.Remove(context.Request.Headers);
+            headers.Remove(context);
             var refusal = IsAllowed(ClientAddress.Find(context), allowed, denied) ? paths.Check(context.Request.Path) : OtherNetwork;
             refusal ??= token is null ? null : await token.CheckAsync(context);
             refusal ??= forward is null ? null : await forward.CheckAsync(context);

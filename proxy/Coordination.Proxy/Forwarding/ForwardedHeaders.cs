@@ -30,7 +30,7 @@ internal sealed class ForwardedHeaders(IOptions<CoordinationProxyOptions> option
         context.UseDefaultForwarders = false;
 
         // First, so that header changes of the route apply to these headers as well.
-        context.RequestTransforms.Insert(0, new ForwardedTransform(_trusted, prefix));
+        context.RequestTransforms.Insert(0, new ForwardedTransform(_trusted, prefix, RoutePolicy.Of(context.Route).Protection is not null));
         context.RequestTransforms.Insert(0, new InternationalHostTransform(context.RequestTransforms));
     }
 }

@@ -9,17 +9,12 @@ namespace Coordination.Proxy;
 /// Writes the <c>X-Forwarded-</c> headers. Values that the client sent are only kept if it is a trusted proxy, since any client can write
 /// them. Any thread.
 /// </summary>
-internal sealed class ForwardedTransform(IReadOnlyList<IPNetwork> trusted, string? removedPrefix) : RequestTransform
+internal sealed class ForwardedTransform(IReadOnlyList<IPNetwork> trusted, string? removedPrefix, bool isProtected) : RequestTransform
 {
     public const string For = "X-Forwarded-For";
     public const string Proto = "X-Forwarded-Proto";
     public const string Host = "X-Forwarded-Host";
     public const string Prefix = "X-Forwarded-Prefix";
-
-    /// <summary>
-    /// The standard header with the same information (RFC 7239). The proxy does not write it, so an untrusted value must be removed.
-    /// </summary>
-    public const string Forwarded = "Forwarded";
 
     /// <summary>The prefix, URL-encoded.</summary>
     private readonly string _removedPrefix = new PathString(removedPrefix).ToUriComponent();
@@ -31,9 +26,11 @@ internal sealed class ForwardedTransform(IReadOnlyList<IPNetwork> trusted, strin
         var client = context.HttpContext.Connection.RemoteIpAddress;
         client = client is { IsIPv4MappedToIPv6: true } ? client.MapToIPv4() : client;
         var isTrusted = client is not null && ClientAddress.IsTrusted(client, trusted);
-        if (!isTrusted)
+
+        // For protected services, IdentityHeaders has done this. The access rules may then have set a header such as X-Forwarded-User.
+        if (!isProtected)
         {
-            RemoveHeader(context, Forwarded);
+            RemoveForged(context, isTrusted);
         }
 
         EndAtConnection(context, request.Headers.Connection);
@@ -54,6 +51,23 @@ internal sealed class ForwardedTransform(IReadOnlyList<IPNetwork> trusted, strin
             : $"{outer}{request.PathBase.ToUriComponent()}{_removedPrefix}";
         Write(context, Prefix, StringValues.Empty, prefix);
         return ValueTask.CompletedTask;
+    }
+
+    private static void RemoveForged(RequestTransformContext context, bool isTrusted)
+    {
+        List<string>? forged = null;
+        foreach (var (name, _) in context.ProxyRequest.Headers.NonValidated)
+        {
+            if (ForwardingHeaders.IsForged(name, isTrusted))
+            {
+                (forged ??= []).Add(name);
+            }
+        }
+
+        for (var i = 0; i < forged?.Count; i++)
+        {
+            RemoveHeader(context, forged[i]);
+        }
     }
 
     /// <summary>

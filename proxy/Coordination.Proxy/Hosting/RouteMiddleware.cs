@@ -16,6 +16,7 @@ internal sealed class RouteMiddleware(HttpsRedirect https, RouteAccess access, I
         services.AddSingleton<PublicScheme>();
         services.AddSingleton<HttpsRedirect>();
         services.AddSingleton<RouteAccess>();
+        services.AddSingleton<MatcherPolicy, HostPrecedence>();
         services.AddSingleton<Issuers>();
         services.AddSingleton<AuthenticationServices>();
     }
@@ -30,6 +31,11 @@ internal sealed class RouteMiddleware(HttpsRedirect https, RouteAccess access, I
             // YARP's pipeline requires a cluster, and this route has none.
             RequestDelegate respond = new FixedRedirect(route, redirect).InvokeAsync;
             endpoint.RequestDelegate = context => ErrorResponses.InvokeAsync(context, same => https.InvokeAsync(same, respond));
+        }
+
+        if (rules.Protection is not null)
+        {
+            HostPrecedence.Configure(endpoint);
         }
 
         if (rules.Cors is not null && route.Match.Methods is { } methods)

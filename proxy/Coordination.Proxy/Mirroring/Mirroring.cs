@@ -52,9 +52,7 @@ internal sealed class Mirroring(IProxyStateLookup state, ServiceBalancer balance
             return null;
         }
 
-        var route = context.GetReverseProxyFeature().Route;
-        if (target != route.Cluster && ClusterPolicy.Of(target.Model.Config).ProtectedPorts is not null
-            && !AccessCheck.IsRestricted(RoutePolicy.Of(route.Config).Access))
+        if (!MayReach(context.GetReverseProxyFeature().Route, target))
         {
             obstacle = MirrorOutcome.Protected;
             return null;
@@ -82,6 +80,14 @@ internal sealed class Mirroring(IProxyStateLookup state, ServiceBalancer balance
         }
 
         return mirrored;
+    }
+
+    /// <summary>Returns whether the requests of a route have passed the rule of the target. Copies go to its main port.</summary>
+    private static bool MayReach(RouteModel route, ClusterState target)
+    {
+        var (rules, policy) = (RoutePolicy.Of(route.Config), ClusterPolicy.Of(target.Model.Config));
+        return policy.ProtectedPorts is null || (target == route.Cluster && rules.Port is null)
+            || (policy.MirrorAccess is { } required && rules.Protection?.Rule == required);
     }
 
     private DestinationState? Choose(HttpContext context, ClusterState target, MirrorRule rule)

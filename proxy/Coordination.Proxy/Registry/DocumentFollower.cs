@@ -1,11 +1,8 @@
-using System.Text;
-using System.Text.Json;
-
 namespace Coordination.Proxy;
 
 /// <summary>
 /// Follows the configuration document and updates the view. All proxies use the same version, whenever they started: a deleted document has
-/// no effect anywhere, and if the newest version is unreadable, the previous one stays in force. One caller.
+/// no effect anywhere, and if the newest version is rejected, the previous one stays in force. One caller.
 /// </summary>
 internal sealed partial class DocumentFollower(
     CoordinationNamespace root, string name, RegistryView view, RegistryFollower registry, ILogger logger)
@@ -38,56 +35,28 @@ internal sealed partial class DocumentFollower(
                 await registry.CheckStoreAsync(cancellationToken);
             }
 
-            if (Read(found) is { } unreadable)
-            {
-                // This proxy may have missed the previous version: it was not running, or had no connection.
-                var history = new DocumentHistory(root, found.Key);
-                var (isKnown, last) = await history.FindLastInForceAsync(cancellationToken);
-                view.SetDocument(isKnown ? last : view.Document ?? await history.FindNewestAsync(cancellationToken));
-                view.RefuseDocument(unreadable);
-            }
+            await ApplyAsync(Publication.Of(found), cancellationToken);
         }
     }
 
-    /// <summary>Puts a version into force; returns the error if it is unreadable.</summary>
-    private UnreadableDocument? Read(NamedVersion found)
+    private async Task ApplyAsync(Publication publication, CancellationToken cancellationToken)
     {
-        if (found.Problem is { } problem)
+        var (found, before) = (publication.Found, view.Document);
+        if (publication.Document.Rejection is { } reason)
         {
-            return new UnreadableDocument(0, found.Key.ToString(), problem);
+            // This proxy may have missed the previous version: it was not running, or had no connection.
+            var history = new DocumentHistory(root, found.Key);
+            var (isKnown, last) = await history.FindLastInForceAsync(cancellationToken);
+            view.SetDocument(isKnown ? last : before ?? await history.FindNewestAsync(cancellationToken), publication);
+            view.RefuseDocument(new UnreadableDocument(found.Version?.Number ?? 0, found.Key.ToString(), reason));
+            return;
         }
 
-        if (found.Version is not { } version)
+        view.SetDocument(publication.Accepted, publication);
+        if (before is not null && view.Document is null)
         {
-            var hadDocument = view.Document is not null;
-            view.SetDocument(null);
-            if (hadDocument && view.Document is null)
-            {
-                Log.Deleted(logger, found.Key);
-            }
-
-            return null;
+            Log.Deleted(logger, found.Key);
         }
-
-        try
-        {
-            view.SetDocument(Read(found.Key, version));
-            return null;
-        }
-        catch (JsonException unreadable)
-        {
-            return new UnreadableDocument(version.Number, found.Key.ToString(), unreadable.Message);
-        }
-    }
-
-    /// <summary>Reads a version. Errors in single routes and settings are reported later.</summary>
-    /// <exception cref="JsonException">The version is unreadable.</exception>
-    public static StoredDocument Read(Key key, ConfigurationVersion version)
-    {
-        var text = Encoding.UTF8.GetString(DocumentText.Decode(version.Content.Bytes).Span);
-        var document = new StoredDocument(version.Number, text, key.ToString());
-        ProxyDocument.Read(document);
-        return document;
     }
 
     private static partial class Log

@@ -82,15 +82,5 @@ internal sealed class DocumentHistory(CoordinationNamespace root, Key document)
         }
     }
 
-    private StoredDocument? Find(ConfigurationVersion version)
-    {
-        try
-        {
-            return DocumentFollower.Read(document, version);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    private StoredDocument? Find(ConfigurationVersion version) => Publication.Of(new NamedVersion(document, version)).Accepted;
 }

@@ -27,20 +27,36 @@ internal sealed partial class RegistryFollowers(
             yield return rollouts.RunAsync(registry, follower, cancellationToken);
         }
 
+        DefaultDocumentFollower? other = null;
+        if (registry.Prefix == ServiceRegistry.PrefixDefault
+            && (registry.Name != RegistryNames.First || options.Value.ConfigurationName != ProxyDocument.NameDefault))
+        {
+            other = new DefaultDocumentFollower(registry, view, time);
+            yield return follower.RepeatAsync($"the access rules of {registry.Label}", other.RunAsync, cancellationToken);
+        }
+
         yield return follower.RunAsync(cancellationToken);
         yield return new RetryLoop($"apply the changes of {registry.Label}", advice: "", logger, time)
-            .RunAsync(token => UpdateViewAsync(registry, token), cancellationToken);
+            .RunAsync(token => UpdateViewAsync(registry, other, token), cancellationToken);
         if (registry.Name == RegistryNames.First && options.Value.ConfigurationName is { Length: > 0 } name)
         {
             var document = new DocumentFollower(registry.Root, name, view, follower, logger);
             yield return follower.RepeatAsync("the configuration document", document.RunAsync, cancellationToken);
+            yield return new RetryLoop("store the list of protected services", advice: "", logger, time)
+                .RunAsync(new MarkWriter(registry, name, view, time).RunAsync, cancellationToken);
         }
     }
 
-    private async Task UpdateViewAsync(ServedRegistry registry, CancellationToken cancellationToken)
+    private async Task UpdateViewAsync(ServedRegistry registry, DefaultDocumentFollower? other, CancellationToken cancellationToken)
     {
         await foreach (var update in view.CopyOf(registry.Name).UpdatesAsync(cancellationToken))
         {
+            if (other is not null && update.State.IsLive)
+            {
+                // Instances must not get routes before it is known which of them are protected.
+                await other.WaitAsync(cancellationToken);
+            }
+
             foreach (var service in view.Update(update).Where(_ => _throttle.Allows()))
             {
                 Log.Ignored(logger, service);

@@ -30,6 +30,12 @@ internal sealed record RegistrySnapshot(
     /// <summary>Gets the newest version of the document if it is unreadable; null if <see cref="Document"/> is the newest one.</summary>
     public UnreadableDocument? UnreadableDocument { get; init; }
 
+    /// <summary>Gets the services that this or another document protects.</summary>
+    public KnownProtection Protection { get; init; } = KnownProtection.None;
+
+    /// <summary>Gets why the protection mark of the document cannot be stored; null if it can.</summary>
+    public Refusal? MarkRefusal { get; init; }
+
     /// <summary>Gets a value that indicates whether it is known if a document exists.</summary>
     public bool IsDocumentKnown { get; init; }
 
@@ -42,7 +48,7 @@ internal sealed record RegistrySnapshot(
 
     /// <summary>Returns whether another snapshot is the same, ignoring the revisions of the stores.</summary>
     public bool IsSame(RegistrySnapshot? other) => other is not null && ReferenceEquals(Services, other.Services)
-        && Document == other.Document && Rollouts.Values.SequenceEqual(other.Rollouts.Values)
+        && Document == other.Document && Protection == other.Protection && Rollouts.Values.SequenceEqual(other.Rollouts.Values)
         && Registries.Values.All(status => other.Registries.GetValueOrDefault(status.Name) is var was
             && (was?.KeepsUntil, was?.Status ?? SiteStatus.Active) == (status.KeepsUntil, status.Status));
 

@@ -18,6 +18,7 @@ internal sealed class RegistryView
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
     private readonly RegistryNames _names;
+    private readonly string _documentName;
     private readonly TimeSpan _routeKeep;
     private readonly TimeProvider _time;
     private readonly Dictionary<string, RegistryCopy> _copies;
@@ -34,7 +35,7 @@ internal sealed class RegistryView
         RegistryNames names, IOptions<CoordinationProxyOptions> options, TimeProvider time, ILogger<ServiceRegistry>? logger = null)
     {
         var proxy = options.Value;
-        (_names, _routeKeep, _time) = (names, proxy.RouteKeep, time);
+        (_names, _documentName, _routeKeep, _time) = (names, proxy.ConfigurationName, proxy.RouteKeep, time);
         _copies = proxy.Registries.Prepend(new RegistryOptions()).ToDictionary(
             registry => registry.Name,
             registry => new RegistryCopy(
@@ -101,6 +102,11 @@ internal sealed class RegistryView
     /// <summary>Gets the configuration document in force; null for none.</summary>
     public StoredDocument? Document => Volatile.Read(ref _snapshot).Document;
 
+    public KnownProtection Protection => Volatile.Read(ref _snapshot).Protection;
+
+    /// <summary>Gets the signal that <see cref="Protection"/> has changed.</summary>
+    public ChangeSignal ProtectionChanged { get; } = new();
+
     public RegistryCopy CopyOf(string registry) => _copies[registry];
 
     /// <summary>Returns a token that is cancelled when the registry's store has lost data. Then everything must be read again.</summary>
@@ -123,6 +129,7 @@ internal sealed class RegistryView
         {
             _snapshot = _snapshot with { Document = _snapshot.Document ?? snapshot.Document, IsDocumentKnown = true };
             _snapshot = _snapshot.WithRollouts(snapshot.Rollouts.Values);
+            _snapshot = _snapshot with { Protection = new([.. snapshot.Protection.Marks.Where(one => _copies.ContainsKey(one.Registry))]) };
         }
     }
 
@@ -154,6 +161,7 @@ internal sealed class RegistryView
             _registries = _registries.SetItem(state.Name, state);
             _snapshot = endsDocument ? snapshot with { Document = null } : snapshot;
             _isDocumentKept &= !endsDocument;
+            SetProtectionLocked(_snapshot.Protection.With(state, _copies[state.Name].Prefix.ToString()));
             if (update.IsReload || update.Services.Count > 0 || state.KeepsUntil != before.KeepsUntil || endsDocument
                 || state.Status != before.Status)
             {
@@ -185,10 +193,17 @@ internal sealed class RegistryView
     }
 
     /// <summary>Sets the document in force; null for none. If the registry has lost data, the previous document is kept.</summary>
-    public void SetDocument(StoredDocument? document)
+    /// <param name="document">The document.</param>
+    /// <param name="publication">Its state in the store, which must change in the same step.</param>
+    public void SetDocument(StoredDocument? document, Publication? publication = null)
     {
         lock (_lock)
         {
+            if (publication is not null)
+            {
+                SetProtectionLocked(_snapshot.Protection.With(RegistryNames.First, _documentName, publication));
+            }
+
             _isDocumentKept = document is null && _copies[RegistryNames.First].IsKeeping;
             _snapshot = _snapshot with
             {
@@ -199,6 +214,28 @@ internal sealed class RegistryView
         }
 
         _changed.Writer.TryWrite(true);
+    }
+
+    /// <summary>Records the state of a document that other proxies use.</summary>
+    public void SetPublication(string registry, string document, Publication publication)
+    {
+        lock (_lock)
+        {
+            SetProtectionLocked(_snapshot.Protection.With(registry, document, publication));
+        }
+    }
+
+    /// <summary>Records why the protection mark cannot be stored; null if it can.</summary>
+    public void SetMarkRefusal(Refusal? refusal)
+    {
+        lock (_lock)
+        {
+            if (_snapshot.MarkRefusal != refusal)
+            {
+                _snapshot = _snapshot with { MarkRefusal = refusal };
+                _changed.Writer.TryWrite(true);
+            }
+        }
     }
 
     /// <summary>Records that the proxy's user lacks the permission to read the document.</summary>
@@ -253,5 +290,15 @@ internal sealed class RegistryView
         }
 
         _changed.Writer.TryWrite(true);
+    }
+
+    private void SetProtectionLocked(KnownProtection protection)
+    {
+        if (protection != _snapshot.Protection)
+        {
+            _snapshot = _snapshot with { Protection = protection };
+            _changed.Writer.TryWrite(true);
+            ProtectionChanged.Raise();
+        }
     }
 }

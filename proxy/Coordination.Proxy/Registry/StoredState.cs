@@ -8,19 +8,22 @@ namespace Coordination.Proxy;
 /// <param name="Document">The configuration document; null for none.</param>
 /// <param name="Registries">The identities of the stores; null in files of older versions of the proxy.</param>
 /// <param name="Rollouts">The splits of rollouts; null for none.</param>
+/// <param name="Marks">The protection marks; null for none.</param>
 internal sealed record StoredState(
     IReadOnlyList<StoredInstance> Instances, StoredDocument? Document, IReadOnlyList<StoredRegistry>? Registries = null,
-    IReadOnlyList<RolloutSplit>? Rollouts = null)
+    IReadOnlyList<RolloutSplit>? Rollouts = null, IReadOnlyList<KnownMark>? Marks = null)
 {
     public static StoredState Of(RegistrySnapshot snapshot) => new(
         [.. snapshot.Services.Values.SelectMany(instances => instances.Values).Select(StoredInstance.Of)], snapshot.Document,
         [.. snapshot.Registries.Values.Select(StoredRegistry.Of).OfType<StoredRegistry>()],
-        snapshot.Rollouts.IsEmpty ? null : [.. snapshot.Rollouts.Values]);
+        snapshot.Rollouts.IsEmpty ? null : [.. snapshot.Rollouts.Values],
+        snapshot.Protection.Marks.Count == 0 ? null : snapshot.Protection.Marks);
 
     public RegistrySnapshot ToSnapshot() =>
         RegistrySnapshot.Empty.WithInstances(Instances.Select(instance => instance.ToInstance())).WithRollouts(Rollouts ?? []) with
         {
             Document = Document,
+            Protection = Marks is null ? KnownProtection.None : new(Marks),
             Registries = (Registries ?? []).ToDictionary(registry => registry.Name, registry => registry.ToStatus()),
         };
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Coordination.Formats;
 using Microsoft.Extensions.Options;
 
@@ -90,16 +89,9 @@ internal sealed partial class RolloutSupersession(
     private async Task<ProxyDocument?> FindNewestAsync(CancellationToken cancellationToken)
     {
         var found = await NamedConfiguration.FollowAsync(registries.All[0].Root, _name, cancellationToken).FirstAsync(cancellationToken);
-        try
+        if (Publication.Of(found).Document is { Rejection: null } newest)
         {
-            if (found.Problem is null)
-            {
-                return ProxyDocument.ReadInForce(found.Version is { } version ? DocumentFollower.Read(found.Key, version) : null);
-            }
-        }
-        catch (JsonException)
-        {
-            // The follower of the document reports the error.
+            return newest;
         }
 
         return applied.Plan.Snapshot.Document is { } previous ? ProxyDocument.ReadInForce(previous) : null;

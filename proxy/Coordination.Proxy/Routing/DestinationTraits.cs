@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coordination.Discovery;
+using Yarp.ReverseProxy.Configuration;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
@@ -61,8 +62,11 @@ internal sealed record DestinationTraits(int Weight, string? Zone, string? Versi
     }
 
     /// <summary>Returns the URL of a named port of a destination, or of its main port; null if it has no such port.</summary>
-    public static string? FindAddress(DestinationState destination, string? port) =>
-        port is null ? destination.Model.Config.Address : destination.Model.Config.Metadata?.GetValueOrDefault(PortPrefix + port);
+    public static string? FindAddress(DestinationState destination, string? port) => FindAddress(destination.Model.Config, port);
+
+    /// <inheritdoc cref="FindAddress(DestinationState, string?)"/>
+    public static string? FindAddress(DestinationConfig destination, string? port) =>
+        port is null ? destination.Address : destination.Metadata?.GetValueOrDefault(PortPrefix + port);
 
     public static string? FindVersion(DestinationState destination) => destination.Model.Config.Metadata?.GetValueOrDefault(VersionKey);
 

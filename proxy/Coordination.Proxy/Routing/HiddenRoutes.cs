@@ -49,7 +49,8 @@ internal static class HiddenRoutes
             foreach (var covering in HostsCovering(host))
             {
                 if (earlier.TryGetValue((path, covering), out var candidates)
-                    && candidates.Find(candidate => candidate.Service != route.Service && TakesAll(candidate, route)) is { } winner)
+                    && candidates.Find(candidate => candidate.Service != route.Service && TakesAll(candidate, route)) is { } winner
+                    && (covering == host || winner.Order < route.Order || (winner.Rules.Protection ?? route.Rules.Protection) is null))
                 {
                     return winner;
                 }

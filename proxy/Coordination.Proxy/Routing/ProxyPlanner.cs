@@ -12,16 +12,19 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
     private readonly RouteAssembler _assembler = new();
     private ImmutableDictionary<string, Planned> _services = ImmutableDictionary.Create<string, Planned>(StringComparer.OrdinalIgnoreCase);
     private StoredDocument? _stored;
+    private KnownProtection? _marks;
+    private ProtectionPlanner? _protection;
     private ProxyDocument _document = ProxyDocument.Empty;
     private ImmutableSortedDictionary<string, RolloutSplit> _rollouts = RegistrySnapshot.Empty.Rollouts;
     private SiteSet _sites = SiteSet.None;
 
     public ProxyPlan Plan(RegistrySnapshot snapshot)
     {
-        if (!ReferenceEquals(_stored, snapshot.Document))
+        if (!ReferenceEquals(_stored, snapshot.Document) || _marks != snapshot.Protection)
         {
-            _stored = snapshot.Document;
-            _document = ProxyDocument.ReadInForce(snapshot.Document);
+            var name = options?.Value.ConfigurationName ?? ProxyDocument.NameDefault;
+            _protection = new ProtectionPlanner(ProxyDocument.ReadInForce(snapshot.Document), name, snapshot.Protection, names);
+            (_stored, _marks, _document) = (snapshot.Document, snapshot.Protection, _protection.Document);
         }
 
         _rollouts = snapshot.Rollouts;
@@ -72,7 +75,9 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
         ServicePlan[] plans = [.. _services.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => pair.Value.Plan)];
         refusals.AddRange(plans.SelectMany(plan => plan.Refusals));
         refusals.AddRange(ProtectedPorts.FindRefusals(_document, options?.Value.TcpRoutes ?? []));
-        var declarations = plans.SelectMany(plan => plan.Routes).Concat(_document.Routes);
+        refusals.AddRange(snapshot.MarkRefusal is { } unstored ? [unstored] : []);
+        var declarations = plans.SelectMany(plan => plan.Routes).Concat(_document.Routes.Select(
+            route => ProtectedPorts.CloseIfShared(route, _services.GetValueOrDefault(route.Service)?.Plan.Cluster, refusals))).ToList();
         var routes = _assembler.Assemble(declarations, refusals);
         return new ProxyPlan(
             snapshot, _document.Version, routes, [.. plans.Select(plan => plan.Cluster)],
@@ -88,7 +93,8 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
         string name, IReadOnlyList<ImmutableSortedDictionary<string, ServiceInstance>> instances, bool isDeparted,
         HashSet<string> inDocument)
     {
-        var (remote, rollout) = (_sites.Find(name), _rollouts.GetValueOrDefault(name));
+        var remote = Array.FindAll(_sites.Find(name), site => _protection!.AllowsFailover(name, site.Site));
+        var rollout = _rollouts.GetValueOrDefault(name);
         if (_services.TryGetValue(name, out var planned) && planned.Plan.Cluster.ClusterId == name
             && planned.Instances.SequenceEqual(instances, ReferenceEqualityComparer.Instance)
             && ReferenceEquals(planned.Document, _document) && planned.Rollout == rollout

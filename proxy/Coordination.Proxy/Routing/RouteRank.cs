@@ -26,6 +26,13 @@ internal static class RouteRank
         return rank * TiesMax;
     }
 
+    /// <summary>Returns the parts of a rank that come before and after the host.</summary>
+    public static (int Order, int Request) WithoutHost(int rank)
+    {
+        var (before, after) = Math.DivRem(rank / TiesMax, PathLengths * HeaderCounts * 2);
+        return (before / HostKinds, after);
+    }
+
     private static int HostKind(RouteDeclaration route) => route.Hosts.Count == 0 ? 2
         : route.Hosts.Any(host => host.StartsWith('*')) ? 1
         : 0;

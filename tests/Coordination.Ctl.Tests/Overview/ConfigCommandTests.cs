@@ -23,6 +23,16 @@ public sealed class ConfigCommandTests(SharedServer server) : IClassFixture<Shar
         Assert.Equal(0, (await PublishAsync("\uFEFF{ \"routes\": [], /* none */ }", "proxy")).ExitCode);
     }
 
+    [Fact]
+    public async Task Publishing_access_rules_marks_their_services_in_the_registry()
+    {
+        const string Text = """{ "routes": [ { "name": "r", "service": "wiki", "path": "/", "access": { "deny": "10.0.0.1" } } ] }""";
+
+        Assert.Equal(0, (await PublishAsync(Text, "proxy")).ExitCode);
+
+        Assert.Contains("wiki", await CtlProgram.Run(server.Url, "get", "services/.protected-proxy"), StringComparison.Ordinal);
+    }
+
     private Task<ProgramRun> PublishAsync(string text, params string[] arguments) =>
         CtlProgram.Try(CtlProgram.Path, server.Url, ["config", .. arguments, "--publish=-"], text);
 }

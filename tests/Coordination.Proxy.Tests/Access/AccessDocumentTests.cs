@@ -48,6 +48,8 @@ public sealed class AccessDocumentTests
     [InlineData(""" "path": "/other", "strip": false """, "needs \"access\" too")]
     [InlineData($""" "path": "/shop/public", {Public} """, "reaches the same paths")]
     [InlineData($""" "path": "/", {Public} """, "reaches the same paths")]
+    [InlineData($""" "path": "/health", "methods": "GET", {Public} """, "reaches the same paths")]
+    [InlineData(""" "path": "/shop/partners", "access": { "networks": "127.0.0.1" } """, "reaches the same paths")]
     [InlineData($""" "path": "/shop/public", "strip": false, {Public} """, null)]
     [InlineData($""" "path": "/shop", "methods": "GET", {Public} """, null)]
     [InlineData($""" "path": "/metrics", "port": "metrics", {Public} """, null)]
@@ -59,6 +61,28 @@ public sealed class AccessDocumentTests
         Assert.Equal([error is not null, false], plan.Routes.OrderBy(route => route.RouteId).Select(IsClosed));
         Assert.Equal(error is null ? 0 : 1, plan.Refusals.Count);
         Assert.All(plan.Refusals, refusal => Assert.Contains(error!, refusal.Reason, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Names_do_not_decide_between_two_rules_for_the_same_requests()
+    {
+        var plan = Plan($$"""
+            { "name": "a", "service": "a", "hosts": ["a.test", "b.test"], "access": { "deny": "10.0.0.1" } },
+            { "name": "b", "service": "a", "hosts": "b.test", {{Office}} }
+            """);
+
+        Assert.Equal([true, true], plan.Routes.Select(IsClosed));
+    }
+
+    [Fact]
+    public void A_document_without_access_rules_still_applies_in_part()
+    {
+        var document = ProxyDocument.Read(new StoredDocument(1, """
+            { "services": { "access": { "retries": 1, "retries": 2 }, "jwt": null },
+              "routes": [ { "name": "a", "service": "a", "headers": { "jwt": "1" }, "hosts": null }, { "servce": "b" } ] }
+            """));
+
+        Assert.Equal((null, 1, 1), (document.Rejection, document.Routes.Count, document.Refusals.Count));
     }
 
     [Fact]

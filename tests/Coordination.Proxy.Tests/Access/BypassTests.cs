@@ -50,15 +50,19 @@ public sealed class BypassTests(GuardedSite site)
     [InlineData("/app", 404)]
     [InlineData("/declared", 404)]
     [InlineData("/broken", 503)]
-    [InlineData("/broken/admin", 503)]
+    [InlineData("/broken/admin", 403)]
+    [InlineData("/same-port", 503)]
+    [InlineData("/HEALTH", 403)]
     [InlineData("/forgotten", 200)]
-    public async Task A_protected_service_has_no_other_routes_and_an_invalid_rule_closes_it(string path, int status) =>
+    public async Task A_protected_service_has_no_other_routes_and_a_route_without_its_rule_is_closed(string path, int status) =>
         Assert.Equal(status, (await site.Get(path)).Status);
 
     [Fact]
     public async Task Only_checked_requests_are_mirrored_to_a_protected_service()
     {
         Assert.Equal(200, (await site.Get("/public/unchecked")).Status);
+        Assert.Equal(200, (await site.Get("/other-rule/unchecked")).Status);
+        Assert.Equal(200, (await site.Get("/other-port/unchecked")).Status);
         Assert.Equal(403, (await site.Get("/copied/refused", "X-Forwarded-For: 192.0.2.1")).Status);
         Assert.Equal(200, (await site.Get("/copied/checked")).Status);
 
@@ -67,6 +71,30 @@ public sealed class BypassTests(GuardedSite site)
         var metrics = await admin.GetStringAsync(new Uri("/metrics", UriKind.Relative), Token);
         Assert.Matches("mirrored_total.*outcome=\"protected\"", metrics);
         Assert.Matches("refusals_total.*cause=\"access\"", metrics);
+    }
+
+    [Fact]
+    public async Task Instances_do_not_receive_the_forwarding_headers_of_clients()
+    {
+        string[] always = ["X-Real-IP", "x_real_ip", "X-Forwarded-Uri", "X_Forwarded_For", "X-Original-URI", "X-Rewrite-URL"];
+        string[] untrusted = [.. always, "X-Forwarded-User", "X-Forwarded-Email", "X-Forwarded-Port", "Forwarded"];
+        await using var direct = await TestProxy.StartAsync(site.Store.Url);
+        var token = ("Authorization", $"Bearer {site.Issuer.Sign()}");
+        await Eventually.Equal(200, () => direct.GetStatus("/email", null, token));
+
+        string[] received =
+        [
+            await direct.GetAs("/forgotten", null, Forge(untrusted)),
+            await direct.GetAs("/email", null, [token, .. Forge([.. untrusted, "Remote-User", "X-Auth-Request-User", "True-Client-IP"])]),
+            await site.Proxy.GetAs("/", "app.test", [("X-Forwarded-For", "10.1.2.3"), .. Forge([.. always, "X-HTTP-Method-Override"])]),
+        ];
+
+        Assert.All(received, headers => Assert.DoesNotContain("forged", headers, StringComparison.Ordinal));
+        Assert.Contains("X-Forwarded-Email: ada", received[1], StringComparison.Ordinal);
+        Assert.Contains("X-Real-IP: 10.1.2.3", received[2], StringComparison.Ordinal);
+        Assert.Contains("X-Real-IP: 10.0.0.1", (await site.Get("/forgotten", "X-Real-IP: 10.0.0.1")).Body, StringComparison.Ordinal);
+
+        static (string, string)[] Forge(string[] names) => [.. names.Select(name => (name, "forged"))];
     }
 
     [Fact]

@@ -105,8 +105,9 @@ public sealed class GuardedSite : IAsyncLifetime
         [
             _backend.Of("api", ("proxy.path", "/declared")), _backend.Of("open"), _backend.Of("broken"), _backend.Of("forgotten"),
             _backend.Of("app") with { Ports = new Dictionary<string, int> { ["alias"] = _backend.Port } },
+            _backend.Of("shadow") with { Ports = new Dictionary<string, int> { ["alias"] = _backend.Port } },
             _backend.Of("portal"), _backend.Of("auth"), _backend.Of("auth") with { Id = "dead", Port = 1 },
-            _backend.Of("copier", ("proxy.mirror", "api")), _backend.Of("sticky", ("proxy.sticky", "home")), _grpc.Of("echo"),
+            _backend.Of("copier", ("proxy.mirror", "shadow")), _backend.Of("sticky", ("proxy.sticky", "home")), _grpc.Of("echo"),
         ];
         await Task.WhenAll(instances.Select(one => new ServiceRegistry(Store.Client.Root).RegisterAsync(one, cancellationToken: Token)));
     }

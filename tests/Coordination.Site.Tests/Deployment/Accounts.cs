@@ -12,7 +12,7 @@ internal static class Accounts
     private static readonly (string User, bool HasPassword, string[] Reads, string[] Writes)[] All =
     [
         ("root", false, [], []),
-        ("registry", false, ["services/", "config/proxy/", "proxy/"], ["services-"]),
+        ("registry", false, ["services/", "config/proxy/", "proxy/"], ["services-", "services/.protected-proxy"]),
         ("checks", false, [], ["services"]),
         ("orders", true, [], ["services/orders/"]),
         ("billing", true, [], ["locks/", "elections/billing"]),

@@ -1,0 +1,117 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// Finds access rules in the JSON of a document, including those that deserialization rejects or silently drops: misspelled, misplaced,
+/// repeated and null ones. Stateless.
+/// </summary>
+internal static partial class AccessSyntax
+{
+    /// <summary>The fields of access rules. The inner ones identify rules that are misplaced, or whose "access" is misspelled.</summary>
+    private static readonly string[] AccessFields = ["access", "networks", "deny", "jwt", "forward"];
+
+    /// <summary>The objects in which the user chooses the names. A service that is called "access" is not a rule.</summary>
+    private static readonly string[] Maps = ["services", "headers", "set", "append"];
+
+    /// <summary>Returns whether a part of a document has a field of access rules, at any depth.</summary>
+    public static bool HasAccess(JsonElement part, string name = "") => ChildrenOf(part).Any(child =>
+        (Is(child.Name, AccessFields) && !Is(name, Maps)) || HasAccess(child.Value, Is(name, Maps) ? string.Empty : child.Name));
+
+    /// <summary>Returns the repeated fields, and the null fields of access rules. Both would remove a rule without an error.</summary>
+    public static IEnumerable<string> FindAmbiguities(ParsedDocument document, JsonElement part, string name = "", bool isRule = false)
+    {
+        HashSet<string> names = new(Is(name, "claims") ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase);
+        foreach (var (field, value) in ChildrenOf(part))
+        {
+            var isInRule = isRule || (Is(field, "access") && !Is(name, Maps));
+            if (field.Length > 0 && !names.Add(field))
+            {
+                yield return $"line {document.LineOf(value)}: '{field}' appears twice. Remove one of them.";
+            }
+            else if (field.Length > 0 && isInRule && value.ValueKind == JsonValueKind.Null)
+            {
+                yield return $"line {document.LineOf(value)}: '{field}' is null. Give it a value, or remove it.";
+            }
+
+            foreach (var error in FindAmbiguities(document, value, field, isInRule))
+            {
+                yield return error;
+            }
+        }
+    }
+
+    /// <summary>Returns what a rejected part of a document was meant to protect.</summary>
+    /// <param name="part">The rejected JSON.</param>
+    /// <param name="service">The service that the part configures; null to find it in the part.</param>
+    public static IEnumerable<ProtectedPath> FindIntended(JsonElement part, string? service)
+    {
+        var fields = ChildrenOf(part).ToList();
+        if (!fields.Any(static field => Is(field.Name, AccessFields) ? !IsPublic(field.Value) : HasAccess(field.Value, field.Name)))
+        {
+            return [];
+        }
+
+        var texts = fields.Where(static field => field is { Name.Length: > 0, Value.ValueKind: not JsonValueKind.Object })
+            .ToLookup(static field => field.Name, static field => field.Value.ToString().Trim(), StringComparer.OrdinalIgnoreCase);
+        if (service is null && !texts.Any(static field => Is(field.Key, "service", "name", "path", "hosts")))
+        {
+            return fields.SelectMany(static field => FindIntended(field.Value, null));
+        }
+
+        // The field "service" itself can be misspelled or missing. Then any other word in the route can be the service.
+        var services = service is not null ? [service.Trim()]
+            : texts.Contains("service") ? texts["service"]
+            : fields.Where(static field => field.Value.ValueKind == JsonValueKind.String && !Is(field.Name, "name", "path"))
+                .SelectMany(field => texts[field.Name]).DefaultIfEmpty(texts["name"].FirstOrDefault(string.Empty));
+        var path = texts["strip"].Any(static strip => Is(strip, "false")) ? texts["path"].FirstOrDefault()?.TrimEnd('/') : null;
+        return services.Select(name => new ProtectedPath(name, texts["port"].FirstOrDefault(string.Empty), path ?? string.Empty));
+    }
+
+    /// <summary>Returns what a text that is not valid JSON was meant to protect: the services of the routes with rules.</summary>
+    public static IEnumerable<ProtectedPath> FindIntended(string text)
+    {
+        var routes = NextRoute().Split(text).Where(static route => RuleField().IsMatch(route));
+        return routes.SelectMany(static route => ServiceField().Matches(ForwardField().Replace(route, string.Empty)))
+            .Select(static service => new ProtectedPath(service.Groups[1].Value, string.Empty, Path: null));
+    }
+
+    private static bool IsPublic(JsonElement access) =>
+        ChildrenOf(access).ToList() is [var (name, value)] && Is(name, "public") && value.ValueKind == JsonValueKind.True;
+
+    private static bool Is(string name, params string[] known) => known.Contains(name, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the fields of an object, or the items of a list with empty names.</summary>
+    private static IEnumerable<(string Name, JsonElement Value)> ChildrenOf(JsonElement part) => part.ValueKind switch
+    {
+        JsonValueKind.Object => part.EnumerateObject().Select(static field => (NameOf(field), field.Value)),
+        JsonValueKind.Array => part.EnumerateArray().Select(static item => (string.Empty, item)),
+        _ => [],
+    };
+
+    private static string NameOf(JsonProperty field)
+    {
+        try
+        {
+            return field.Name;
+        }
+        catch (InvalidOperationException)
+        {
+            // The name is not valid Unicode. Deserialization reports it.
+            return string.Empty;
+        }
+    }
+
+    [GeneratedRegex(@"\}[\s,]*\{")]
+    private static partial Regex NextRoute();
+
+    [GeneratedRegex("""\bforward["']?\s*:\s*\{[^{}]*""", RegexOptions.IgnoreCase)]
+    private static partial Regex ForwardField();
+
+    [GeneratedRegex("""\bservice["']?\s*:\s*["']?([^"',\s]+)""", RegexOptions.IgnoreCase)]
+    private static partial Regex ServiceField();
+
+    [GeneratedRegex("""\baccess["']?\s*:[\s{"']*(networks|deny|jwt|forward)\b""", RegexOptions.IgnoreCase)]
+    private static partial Regex RuleField();
+}

@@ -1,0 +1,125 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// Compares the routes of one protected service by the paths that its instances receive. A path belongs to the routes with the longest
+/// matching prefix, whatever host, headers and method the client chooses, because the instance may not distinguish them. Immutable.
+/// </summary>
+internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
+{
+    private readonly (RouteDeclaration Route, string Rule)[] _restricted =
+        [.. routes.Where(static route => route.IsRestricted).Select(static route => (route, RuleOf(route)))];
+
+    private readonly string[] _headers =
+        [.. routes.SelectMany(static one => AccessCheck.GetIdentityHeaders(one.Rules.Access)).Distinct(StringComparer.OrdinalIgnoreCase)];
+
+    /// <summary>Returns what the routes protect.</summary>
+    public IEnumerable<ProtectedPath> GetProtectedPaths()
+    {
+        // The hash is stored, so later releases must compute the same one.
+        var hash = HashOf(string.Join('\n', routes.Select(static route => string.Join(
+            '|', RuleOf(route), route.Path, route.InstancePath, route.Rules.Port, string.Join(',', route.Hosts),
+            string.Join(',', route.Methods), string.Join(',', route.Headers.Select(static header => $"{header.Key}={header.Value}"))))
+            .Order(StringComparer.Ordinal)));
+        var headers = _headers.Length == 0 ? null : string.Join(',', _headers);
+        return _restricted.Select(one => new ProtectedPath(one.Route.Service, PortOf(one.Route), one.Route.InstancePath, hash, headers));
+    }
+
+    /// <summary>Returns the hash of the rule that all restricted routes share; null if they differ.</summary>
+    public string? FindOnlyRule() => _restricted.DistinctBy(static one => one.Rule).ToList() is [var only] ? only.Rule : null;
+
+    /// <summary>Returns whether these routes have a rule for a path that another document protects, or do not lead to it.</summary>
+    public bool Covers(ProtectedPath wanted)
+    {
+        if (_restricted.Length == 0 || wanted.Path is not { } path)
+        {
+            return _restricted.Length > 0;
+        }
+
+        var relevant = routes.Where(route => AreSame(PortOf(route), wanted.Port)).ToList();
+        var owners = relevant.Where(route => AreSame(path, route.InstancePath) || IsBelow(path, route.InstancePath))
+            .GroupBy(static route => route.InstancePath.Length).MaxBy(static equal => equal.Key);
+        return owners?.Any(static route => route.IsRestricted)
+            ?? relevant.All(route => route.IsRestricted || !IsBelow(route.InstancePath, path));
+    }
+
+    /// <summary>Returns why a route would bypass the rule of another one; null if it would not.</summary>
+    public string? FindConflict(RouteDeclaration route)
+    {
+        if (route.Rules.Access is null)
+        {
+            return $"the service '{route.Service}' has a route with access rules, so this route needs \"access\" too. "
+                + "Write \"access\": { \"public\": true } if it is open on purpose.";
+        }
+
+        var others = WithOtherRules(route);
+        if (others.Find(other => AreSame(PortOf(other), PortOf(route)) && Bypasses(route, other)) is { } bypassed)
+        {
+            return $"it reaches the same paths of the instances as the protected route '{bypassed.Name}', without that route's rule. "
+                + "Set \"strip\": false on the route with the longer path.";
+        }
+
+        return others.Find(other => route.IsRestricted && AreTied(route, other)) is { } tied
+            ? $"the route '{tied.Name}' has another rule for the same requests. Change the hosts, methods or order of one of them."
+            : null;
+    }
+
+    /// <summary>Returns the restrictions of a route without a conflict.</summary>
+    public RouteProtection GetProtection(RouteDeclaration route)
+    {
+        var others = WithOtherRules(route);
+        var removed = route.IsStripped ? route.Path.TrimEnd('/') : string.Empty;
+        var atInstance = others.Where(other => IsBelow(other.InstancePath, route.InstancePath))
+            .Select(other => removed + other.InstancePath);
+        var atProxy = others.Where(other => IsNested(other, route)).Select(static other => other.Path);
+        return new RouteProtection(IsClosed: false, _headers, [.. atInstance.Union(atProxy, StringComparer.OrdinalIgnoreCase)])
+        {
+            Rule = RuleOf(route),
+            ExactPrefix = others.Exists(other => IsBelow(route.InstancePath, other.InstancePath)) ? route.Path : null,
+            ReservedPorts = [.. others.Where(other => Bypasses(route, other)).Select(PortOf).Distinct()],
+            HasMethodRules = routes.Any(static other => other.Methods.Count > 0),
+        };
+    }
+
+    private List<RouteDeclaration> WithOtherRules(RouteDeclaration route)
+    {
+        var rule = RuleOf(route);
+        return [.. _restricted.Where(other => other.Rule != rule).Select(static other => other.Route)];
+    }
+
+    /// <summary>
+    /// "strip" is true by default, so /shop/public/x and /shop/x both arrive as /x. Restricted routes side by side, such as /api with a
+    /// token and /site with a session, are alternatives. A nested one looks like a rule for a part, but would open the whole service.
+    /// </summary>
+    private static bool Bypasses(RouteDeclaration route, RouteDeclaration other) =>
+        route.InstancePath.Length == 0 && other.InstancePath.Length == 0
+        && (route.IsRestricted ? IsNested(route, other) : !AreSame(route.Path, other.Path));
+
+    private static bool IsNested(RouteDeclaration inner, RouteDeclaration outer) =>
+        IsBelow(inner.Path.TrimEnd('/'), outer.Path.TrimEnd('/'))
+        && (inner.Hosts.Count == 0 || outer.Hosts.Count == 0
+            || inner.Hosts.Any(left => outer.Hosts.Any(right => HostNames.Overlap(left, right))));
+
+    /// <summary>Returns whether only their names would decide between two routes.</summary>
+    private static bool AreTied(RouteDeclaration left, RouteDeclaration right) =>
+        AreSame(left.Path, right.Path) && left.Order == right.Order && Share(left.Hosts, right.Hosts) && Share(left.Methods, right.Methods)
+        && left.Headers.Count == right.Headers.Count
+        && left.Headers.All(header => right.Headers.Any(other => AreSame(header.Key, other.Key) && AreSame(header.Value, other.Value)));
+
+    private static bool Share(IReadOnlyList<string> left, IReadOnlyList<string> right) =>
+        left.Count + right.Count == 0 || left.Intersect(right).Any();
+
+    private static bool IsBelow(string path, string prefix) => path.StartsWith($"{prefix}/", StringComparison.OrdinalIgnoreCase);
+
+    private static bool AreSame(string left, string right) => left.Equals(right, StringComparison.OrdinalIgnoreCase);
+
+    private static string PortOf(RouteDeclaration route) => route.Rules.Port ?? string.Empty;
+
+    private static string RuleOf(RouteDeclaration route) =>
+        HashOf(JsonSerializer.Serialize(route.Rules.Access!, ProtectionJson.Default.AccessEntry));
+
+    private static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 12));
+}

@@ -1,0 +1,55 @@
+using System.Text.Json;
+using Coordination.Client;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// The key that lists what one configuration document protects. It is below the registry's prefix, so every proxy that can read the
+/// instances receives it with them. Earlier releases ignore it, because it has no further slash.
+/// </summary>
+/// <param name="Revision">The revision of the document; null in a mark that an operator wrote.</param>
+/// <param name="Paths">The protected paths.</param>
+internal sealed record ProtectionMark(long? Revision, IReadOnlyList<ProtectedPath> Paths)
+{
+    public static ProtectionMark None { get; } = new(0, []);
+
+    public static string KeyOf(string registryPrefix, string document) => $"{registryPrefix}.protected-{Uri.EscapeDataString(document)}";
+
+    /// <summary>Reads a mark. An unreadable one counts as missing, which ends no protection that a proxy knows.</summary>
+    public static ProtectionMark Read(KeyValue? key)
+    {
+        try
+        {
+            var mark = key is null ? null : JsonSerializer.Deserialize(key.Value.Bytes.Span, ProtectionJson.Default.ProtectionMark);
+            return mark?.Paths?.All(static path => path is { Service: not null, Port: not null }) == true ? mark : None;
+        }
+        catch (JsonException)
+        {
+            return None;
+        }
+    }
+
+    /// <summary>Updates the stored mark from the stored document. Writes nothing if it is up to date, or was never needed.</summary>
+    /// <param name="root">The namespace of both.</param>
+    /// <param name="registryPrefix">The key prefix of the registry.</param>
+    /// <param name="document">The name of the document.</param>
+    /// <param name="known">The paths that the caller remembers, and the store may have lost.</param>
+    /// <param name="cancellationToken">Cancels the update.</param>
+    public static async Task UpdateAsync(
+        CoordinationNamespace root, string registryPrefix, string document, IReadOnlyList<ProtectedPath> known,
+        CancellationToken cancellationToken)
+    {
+        var key = KeyOf(registryPrefix, document);
+        for (var isCurrent = false; !isCurrent;)
+        {
+            // The two can be in different partitions. The document is read last, so it is only older than the mark after a data loss.
+            var stored = (await root.KeyValues.GetAsync(key, cancellationToken: cancellationToken)).KeyValue;
+            var found = await NamedConfiguration.FollowAsync(root, document, cancellationToken).FirstAsync(cancellationToken);
+            var before = Read(stored).Paths;
+            var mark = new ProtectionMark(found.Revision, Publication.Of(found).Apply(before.Concat(known)));
+            var write = root.KeyValues.When(Condition.ModRevision(key, Comparison.Equal, stored?.ModRevision ?? 0))
+                .Then(Operation.Put(key, JsonSerializer.SerializeToUtf8Bytes(mark, ProtectionJson.Default.ProtectionMark)));
+            isCurrent = mark.Paths.ToHashSet().SetEquals(before) || (await write.CommitAsync(cancellationToken)).Succeeded;
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using System.Text;
+using System.Text.Json;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// A state of a configuration document in the store, and its effect on protection. Only a later, accepted version that declares the access
+/// of a service changes or ends the service's protection. A deletion, a restore and a rejected version do not. Immutable.
+/// </summary>
+/// <param name="Found">The state.</param>
+/// <param name="Document">The parsed version, also if it is rejected; empty if there is none.</param>
+/// <param name="Accepted">The version; null if it is missing or rejected.</param>
+internal sealed record Publication(NamedVersion Found, ProxyDocument Document, StoredDocument? Accepted)
+{
+    public static Publication Of(NamedVersion found)
+    {
+        if (found.Version is not { } version)
+        {
+            return new Publication(found, ProxyDocument.Empty with { Rejection = found.Problem }, null);
+        }
+
+        string? text = null;
+        try
+        {
+            text = Encoding.UTF8.GetString(DocumentText.Decode(version.Content.Bytes).Span);
+            var stored = new StoredDocument(version.Number, text, found.Key.ToString());
+            var document = ProxyDocument.Read(stored);
+            return new Publication(found, document, document.Rejection is null ? stored : null);
+        }
+        catch (JsonException unreadable)
+        {
+            ProtectedPath[] intended = [.. AccessSyntax.FindIntended(text ?? Encoding.UTF8.GetString(version.Content.Bytes.Span))];
+            return new Publication(found, ProxyDocument.Empty with { Rejection = unreadable.Message, ProtectedPaths = intended }, null);
+        }
+    }
+
+    /// <summary>Returns what is protected now. The result does not change if it is applied again.</summary>
+    /// <param name="earlier">What was protected before this state was read.</param>
+    public IReadOnlyList<ProtectedPath> Apply(IEnumerable<ProtectedPath> earlier)
+    {
+        var declared = Document.Routes.Where(static route => route.Rules.Access is not null).Select(static route => route.Service)
+            .Concat(Document.Services.Where(one => one.Value.Expose == true && Document.Refusals.Count == 0).Select(static one => one.Key))
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+        // A path that is newer than the document starts again at this state, so that the next version can end it in any store.
+        var kept = earlier.Select(path => IsOlderThan(path) ? path with { Revision = Found.Revision, Last = Found.Last + 1 } : path)
+            .Where(path => Accepted is null || path.Revision == Found.Revision || !(path.Pending || declared.Contains(path.Service)));
+        var own = Document.ProtectedPaths.Select(
+            path => path with { Revision = Found.Revision, Last = Found.Last, Pending = Accepted is null });
+        return
+        [
+            .. kept.Union(own).GroupBy(static path => (path.Service.ToUpperInvariant(), path.Pending))
+                .SelectMany(static service => service.GroupBy(static path => path.Revision).MaxBy(static paths => paths.Key)!),
+        ];
+    }
+
+    /// <summary>A restore can give keys new revisions. The version numbers then reveal it, unless the document was created again.</summary>
+    private bool IsOlderThan(ProtectedPath path) =>
+        Found.Revision < path.Revision || (Found.Last < path.Last && Found.CreateRevision <= path.Revision);
+}

@@ -1,0 +1,162 @@
+using System.Collections.Immutable;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// Closes the protected services for which the document in force has no adequate rule. The registry of an instance decides: the mark of
+/// another site only withholds that site's instances. The planner creates one for each change of the document or of a mark.
+/// </summary>
+internal sealed class ProtectionPlanner
+{
+    private readonly ILookup<string, RouteDeclaration> _routes;
+    private readonly ImmutableDictionary<string, ServicePolicy>.Builder _services;
+    private readonly List<Refusal> _refusals;
+    private readonly List<(string Service, string Header)> _headers = [];
+    private readonly HashSet<string> _closed = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _withheld = new(StringComparer.OrdinalIgnoreCase);
+
+    public ProtectionPlanner(ProxyDocument document, string name, KnownProtection known, RegistryNames names)
+    {
+        _routes = document.Routes.ToLookup(static route => route.Service, StringComparer.OrdinalIgnoreCase);
+        (_services, _refusals) = (document.Services.ToBuilder(), [.. document.Refusals]);
+        var own = known.Get(RegistryNames.First, name);
+        CheckOwn(own, document);
+        foreach (var mark in known.Marks)
+        {
+            foreach (var paths in ByService(mark == own ? mark.GetNewer() : mark.GetNewer().Concat(mark.Derived)))
+            {
+                CheckOther(mark, paths, names.IsSite(mark.Registry));
+            }
+
+            // SERVICE@SITE leads to the instances to which the local service fails over.
+            foreach (var paths in ByService(mark.Registry == RegistryNames.First ? mark.GetNewer().Concat(mark.Derived) : []))
+            {
+                foreach (var site in names.Sites)
+                {
+                    Require(RegistryState.Qualify(paths.Key, site), paths, mark, isReported: false);
+                }
+            }
+        }
+
+        var headers = _headers.ToLookup(static one => one.Service, static one => one.Header, StringComparer.OrdinalIgnoreCase);
+        Document = document with
+        {
+            Services = _services.ToImmutable(),
+            Refusals = _refusals,
+            Routes = [.. document.Routes.Select(route => Restrict(route, headers[route.Service]))],
+        };
+    }
+
+    /// <summary>Gets the document with these restrictions.</summary>
+    public ProxyDocument Document { get; }
+
+    /// <summary>Returns whether a service may fail over to a site.</summary>
+    public bool AllowsFailover(string service, string site) => !_withheld.Contains(RegistryState.Qualify(service, site));
+
+    /// <summary>The proxy's own document must have the same rules as its last accepted version.</summary>
+    private void CheckOwn(KnownMark own, ProxyDocument document)
+    {
+        var inForce = document.ProtectedPaths.ToLookup(static one => one.Service, static one => one.Hash, StringComparer.OrdinalIgnoreCase);
+        foreach (var paths in ByService(own.Derived))
+        {
+            var missing = paths.Where(path => !inForce[paths.Key].Contains(path.Hash)).ToList();
+            if (missing.Exists(static path => !path.Pending))
+            {
+                Close(
+                    paths.Key, paths, own,
+                    "its access rules were removed, or lost in a restore. Publish a new version with the rules. To open the service, "
+                    + "give its routes \"access\": { \"public\": true }, or set \"expose\": true for it.");
+            }
+            else if (missing.Count > 0 && (paths.All(static path => path.Pending) || FindUncovered(paths.Key, missing) is not null))
+            {
+                Close(paths.Key, paths, own, "a rejected version has new access rules for it. Correct the document and publish it.");
+            }
+        }
+
+        // The default routes that a rejected version hides must not appear in its place.
+        if (own.Publication is { Accepted: null, Document: var rejected })
+        {
+            var hidden = rejected.Services.Where(static one => one.Value.Expose == false).Select(static one => one.Key);
+            foreach (var service in hidden)
+            {
+                _services[service] = _services.GetValueOrDefault(service, ServicePolicy.Default) with { Expose = false };
+            }
+        }
+    }
+
+    /// <summary>The rules of other documents can differ, since networks and issuers do. Each protected path needs some rule.</summary>
+    private void CheckOther(KnownMark mark, IGrouping<string, ProtectedPath> paths, bool isSite)
+    {
+        var qualified = RegistryState.Qualify(paths.Key, mark.Registry);
+        Require(qualified, paths, mark, isReported: !isSite);
+        if (!isSite)
+        {
+            return;
+        }
+
+        if (FindUncovered(paths.Key, paths) is { } reason)
+        {
+            _withheld.Add(qualified);
+            Report(paths.Key, mark, $"its instances in the site {mark.Registry} get no requests, because {reason}");
+        }
+        else
+        {
+            Protect(paths.Key, paths);
+        }
+    }
+
+    private void Require(string service, IEnumerable<ProtectedPath> paths, KnownMark mark, bool isReported)
+    {
+        if (FindUncovered(service, paths) is { } reason)
+        {
+            Close(service, paths, mark, isReported || _routes.Contains(service) ? reason : null);
+        }
+        else
+        {
+            Protect(service, paths);
+        }
+    }
+
+    private string? FindUncovered(string service, IEnumerable<ProtectedPath> paths)
+    {
+        var routes = new ServiceRoutes([.. _routes[service]]);
+        return paths.FirstOrDefault(path => !routes.Covers(path)) is { } open
+            ? $"its path {open.Path}/ is protected, and this proxy has no access rule for it. Add one to this proxy's document, or check "
+                + "--configuration and the permission to read the document."
+            : null;
+    }
+
+    private void Close(string service, IEnumerable<ProtectedPath> paths, KnownMark mark, string? reason)
+    {
+        Protect(service, paths);
+        _services[service] = _services[service] with { MirrorAccess = null };
+        if (_closed.Add(service) && reason is not null)
+        {
+            Report(service, mark, $"it gets no requests, because {reason}");
+        }
+    }
+
+    private void Protect(string service, IEnumerable<ProtectedPath> paths)
+    {
+        foreach (var path in paths)
+        {
+            var policy = _services.GetValueOrDefault(service, ServicePolicy.Default);
+            _services[service] = policy with { Expose = false, ProtectedPorts = [.. (policy.ProtectedPorts ?? []).Union([path.Port])] };
+            _headers.AddRange((path.Headers?.Split(',') ?? []).Select(header => (service, header)));
+        }
+    }
+
+    private RouteDeclaration Restrict(RouteDeclaration route, IEnumerable<string> headers) =>
+        _closed.Contains(route.Service) ? route.With(RouteProtection.Closed)
+        : route.Rules.Protection is { } own ? route.With(own with { IdentityHeaders = [.. own.IdentityHeaders.Union(headers)] })
+        : route;
+
+    private void Report(string service, KnownMark mark, string reason) => _refusals.Add(
+        new Refusal($"service {service}", $"the document {RegistryState.Qualify(mark.Document, mark.Registry)}", reason)
+        {
+            Service = service,
+        });
+
+    private static IEnumerable<IGrouping<string, ProtectedPath>> ByService(IEnumerable<ProtectedPath> paths) =>
+        paths.GroupBy(static path => path.Service, StringComparer.OrdinalIgnoreCase);
+}

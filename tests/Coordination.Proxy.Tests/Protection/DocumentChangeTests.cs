@@ -1,0 +1,134 @@
+using Coordination.Proxy.Tests.EndToEnd;
+using static Coordination.Proxy.Tests.Protection.ProtectedSite;
+
+namespace Coordination.Proxy.Tests.Protection;
+
+/// <summary>Tests that no mistake, deletion or data loss opens a protected service.</summary>
+public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestStore>
+{
+    private static readonly string[] Mistakes =
+    [
+        $$""" "servce": "app", {{Office}} """, $$""" "service": "app", {{Office}}, {{Public}} """, """ "service": "app", "access": null """,
+        $$""" "service": "app", {{Office}}, "ACCESS": null """, $$""" "service": "app", "service": "none", {{Office}} """,
+        """ "service": "app", "access": { "deny": "10.0.0.1", "jwt": null } """, """ "service": "app", "acess": { "deny": "127.0.0.1" } """,
+        $$""" "service": "app", "rate": { "limit": "often" }, {{Office}} """, $$""" "service": "app" {{Office}} """,
+    ];
+
+    [Fact]
+    public async Task A_version_with_an_error_does_not_apply_and_closes_only_what_has_no_rule_yet()
+    {
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        foreach (var mistake in Mistakes)
+        {
+            await site.Publish(With(mistake), proxy);
+            Assert.Equal((mistake, 404, 200), (mistake, await proxy.GetStatus("/app/admin"), await proxy.GetStatus("/open")));
+            await site.Publish("{}", proxy);
+            Assert.Equal(200, await proxy.GetStatus("/app/admin"));
+        }
+
+        await site.Publish(With($$""" "service": "app", {{Office}} """, "/open"), proxy);
+        await site.UntilMarked();
+        foreach (var mistake in Mistakes)
+        {
+            await site.Publish(With(mistake), proxy);
+            Assert.Equal((mistake, (200, 403, 404)), (mistake, await Probe(proxy)));
+        }
+
+        Assert.Equal((200, 403, 404), await Probe(await site.StartProxy()));
+
+        static string With(string fields, string path = "/new") => Document(Public, $$"""
+            { "name": "r", "path": "/app/admin", "strip": false, {{fields}} }, { "name": "s", "service": "open", "path": "{{path}}" }
+            """);
+
+        static async Task<(int, int, int)> Probe(TestProxy proxy) =>
+            (await proxy.GetStatus("/app"), await proxy.GetStatus("/app/admin"), await proxy.GetStatus("/new"));
+    }
+
+    [Fact]
+    public async Task An_upgrade_does_not_return_to_the_weaker_rule_before_a_version_with_an_error()
+    {
+        await using var site = await CreateAsync(store);
+        await site.Publish(Document(Local));
+        await site.Publish(Document(Office, "7")[..^1] + """, "services": { "open": { "expose": false } } }""");
+
+        var proxy = await site.StartProxy();
+
+        Assert.Equal((503, 404), (await proxy.GetStatus("/app"), await proxy.GetStatus("/open")));
+    }
+
+    [Fact]
+    public async Task Only_an_explicit_declaration_ends_the_protection()
+    {
+        await using var site = await CreateAsync(store);
+        await site.Publish(Document(Office));
+        var proxy = await site.StartProxy();
+        await site.UntilMarked();
+
+        await site.Delete("config/");
+        await Eventually.Equal(404, () => proxy.GetStatus("/app"));
+        Assert.Equal(404, await (await site.StartProxy()).GetStatus("/app"));
+        await site.Publish(Document(""), proxy);
+        Assert.Equal(503, await proxy.GetStatus("/app"));
+        await site.Publish("""{ "services": { "app": { "expose": true } } }""", proxy);
+        Assert.Equal(200, await proxy.GetStatus("/app"));
+    }
+
+    [Fact]
+    public async Task A_rule_that_a_restore_has_lost_closes_the_service_on_restarted_and_new_proxies()
+    {
+        await using var site = await CreateAsync(store);
+        var file = Path.GetTempFileName();
+        await site.Publish(Document(Local));
+        var backup = await site.Read("config/proxy/state");
+        await site.Publish(Document(Office));
+        var before = await site.StartProxy();
+        await site.UntilMarked();
+        new StateFile(file).Write(before.Plan.Snapshot);
+        await before.Stop();
+
+        await site.Put("config/proxy/state", backup);
+        await site.Delete("services/.protected-");
+        var restarted = await site.StartProxy(options => options.StateFile = file);
+        await site.UntilMarked();
+        var started = await site.StartProxy();
+
+        Assert.Equal(503, await started.GetStatus("/app"));
+        await Eventually.Equal(503, () => restarted.GetStatus("/app"));
+        Assert.Contains("lost in a restore", Assert.Single(restarted.Plan.Refusals).Reason, StringComparison.Ordinal);
+        await site.Publish(Document(Local), restarted);
+        Assert.Equal(200, await restarted.GetStatus("/app"));
+        await restarted.Stop();
+        File.Delete(file);
+    }
+
+    [Theory]
+    [InlineData(10, 1, 10, true)] // A restore that keeps the revisions.
+    [InlineData(900, 1, 10, true)] // A restore that raises them.
+    [InlineData(2, 1, 2, true)] // An empty store.
+    [InlineData(60, 5, 10, false)] // A rollback.
+    [InlineData(60, 1, 60, false)] // A document that was deleted and published again.
+    public void Only_a_later_change_of_the_document_replaces_a_rule(long revision, long last, long created, bool isKept)
+    {
+        var known = At(50, 5, 10, Office).Apply([]);
+
+        known = At(revision, last, created, Public).Apply(known);
+
+        Assert.Equal(isKept ? 1 : 0, known.Count);
+        Assert.Equal(known, At(revision, last, created, Public).Apply(known));
+        Assert.Equal(known.Count, At(revision + 1_000, last, created, Public).Apply(known).Count);
+        Assert.Empty(At(revision + 1, last + 1, created, Public).Apply(known));
+    }
+
+    [Fact]
+    public void The_stored_hash_of_a_rule_is_the_same_in_every_release() =>
+        Assert.Equal("6834631b6f9fe210c7fcb4eb", Assert.Single(At(1, 1, 1, Office).Apply([])).Hash);
+
+    private static Publication At(long revision, long last, long created, string access) => Publication.Of(
+        new NamedVersion("config/proxy", new ConfigurationVersion(last, Document(access)))
+        {
+            Revision = revision,
+            Last = last,
+            CreateRevision = created,
+        });
+}
