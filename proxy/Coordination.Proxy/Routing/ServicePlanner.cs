@@ -75,47 +75,27 @@ internal static class ServicePlanner
             return [];
         }
 
-        if (entry is { Path: null, Hosts: null, Headers: null, Grpc: null })
-        {
-            // The entry only configures the default route.
-            entry = entry with { Path = $"/{origin.Service}" };
-        }
-
-        if (entry is not null)
-        {
-            var ownPath = $"/{origin.Service}";
-            return [.. RouteReader.Read(entry, service, service, source, refusals).Select(route => route with
-            {
-                Registry = origin.Registry,
-                HasOwnPath = string.Equals(route.Path, ownPath, StringComparison.OrdinalIgnoreCase),
-            })];
-        }
-
-        if (!hasOwn)
+        if (entry is null && !hasOwn)
         {
             return [];
         }
 
-        if (!DeclarationCheck.IsSegment(origin.Service))
+        if (entry is null && !DeclarationCheck.IsSegment(origin.Service))
         {
             const string Reason = "the name of the service cannot be in a path: declare a route.";
             refusals.Add(new Refusal($"route {service}", source, Reason) { Service = service });
             return [];
         }
 
-        return
-        [
-            new RouteDeclaration
-            {
-                Name = service,
-                Service = service,
-                Registry = origin.Registry,
-                HasOwnPath = true,
-                Path = $"/{origin.Service}",
-                IsStripped = true,
-                Source = "its name",
-            },
-        ];
+        // The default route is read like a declared one, so that both have the same defaults.
+        var ownPath = $"/{origin.Service}";
+        var declared = entry ?? new RouteEntry();
+        declared = declared is { Path: null, Hosts: null, Headers: null, Grpc: null } ? declared with { Path = ownPath } : declared;
+        return [.. RouteReader.Read(declared, service, service, entry is null ? "its name" : source, refusals).Select(route => route with
+        {
+            Registry = origin.Registry,
+            HasOwnPath = string.Equals(route.Path, ownPath, StringComparison.OrdinalIgnoreCase),
+        })];
     }
 
     private static Dictionary<string, DestinationConfig> FindDestinations(

@@ -3,6 +3,18 @@ namespace Coordination.Proxy.Tests.Routing;
 public sealed class RouteAssemblerTests
 {
     [Fact]
+    public void A_route_is_the_same_from_every_source()
+    {
+        ProxyPlan[] plans =
+        [
+            Sample.Plan(Sample.Instance("site", "1")), Sample.Plan(Sample.Instance("site", "1", ("proxy.path", "/site"))),
+            Sample.Plan("""{ "routes": [ { "name": "site", "service": "site", "path": "/site" } ] }"""),
+        ];
+
+        Assert.All(plans, plan => Assert.Equal(plans[^1].Routes[0], Assert.Single(plan.Routes) with { RouteId = "document/site" }));
+    }
+
+    [Fact]
     public void Order_comes_first_then_hosts_then_longer_paths_then_headers()
     {
         string[] ordered = ["lowest", "host", "wildcard", "long", "header", "method", "short", "all"];
