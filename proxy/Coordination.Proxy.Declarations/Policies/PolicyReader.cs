@@ -86,7 +86,7 @@ internal static class PolicyReader
 
         if (entry?.Path is { } path)
         {
-            if (path.Length > 0 && DeclarationCheck.FindPathError(path) is not null)
+            if (path is not ([] or ['/'] or ['/', not ('/' or '\\'), ..]) || path.Any(static character => character <= ' '))
             {
                 fields.Refuse("health path", path, "is not a path");
                 return null;

@@ -22,6 +22,7 @@ public sealed class DeclaredCheckTests : IDisposable
     [InlineData("check=http:/a", 0, null)]
     [InlineData("check=http:/a check.by=all", 18, "http://127.0.0.1/a")]
     [InlineData("check=http:/a check.by=proxies check.interval=1m30s check.port=81", 2, "http://127.0.0.1:81/a")]
+    [InlineData("proxy.health.path=/b/?ready=1", 36, "http://127.0.0.1/b/?ready=1")]
     [InlineData("proxy.health.path=/b", 36, "http://127.0.0.1/b")]
     [InlineData("proxy.health.path=/b proxy.health.interval=1m30s proxy.scheme=https", 2, "https://127.0.0.1:80/b")]
     [InlineData("check=http:/a check.by=all proxy.health.path=/b", 36, "http://127.0.0.1/b")]
@@ -107,7 +108,7 @@ public sealed class DeclaredCheckTests : IDisposable
 
     private ProxyPlan Declare(string metadata)
     {
-        (string, string)[] pairs = [.. metadata.Split(' ').Select(pair => pair.Split('=')).Select(pair => (pair[0], pair[1]))];
+        (string, string)[] pairs = [.. metadata.Split(' ').Select(pair => pair.Split('=', 2)).Select(pair => (pair[0], pair[1]))];
         var plan = Sample.Plan(Sample.Instance("orders", "1", pairs) with { Address = "127.0.0.1" });
         var config = plan.Clusters.Single();
         _destination = new DestinationState("1", new DestinationModel(config.Destinations!["1"]));
