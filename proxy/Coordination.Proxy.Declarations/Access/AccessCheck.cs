@@ -65,13 +65,19 @@ internal static class AccessCheck
             yield break;
         }
 
-        if (string.IsNullOrWhiteSpace(jwt.Issuer))
+        if (!HasValues(jwt.GetIssuers()))
         {
             yield return "access.jwt has no issuer.";
         }
-        else if (jwt.Keys is null && FindUrl(jwt.Issuer) is not ({ Scheme: "https" } or { IsLoopback: true }))
+        else if (jwt.Keys is null
+            && jwt.GetIssuers().FirstOrDefault(static one => FindUrl(one) is not ({ Scheme: "https" } or { IsLoopback: true })) is { } bad)
         {
-            yield return $"the issuer '{jwt.Issuer}' is not an HTTPS URL: set access.jwt.keys to the URL of its key set.";
+            yield return $"the issuer '{bad}' is not an HTTPS URL: set access.jwt.keys to the URL of its key set.";
+        }
+
+        if (jwt is { AudienceClaim.Length: 0 } or { Query.Length: 0 })
+        {
+            yield return "access.jwt has an empty audienceClaim or query: give it a name, or remove the field.";
         }
 
         if (jwt.Keys is not null && FindUrl(jwt.Keys) is null)

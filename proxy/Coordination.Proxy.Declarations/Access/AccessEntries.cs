@@ -22,6 +22,15 @@ internal sealed record JwtEntry
 {
     public string? Issuer { get; init; }
 
+    /// <summary>Gets several issuers, instead of or in addition to <see cref="Issuer"/>.</summary>
+    public IReadOnlyList<string>? Issuers { get; init; }
+
+    /// <summary>Gets the claim that has the audience; null for <c>aud</c>.</summary>
+    public string? AudienceClaim { get; init; }
+
+    /// <summary>Gets the query parameter that can have the token of a WebSocket or a GET request; null for none.</summary>
+    public string? Query { get; init; }
+
     /// <summary>Gets the audiences, of which a token must have one.</summary>
     public IReadOnlyList<string>? Audience { get; init; }
 
@@ -33,6 +42,8 @@ internal sealed record JwtEntry
 
     /// <summary>Gets the identity headers, each with the name of its claim.</summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    public IReadOnlyList<string> GetIssuers() => Issuer is null ? Issuers ?? [] : [Issuer, .. Issuers ?? []];
 }
 
 /// <summary>The authentication service that decides about each request: a registered service with a path, or a URL.</summary>

@@ -7,7 +7,7 @@ internal sealed class Issuers(TimeProvider time, ILogger<Issuers> logger)
 {
     private readonly ConcurrentDictionary<(string Issuer, string? Url), IssuerKeys> _keys = [];
 
-    public IssuerKeys GetKeys(JwtEntry jwt) => _keys.GetOrAdd(
-        (jwt.Issuer!, jwt.Keys),
+    public IssuerKeys GetKeys(string issuer, string? url) => _keys.GetOrAdd(
+        (issuer, url),
         source => new IssuerKeys(source.Issuer, token => KeyDownload.GetAsync(source.Issuer, source.Url, token), time, logger));
 }

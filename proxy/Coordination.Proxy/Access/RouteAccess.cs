@@ -24,7 +24,7 @@ internal sealed class RouteAccess(
         var paths = new ReservedPaths(protection.ReservedPaths, protection.ExactPrefix);
         var headers = new IdentityHeaders(protection);
         var (allowed, denied) = (NetworksOf(access.Networks), NetworksOf(access.Deny));
-        var token = access.Jwt is { } jwt ? new TokenCheck(jwt, issuers.GetKeys(jwt), time) : null;
+        var token = access.Jwt is { } jwt ? new TokenCheck(jwt, issuers, time) : null;
         var forward = access.Forward is { } entry ? new ForwardCheck(entry, authentication.Get(entry), scheme, time) : null;
         return async context =>
         {

@@ -6,7 +6,7 @@ using Microsoft.IdentityModel.Tokens;
 namespace Coordination.Proxy;
 
 /// <summary>Validates the bearer token of a request (RFC 6750), and sets the identity headers from its claims. Any thread.</summary>
-internal sealed class TokenCheck(JwtEntry jwt, IssuerKeys issuerKeys, TimeProvider time)
+internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider time)
 {
     public const int LengthMax = 16 * 1024;
 
@@ -24,26 +24,30 @@ internal sealed class TokenCheck(JwtEntry jwt, IssuerKeys issuerKeys, TimeProvid
     private static readonly AccessRefusal Insufficient = new(
         StatusCodes.Status403Forbidden, "The token lacks a claim that this route requires.", "Bearer error=\"insufficient_scope\"");
 
+    private readonly Dictionary<string, IssuerKeys> _keys =
+        jwt.GetIssuers().Distinct().ToDictionary(static issuer => issuer, issuer => issuers.GetKeys(issuer, jwt.Keys));
+
     /// <summary>Returns the refusal of a request; null if its token is accepted.</summary>
     public async ValueTask<AccessRefusal?> CheckAsync(HttpContext context)
     {
-        // With several headers, the instance could read another token than the proxy.
-        if (context.Request.Headers.Authorization is not [{ } header] || !header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase))
+        if (FindToken(context.Request) is not { } text)
         {
             return Missing;
         }
 
-        if (header.Length - Scheme.Length > LengthMax)
+        if (text.Length > LengthMax)
         {
             return Invalid($"is longer than {LengthMax} bytes");
         }
 
-        if (Parse(header.AsMemory(Scheme.Length).TrimStart(' ')) is not var (token, keyId))
+        if (Parse(text.AsMemory()) is not var (token, keyId, claimed))
         {
             return Invalid("is not a JWT with an RSA or ECDSA signature");
         }
 
-        if (await issuerKeys.FindAsync(keyId) is not { } keys)
+        // Only the keys of the token's own issuer count. The validation refuses a token from an unknown one.
+        var issuer = _keys.ContainsKey(claimed) ? claimed : _keys.Keys.First();
+        if (await _keys[issuer].FindAsync(keyId) is not { } keys)
         {
             return AccessRefusal.Unavailable("The token cannot be checked, because the keys of its issuer are not available.");
         }
@@ -53,7 +57,7 @@ internal sealed class TokenCheck(JwtEntry jwt, IssuerKeys issuerKeys, TimeProvid
             return Invalid("is signed with an unknown key");
         }
 
-        var result = await Handler.ValidateTokenAsync(token, RulesWith(keys));
+        var result = await Handler.ValidateTokenAsync(token, RulesWith(issuer, keys));
         return result.IsValid ? CheckClaims(token, context.Request.Headers) : Invalid(result.Exception switch
         {
             SecurityTokenInvalidLifetimeException => "has expired, is not valid yet, or has no expiry",
@@ -64,14 +68,29 @@ internal sealed class TokenCheck(JwtEntry jwt, IssuerKeys issuerKeys, TimeProvid
         });
     }
 
-    private static (JsonWebToken Token, string KeyId)? Parse(ReadOnlyMemory<char> text)
+    /// <summary>Returns the only token of a request. With several, the instance could read another one than the proxy.</summary>
+    private string? FindToken(HttpRequest request)
+    {
+        var (headers, query) = (request.Headers.Authorization, jwt.Query is null ? default : request.Query[jwt.Query]);
+        if (headers.Count == 0)
+        {
+            return query is [var only] && (HttpMethods.IsGet(request.Method) || HttpMethods.IsConnect(request.Method)) ? only : null;
+        }
+
+        var token = headers is [{ } header] && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
+            ? header[Scheme.Length..].TrimStart(' ')
+            : null;
+        return query.Count == 0 || query == token ? token : null;
+    }
+
+    private static (JsonWebToken Token, string KeyId, string Issuer)? Parse(ReadOnlyMemory<char> text)
     {
         try
         {
             // Encrypted tokens have four dots. "crit" lists extensions that a validator must understand (RFC 7515, section 4.1.11).
             return text.Span.Count('.') == 2 && new JsonWebToken(text) is { IsSigned: true } token && Algorithms.Contains(token.Alg)
                 && !token.TryGetHeaderValue<object>("crit", out _)
-                ? (token, token.Kid)
+                ? (token, token.Kid, token.Issuer)
                 : null;
         }
         catch (Exception malformed) when (malformed is not OutOfMemoryException)
@@ -81,11 +100,12 @@ internal sealed class TokenCheck(JwtEntry jwt, IssuerKeys issuerKeys, TimeProvid
         }
     }
 
-    private TokenValidationParameters RulesWith(SecurityKey[] keys) => new()
+    private TokenValidationParameters RulesWith(string issuer, SecurityKey[] keys) => new()
     {
         IssuerSigningKeys = keys,
         ValidAlgorithms = Algorithms,
-        ValidIssuer = jwt.Issuer,
+        ValidIssuer = issuer,
+        ValidateAudience = jwt.AudienceClaim is null,
         ValidAudiences = jwt.Audience,
         IgnoreTrailingSlashWhenValidatingAudience = false,
         LifetimeValidator = IsCurrent,
@@ -99,7 +119,7 @@ internal sealed class TokenCheck(JwtEntry jwt, IssuerKeys issuerKeys, TimeProvid
 
     private AccessRefusal? CheckClaims(JsonWebToken token, IHeaderDictionary headers)
     {
-        if (jwt is { Claims: null, Headers: null })
+        if (jwt is { Claims: null, Headers: null, AudienceClaim: null })
         {
             return null;
         }
@@ -107,6 +127,11 @@ internal sealed class TokenCheck(JwtEntry jwt, IssuerKeys issuerKeys, TimeProvid
         try
         {
             using var payload = JsonDocument.Parse(Base64Url.DecodeFromChars(token.EncodedPayload));
+            if (jwt.AudienceClaim is { } audience && !TokenClaims.Find(payload.RootElement, audience).Any(jwt.Audience!.Contains))
+            {
+                return Invalid("is for another audience");
+            }
+
             if (jwt.Claims?.All(claim => TokenClaims.Find(payload.RootElement, claim.Key).Any(claim.Value.Contains)) == false)
             {
                 return Insufficient;

@@ -19,12 +19,19 @@ internal static class TokenClaims
         { } single => FindText(single) is { } text ? [text] : [],
     };
 
-    /// <summary>The whole name takes precedence over a path, because names are often URLs with dots.</summary>
-    private static JsonElement? FindValue(JsonElement parent, string name) =>
-        parent.ValueKind != JsonValueKind.Object ? null
-        : parent.TryGetProperty(name, out var value) ? value
-        : name.Split('.', 2) is [var first, var rest] && parent.TryGetProperty(first, out var child) ? FindValue(child, rest)
-        : null;
+    /// <summary>The longest name takes precedence at each level, because names such as <c>kubernetes.io</c> have dots too.</summary>
+    private static JsonElement? FindValue(JsonElement parent, string name)
+    {
+        for (var end = name.Length; end > 0 && parent.ValueKind == JsonValueKind.Object; end = name.LastIndexOf('.', end - 1))
+        {
+            if (parent.TryGetProperty(name.AsSpan(0, end), out var child))
+            {
+                return end == name.Length ? child : FindValue(child, name[(end + 1)..]);
+            }
+        }
+
+        return null;
+    }
 
     private static string? FindText(JsonElement value) => value.ValueKind switch
     {

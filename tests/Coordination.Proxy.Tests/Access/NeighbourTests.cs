@@ -7,6 +7,34 @@ namespace Coordination.Proxy.Tests.Access;
 [Collection(nameof(GuardedSite))]
 public sealed class NeighbourTests(GuardedSite site)
 {
+    [Theory]
+    [InlineData("/cognito", """{"aud":null,"client_id":"shop"}""", 200)]
+    [InlineData("/cognito", """{"client_id":"other"}""", 401)]
+    [InlineData("/cognito", "{}", 401)]
+    [InlineData("/issuers", "{}", 200)]
+    [InlineData("/issuers", """{"iss":"SERVER/v2"}""", 200)]
+    [InlineData("/issuers", """{"iss":"SERVER/v3"}""", 401)]
+    [InlineData("/own-keys", """{"iss":"SERVER/v2"}""", 503)]
+    [InlineData("/pods", """{"kubernetes.io":{"namespace":"prod"}}""", 200)]
+    [InlineData("/pods", """{"kubernetes.io":{"namespace":"test"}}""", 403)]
+    public async Task Tokens_of_Cognito_Entra_and_Kubernetes_can_be_checked(string path, string claims, int status)
+    {
+        var token = site.Issuer.Sign(claims.Replace("SERVER", site.Issuer.Name, StringComparison.Ordinal));
+
+        await Eventually.Equal(status, async () => (await site.Get(path, $"Authorization: Bearer {token}")).Status);
+    }
+
+    [Fact]
+    public async Task A_token_in_the_query_counts_only_where_it_is_allowed_and_is_the_only_one()
+    {
+        var token = site.Issuer.Sign();
+
+        Assert.Equal(200, (await site.Get($"/hub?access_token={token}")).Status);
+        Assert.Equal(401, (await site.Get($"/api?access_token={token}")).Status);
+        Assert.Equal(401, (await site.Get($"/hub?access_token={token}&access_token=x")).Status);
+        Assert.Equal(401, (await site.Get("/hub?access_token=x", $"Authorization: Bearer {token}")).Status);
+    }
+
     [Fact]
     public async Task A_default_route_rewrites_redirects() =>
         Assert.Equal("/forgotten/docs/", (await site.Get($"/forgotten/docs?h.Location={site.Issuer.Name}/docs/"))["Location"]);
