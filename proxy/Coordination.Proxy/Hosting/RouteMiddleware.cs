@@ -38,10 +38,10 @@ internal sealed class RouteMiddleware(HttpsRedirect https, RouteAccess access, I
             HostPrecedence.Configure(endpoint);
         }
 
-        if (rules.Cors is not null && route.Match.Methods is { } methods)
+        if (route.Match.Methods is { } methods)
         {
-            // Preflight requests then match by the method that they announce.
-            endpoint.Metadata.Add(new HttpMethodMetadata(methods, acceptCorsPreflight: true));
+            // With CORS, preflight requests match by the method that they announce.
+            endpoint.Metadata.Add(new HttpMethodMetadata(WebSocketMethods.Extend(endpoint, methods), rules.Cors is not null));
         }
     }
 

@@ -25,6 +25,19 @@ public sealed class NeighbourTests(GuardedSite site)
     }
 
     [Fact]
+    public async Task A_WebSocket_in_HTTP_2_uses_the_route_for_GET()
+    {
+        using var client = new HttpClient();
+        using var socket = new ClientWebSocket();
+        (socket.Options.HttpVersion, socket.Options.HttpVersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
+        var url = new Uri($"ws://{site.Proxy.Http2Url.Authority}/hub?access_token={site.Issuer.Sign()}");
+
+        await socket.ConnectAsync(url, client, TestContext.Current.CancellationToken);
+
+        Assert.Equal(WebSocketState.Open, socket.State);
+    }
+
+    [Fact]
     public async Task A_token_in_the_query_counts_only_where_it_is_allowed_and_is_the_only_one()
     {
         var token = site.Issuer.Sign();
