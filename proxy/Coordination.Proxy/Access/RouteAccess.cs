@@ -4,7 +4,7 @@ namespace Coordination.Proxy;
 
 /// <summary>Builds the middleware for a route of a protected service. It runs once for a request, before any attempt. Any thread.</summary>
 internal sealed class RouteAccess(
-    Issuers issuers, AuthenticationServices authentication, PublicScheme scheme, ProxyMetrics metrics, TimeProvider time)
+    Issuers issuers, AuthenticationServices authentication, PublicScheme scheme, RateLimits rates, ProxyMetrics metrics, TimeProvider time)
 {
     private static readonly AccessRefusal Closed = new(
         StatusCodes.Status503ServiceUnavailable, "The route is closed because of an error in the proxy's configuration document.")
@@ -31,7 +31,7 @@ internal sealed class RouteAccess(
             headers.Remove(context);
             var refusal = IsAllowed(ClientAddress.Find(context), allowed, denied) ? paths.Check(context.Request.Path) : OtherNetwork;
             refusal ??= token is null ? null : await token.CheckAsync(context);
-            refusal ??= forward is null ? null : await forward.CheckAsync(context);
+            refusal ??= forward is null ? null : await rates.LimitAsync(context, forward);
             await (refusal is null ? next(context) : RefuseAsync(context, refusal));
         };
     }
@@ -45,7 +45,12 @@ internal sealed class RouteAccess(
 
     private Task RefuseAsync(HttpContext context, AccessRefusal refusal)
     {
-        var cause = refusal.Status == StatusCodes.Status503ServiceUnavailable ? RefusalCause.AccessUnavailable : RefusalCause.Access;
+        var cause = refusal.Status switch
+        {
+            StatusCodes.Status503ServiceUnavailable => RefusalCause.AccessUnavailable,
+            StatusCodes.Status429TooManyRequests => RefusalCause.Rate,
+            _ => RefusalCause.Access,
+        };
         metrics.OnRefused(context.GetReverseProxyFeature().Cluster.Config.ClusterId, cause);
         if (refusal.Text is { } text)
         {

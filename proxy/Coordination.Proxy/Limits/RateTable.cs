@@ -37,7 +37,12 @@ internal sealed class RateTable(RateRule rule, TimeProvider time)
 
     /// <summary>Counts a request. Returns null if it is allowed, otherwise the time to wait.</summary>
     /// <param name="key">The key; null for requests without one.</param>
-    public TimeSpan? Take(string? key)
+    public TimeSpan? Take(string? key) => Check(key, counts: true);
+
+    /// <summary>Returns what <see cref="Take"/> would return, without counting a request.</summary>
+    public TimeSpan? Peek(string? key) => Check(key, counts: false);
+
+    private TimeSpan? Check(string? key, bool counts)
     {
         key = key?.Length > KeyLengthMax ? $"#{Convert.ToHexString(SHA256.HashData(MemoryMarshal.AsBytes(key.AsSpan())))}" : key;
         lock (_lock)
@@ -51,11 +56,11 @@ internal sealed class RateTable(RateRule rule, TimeProvider time)
                 return time.GetElapsedTime(now, due - (_interval * (rule.Burst - 1L)));
             }
 
-            if (isKept)
+            if (counts && isKept)
             {
                 _dues[key!] = due + _interval;
             }
-            else
+            else if (counts)
             {
                 _sharedDue = due + _interval;
             }

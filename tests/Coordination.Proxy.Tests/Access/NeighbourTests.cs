@@ -24,6 +24,18 @@ public sealed class NeighbourTests(GuardedSite site)
         await Eventually.Equal(status, async () => (await site.Get(path, $"Authorization: Bearer {token}")).Status);
     }
 
+    [Theory]
+    [InlineData("/limited", 302)]
+    [InlineData("/by-user", 302)]
+    [InlineData("/by-address", 200)]
+    public async Task A_rate_limit_covers_refused_sign_ins_and_a_whole_IPv6_network(string path, int status)
+    {
+        async Task<int> From(string address) => (await site.Get(path, $"X-Forwarded-For: {address}")).Status;
+
+        Assert.Equal((status, status, 429), (await From("2001:db8::1"), await From("2001:db8::2"), await From("2001:db8::3")));
+        Assert.Equal(200, (await site.Get(path, "X-Forwarded-For: 2001:db8:0:1::1", "Cookie: session=200")).Status);
+    }
+
     [Fact]
     public async Task A_WebSocket_in_HTTP_2_uses_the_route_for_GET()
     {
