@@ -24,6 +24,10 @@ internal sealed record ProxyHeader(IPEndPoint Source, IPEndPoint Destination)
     private const byte ProxyCommand = 0x21;
     private const byte Tcp4 = 0x11;
     private const byte Tcp6 = 0x21;
+    private const byte TlsField = 0x20;
+
+    /// <summary>Gets a value that indicates whether the load balancer reports that the client uses TLS.</summary>
+    public bool HasTls { get; init; }
 
     private static ReadOnlySpan<byte> TextSignature => "PROXY "u8;
 
@@ -120,7 +124,7 @@ internal sealed record ProxyHeader(IPEndPoint Source, IPEndPoint Destination)
             throw Invalid();
         }
 
-        // Optional fields can follow the addresses. They are ignored.
+        // Optional fields can follow the addresses.
         var body = new byte[BinaryPrimitives.ReadUInt16BigEndian(buffer.AsSpan(FixedBytes - sizeof(ushort)))];
         await stream.ReadExactlyAsync(body, cancellationToken);
         return command == ProxyCommand && family is (Tcp4 or Tcp6) ? ParseAddresses(body, size: family == Tcp4 ? 4 : 16) : null;
@@ -136,7 +140,26 @@ internal sealed record ProxyHeader(IPEndPoint Source, IPEndPoint Destination)
         var ports = body[(2 * size)..];
         return new ProxyHeader(
             new IPEndPoint(new IPAddress(body[..size]), BinaryPrimitives.ReadUInt16BigEndian(ports)),
-            new IPEndPoint(new IPAddress(body.Slice(size, size)), BinaryPrimitives.ReadUInt16BigEndian(ports[sizeof(ushort)..])));
+            new IPEndPoint(new IPAddress(body.Slice(size, size)), BinaryPrimitives.ReadUInt16BigEndian(ports[sizeof(ushort)..])))
+        {
+            HasTls = ReportsTls(ports[(2 * sizeof(ushort))..]),
+        };
+    }
+
+    /// <summary>Each optional field has a type, a length of two bytes, and a value. The first bit of PP2_TYPE_SSL means TLS.</summary>
+    private static bool ReportsTls(ReadOnlySpan<byte> fields)
+    {
+        while (fields is [var type, var high, var low, .. var rest] && ((high << 8) | low) is var length && length <= rest.Length)
+        {
+            if (type == TlsField)
+            {
+                return length > 0 && (rest[0] & 1) != 0;
+            }
+
+            fields = rest[length..];
+        }
+
+        return false;
     }
 
     private static bool IsIPv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork || address.IsIPv4MappedToIPv6;

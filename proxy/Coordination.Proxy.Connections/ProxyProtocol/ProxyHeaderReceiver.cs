@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using Microsoft.AspNetCore.Connections;
 
 namespace Coordination.Proxy;
@@ -20,10 +21,18 @@ internal sealed partial class ProxyHeaderReceiver(
     private readonly LogThrottle _throttle = new(logger, time);
 
     /// <summary>Returns whether a connection between these addresses must begin with a header.</summary>
-    public bool IsRequired(ProxyHeader connection)
+    public bool IsRequired(ProxyHeader connection) =>
+        (ports.Count == 0 || ports.Contains(connection.Destination.Port)) && IsBalancer(connection.Source.Address);
+
+    /// <summary>The HTTP middleware for TLS that ends at the load balancer. Many load balancers report only the public port.</summary>
+    public static Task SetSchemeAsync(HttpContext context, RequestDelegate next)
     {
-        var peer = connection.Source.Address.IsIPv4MappedToIPv6 ? connection.Source.Address.MapToIPv4() : connection.Source.Address;
-        return (ports.Count == 0 || ports.Contains(connection.Destination.Port)) && balancers.Any(network => network.Contains(peer));
+        if (context.Features.Get<ProxyHeader>() is { HasTls: true } or { Destination.Port: 443 })
+        {
+            context.Request.Scheme = Uri.UriSchemeHttps;
+        }
+
+        return next(context);
     }
 
     /// <summary>Reads the header, and returns the addresses of the client. Returns null if the connection must be closed.</summary>
@@ -67,10 +76,42 @@ internal sealed partial class ProxyHeaderReceiver(
             }
 
             connection.RemoteEndPoint = header.Source;
+            connection.Features.Set(ReferenceEquals(header, addresses) ? null : header);
         }
 
         await next(connection);
     }
+
+    /// <summary>The connection middleware for admin ports. Some load balancers send a header with their health checks.</summary>
+    public async Task SkipAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        if (connection is { RemoteEndPoint: IPEndPoint remote, LocalEndPoint: IPEndPoint local } && IsBalancer(remote.Address))
+        {
+            var input = connection.Transport.Input;
+            using var timeout = new CancellationTokenSource(HeaderTimeout, time);
+            try
+            {
+                var start = (await input.ReadAtLeastAsync(4, timeout.Token)).Buffer;
+                var hasHeader = Encoding.Latin1.GetString(start.Slice(0, Math.Min(4, start.Length))) is "PROX" or "\r\n\r\n";
+                input.AdvanceTo(start.Start);
+                await using var stream = input.AsStream(leaveOpen: true);
+                if (hasHeader && await ReceiveAsync(stream, new ProxyHeader(remote, local), CancellationToken.None) is null)
+                {
+                    return;
+                }
+            }
+            catch (Exception closed) when (closed is IOException or OperationCanceledException)
+            {
+                // TCP health checks send nothing.
+                return;
+            }
+        }
+
+        await next(connection);
+    }
+
+    private bool IsBalancer(IPAddress peer) =>
+        balancers.Any(network => network.Contains(peer.IsIPv4MappedToIPv6 ? peer.MapToIPv4() : peer));
 
     private void Report(ProxyHeader connection, string reason)
     {

@@ -10,8 +10,8 @@ namespace Coordination.Proxy;
 /// as the first one.
 /// </summary>
 internal sealed class AdminServer(
-    ProxySettings settings, AdminView view, ProxyLifetime lifetime, PrometheusExporter exporter, ServerTls tls)
-    : IHostedService, IAsyncDisposable
+    ProxySettings settings, AdminView view, ProxyLifetime lifetime, PrometheusExporter exporter, ServerTls tls,
+    ProxyHeaderReceiver? proxyHeaders = null) : IHostedService, IAsyncDisposable
 {
     private WebApplication? _application;
 
@@ -39,6 +39,11 @@ internal sealed class AdminServer(
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
+            if (proxyHeaders is not null)
+            {
+                kestrel.ConfigureEndpointDefaults(listen => listen.Use(next => connection => proxyHeaders.SkipAsync(connection, next)));
+            }
+
             foreach (var url in settings.Admin)
             {
                 ListenAddress.Listen(kestrel, url, HttpProtocols.Http1, tls);

@@ -12,5 +12,6 @@ internal sealed class PublicScheme(IOptions<CoordinationProxyOptions> options)
         context.Request.Headers[ForwardedTransform.Proto] is [{ Length: > 0 } schemes, ..]
         && context.Connection.RemoteIpAddress is { } peer && ClientAddress.IsTrusted(peer, _trusted)
             ? schemes.StartsWith(Uri.UriSchemeHttps, StringComparison.OrdinalIgnoreCase)
+                || schemes.StartsWith(Uri.UriSchemeWss, StringComparison.OrdinalIgnoreCase)
             : context.Request.IsHttps;
 }

@@ -61,6 +61,11 @@ internal static class ProxyApplication
             application.Use(application.Services.GetRequiredService<ProxyLifetime>().CloseIfReplacedAsync);
         }
 
+        if (settings.ProxyProtocolFrom.Count > 0)
+        {
+            application.Use(ProxyHeaderReceiver.SetSchemeAsync);
+        }
+
         AcmeService.UseChallenges(application);
         application.Use(new EdgeErrorResponses(settings).InvokeAsync);
         application.Use(application.Services.GetRequiredService<RegistryReadiness>().InvokeAsync);

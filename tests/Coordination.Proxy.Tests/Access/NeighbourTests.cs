@@ -36,6 +36,12 @@ public sealed class NeighbourTests(GuardedSite site)
         Assert.Equal(200, (await site.Get(path, "X-Forwarded-For: 2001:db8:0:1::1", "Cookie: session=200")).Status);
     }
 
+    [Theory]
+    [InlineData("wss", 200)]
+    [InlineData("ws", 308)]
+    public async Task A_secure_WebSocket_behind_a_trusted_proxy_is_not_redirected(string scheme, int status) =>
+        Assert.Equal(status, (await site.Get("/open", "Host: secure.test", $"X-Forwarded-Proto: {scheme}")).Status);
+
     [Fact]
     public async Task A_WebSocket_in_HTTP_2_uses_the_route_for_GET()
     {

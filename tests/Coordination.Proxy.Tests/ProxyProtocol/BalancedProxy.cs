@@ -44,7 +44,7 @@ public sealed class BalancedProxy : IAsyncLifetime
         await _store.Put("tcp-v1", "1", $$$"""{{{{instance}}},"metadata":{"proxy.proxy-protocol":"v1"}}""");
         await _store.Put("tcp-v2", "1", $"{{{instance}}}");
         await new ConfigurationDocument(_store.Client.Root, "config/proxy")
-            .PublishAsync("""{"services":{"tcp-v2":{"proxyProtocol":"v2"}}}""", cancellationToken: token);
+            .PublishAsync("""{"services":{"tcp-v2":{"proxyProtocol":"v2"}},"https":{"hosts":"secure.test"}}""", token);
         _proxy = await TestProxy.StartAsync(_store.Url, Configure);
 
         using var client = new HttpClient();
@@ -74,6 +74,7 @@ public sealed class BalancedProxy : IAsyncLifetime
         ];
         settings.Proxy.TcpRoutes.Add(new TcpRoute(new IPEndPoint(IPAddress.Loopback, PortOf("tcp-v1")), "tcp-v1"));
         settings.Proxy.TcpRoutes.Add(new TcpRoute(new IPEndPoint(IPAddress.Loopback, PortOf("tcp-v2")), "tcp-v2"));
+        settings.Admin = [new($"http://127.0.0.1:{PortOf("admin")}")];
         settings.ProxyProtocolFrom = [IPNetwork.Parse($"{Balancer}/32")];
         settings.ProxyProtocolPorts = [.. Targets.Select(name => PortOf(name))];
     }

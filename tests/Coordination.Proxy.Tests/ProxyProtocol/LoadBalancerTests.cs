@@ -15,6 +15,9 @@ public sealed class LoadBalancerTests(BalancedProxy site) : IClassFixture<Balanc
     private const string Request = "GET /web/ HTTP/1.0\r\nHost: edge.test\r\n\r\n";
     private const string Line = "PROXY TCP4 192.0.2.1 192.0.2.2 1000 80\r\n";
 
+    /// <summary>Version 2 with an empty field and then the field for TLS, up to its flags.</summary>
+    private const string Binary = "\r\n\r\n\0\r\nQUIT\n!\u0011\0\u0017\n\0\0\n\n\0\0\n\0P\0P\u0004\0\0 \0\u0005";
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -86,6 +89,23 @@ public sealed class LoadBalancerTests(BalancedProxy site) : IClassFixture<Balanc
         Assert.Empty(await Send(none, Request));
         half.Socket.Shutdown(SocketShutdown.Send);
         Assert.Empty(await Read(half));
+    }
+
+    [Fact]
+    public async Task TLS_can_end_at_the_balancer_and_its_health_checks_can_have_a_header()
+    {
+        (string Port, string Start, int Status)[] cases =
+        [
+            ("http", $"{Line}GET /web/", 308), ("http", "PROXY TCP4 192.0.2.1 192.0.2.2 1000 443\r\nGET /web/", 200),
+            ("http", $"{Binary}\0\0\0\0\0GET /web/", 308), ("http", $"{Binary}\u0001\0\0\0\0GET /web/", 200),
+            ("admin", $"{Line}GET /readyz", 200), ("admin", $"{Binary}\0\0\0\0\0GET /readyz", 200), ("admin", "GET /readyz", 200),
+        ];
+        foreach (var (port, start, status) in cases)
+        {
+            await using var connection = await Connect(BalancedProxy.Balancer, site.PortOf(port));
+            var response = await Send(connection, $"{start} HTTP/1.0\r\nHost: secure.test\r\n\r\n");
+            Assert.StartsWith($"HTTP/1.1 {status} ", response, StringComparison.Ordinal);
+        }
     }
 
     [Fact]
