@@ -69,7 +69,8 @@ public static class CoordinationProxyExtensions
         services.AddSingleton<AdminView>();
         services.AddHostedService<DiscoveryService>();
         ConnectionServices.AddTo(services);
-        var proxy = services.AddReverseProxy().AddTransforms<ForwardedHeaders>().AddTransformFactory<ResponseRewriting>();
+        var proxy = services.AddReverseProxy().AddTransforms<ForwardedHeaders>().AddTransformFactory<ResponseRewriting>()
+            .AddTransformFactory<SecretHeaders>();
         services.DecorateForwarder();
         return proxy;
     }

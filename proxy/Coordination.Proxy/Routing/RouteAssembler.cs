@@ -129,7 +129,7 @@ internal sealed class RouteAssembler
         config = removed.Length > 0 ? config.WithTransformPathRemovePrefix(removed) : config;
         config = route.RewritesResponses ? ResponseRewriting.AddTo(config, removed) : config;
         config = route.KeepsHost ? config.WithTransformUseOriginalHostHeader() : config;
-        config = route.ResponseHeaders.OnResponsesOf(route.RequestHeaders.OnRequestsOf(config));
+        config = route.ResponseHeaders.OnResponsesOf(route.RequestHeaders.OnRequestsOf(config, decrypts: route.IsFromDocument));
         _made[route.Id] = (route, config);
         return config;
     }
