@@ -60,17 +60,22 @@ internal sealed class ServerTls
 
     /// <summary>
     /// Returns the certificate for the server name that a client requested: a matching file, else an automatic certificate, else the first
-    /// file.
+    /// file. Of the matching ones, those that are valid now come first.
     /// </summary>
     /// <exception cref="AuthenticationException">There is no certificate. Kestrel then closes the connection.</exception>
     public OwnCertificate Choose(string? name, IAutomaticCertificates? automatic = null)
     {
         var all = _certificates.Select(files => files.Current);
         var host = ToAscii(name);
-        var matching = host.Length == 0
-            ? null
-            : all.FirstOrDefault(certificate => certificate.HasName(host))
-                ?? all.FirstOrDefault(certificate => certificate.HasWildcardFor(host)) ?? automatic?.Find(host);
+        var candidates = host.Length == 0
+            ? []
+            : all.Where(certificate => certificate.HasName(host)).Concat(all.Where(certificate => certificate.HasWildcardFor(host)))
+                .Append(automatic?.Find(host)).OfType<OwnCertificate>();
+
+        // The times of a certificate are local.
+        var now = DateTime.Now;
+        var matching = candidates.FirstOrDefault(one => one.Leaf.NotBefore <= now && now < one.Leaf.NotAfter)
+            ?? candidates.FirstOrDefault();
         return matching ?? all.FirstOrDefault() ?? throw new AuthenticationException("The requested server name has no certificate.");
     }
 

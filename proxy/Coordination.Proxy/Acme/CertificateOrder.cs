@@ -19,6 +19,8 @@ internal sealed class CertificateOrder(
     string host, StoredCertificate record, CertificateSettings settings, AcmeClient client, SecretKeys secrets,
     Func<StoredCertificate, Task> save, TimeProvider time)
 {
+    private const int ReadAttemptsMax = 5;
+
     /// <summary>The limit for one attempt, because other hosts wait for the lock.</summary>
     private static readonly TimeSpan AttemptMax = TimeSpan.FromMinutes(2);
 
@@ -79,7 +81,7 @@ internal sealed class CertificateOrder(
         var (isAuthorized, isFinalized) = (false, false);
         while (true)
         {
-            var response = await client.PostAsync(_record.Order.Url, null, cancellationToken);
+            var response = await ReadAsync(_record.Order.Url, cancellationToken);
             var order = response.Read(AcmeJson.Default.AcmeOrder);
             switch (order.Status)
             {
@@ -96,9 +98,25 @@ internal sealed class CertificateOrder(
                     await PauseAsync(response, cancellationToken);
                     break;
                 case "valid" when order.Certificate is { } url:
-                    return Accept(Encoding.UTF8.GetString((await client.PostAsync(url, null, cancellationToken)).Body), key);
+                    return Accept(Encoding.UTF8.GetString((await ReadAsync(url, cancellationToken)).Body), key);
                 default:
                     throw new AcmeException(order.Error?.Reason ?? "other", $"The order is {order.Status}. {order.Error?.Detail}".Trim());
+            }
+        }
+    }
+
+    /// <summary>Reads a resource. An authority with database replicas can respond with 404 shortly after it has created one.</summary>
+    private async Task<AcmeResponse> ReadAsync(string url, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await client.PostAsync(url, null, cancellationToken);
+            }
+            catch (AcmeException missing) when (missing.IsNotFound && attempt < ReadAttemptsMax)
+            {
+                await _polls.WaitAsync(cancellationToken);
             }
         }
     }
@@ -109,7 +127,7 @@ internal sealed class CertificateOrder(
         AcmeException? refused = null;
         while (true)
         {
-            var response = await client.PostAsync(url, null, cancellationToken);
+            var response = await ReadAsync(url, cancellationToken);
             var authorization = response.Read(AcmeJson.Default.AcmeAuthorization);
             if (authorization.Status == "valid")
             {

@@ -78,6 +78,7 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
         refusals.AddRange(snapshot.MarkRefusal is { } unstored ? [unstored] : []);
         var declarations = plans.SelectMany(plan => plan.Routes).Concat(_document.Routes.Select(
             route => ProtectedPorts.CloseIfShared(route, _services.GetValueOrDefault(route.Service)?.Plan.Cluster, refusals))).ToList();
+        refusals.AddRange(AllowedHosts.FindRefusals(_document.Certificates, declarations));
         var routes = _assembler.Assemble(declarations, refusals);
         return new ProxyPlan(
             snapshot, _document.Version, routes, [.. plans.Select(plan => plan.Cluster)],

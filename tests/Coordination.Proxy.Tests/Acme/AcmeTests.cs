@@ -28,6 +28,23 @@ public sealed class AcmeTests(TestStore store, Pebble pebble) : IClassFixture<Te
     }
 
     [Fact]
+    public async Task One_404_for_each_new_resource_does_not_lose_the_order()
+    {
+        HashSet<string> seen = [];
+        pebble.Intercept = context =>
+        {
+            var isMissing = context.Request.Path.Value!.Split('/')[1] is ("my-order" or "authZ" or "certZ") and var kind && seen.Add(kind);
+            context.Response.StatusCode = isMissing ? 404 : 200;
+            return Task.FromResult(isMissing);
+        };
+        await _site.Publish(Hosts);
+
+        await UntilServed(await _site.Start(pebble.HttpPort));
+
+        Assert.Equal((3, 1), (seen.Count, pebble.PayloadsOf(Pebble.NewOrder).Length));
+    }
+
+    [Fact]
     public async Task Three_proxies_share_one_order_and_a_proxy_restarts_with_the_certificate_while_the_store_is_away()
     {
         void KeepState(ProxySettings settings) => settings.Proxy.StateFile = _site.PathOf("state");

@@ -1,3 +1,6 @@
+using Coordination.Proxy.Tests.Routing;
+using Coordination.Proxy.Tests.Tls;
+
 namespace Coordination.Proxy.Tests.Acme;
 
 public sealed class CertificateSettingsTests
@@ -18,6 +21,27 @@ public sealed class CertificateSettingsTests
 
         Assert.Null(document.Certificates);
         Assert.Contains(reason, Assert.Single(document.Refusals).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_wildcard_route_without_a_certificate_is_reported()
+    {
+        var plan = Sample.Plan(
+            $$"""{ "certificates": { {{Authority}}, "hosts": "*.a.test" } }""", Sample.Instance("a", "1", ("proxy.host", "*.a.test")));
+
+        Assert.Equal(("the certificate for *.a.test", 1), (Assert.Single(plan.Refusals).Subject, plan.Routes.Count));
+    }
+
+    [Fact]
+    public void An_expired_certificate_does_not_hide_a_valid_one()
+    {
+        using var old = new TestAuthority { Lifetime = TimeSpan.FromMinutes(-1) };
+        using var current = new TestAuthority();
+        var (expired, valid) = (old.Issue("expired", "shop.a.test"), current.Issue("valid", "*.a.test"));
+
+        var tls = new ServerTls([(expired.CertificateFile!, expired.KeyFile), (valid.CertificateFile!, valid.KeyFile)], null);
+
+        Assert.Equal("CN=valid", tls.Choose("shop.a.test").Leaf.Subject);
     }
 
     [Fact]

@@ -26,6 +26,9 @@ internal sealed class TestAuthority : IDisposable
 
     public string AuthorityFile { get; }
 
+    /// <summary>Gets the time until the issued certificates expire.</summary>
+    public TimeSpan Lifetime { get; init; } = TimeSpan.FromDays(20);
+
     /// <summary>Gets the authority's certificate, for clients in the tests.</summary>
     public X509Certificate2 Certificate => _authority;
 
@@ -53,7 +56,7 @@ internal sealed class TestAuthority : IDisposable
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(BothSides, false));
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         using var issued = request.Create(
-            _authority, DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddDays(20), RandomNumberGenerator.GetBytes(12));
+            _authority, DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow + Lifetime, RandomNumberGenerator.GetBytes(12));
         var files = new TlsFiles
         {
             CertificateFile = Path.Combine(_folder.FullName, $"{file}.pem"),

@@ -86,6 +86,7 @@ internal sealed class AcmeConnection : IDisposable
         {
             IsTransient = status is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError
                 || problem?.Reason == "badNonce",
+            IsNotFound = status == HttpStatusCode.NotFound,
             RetryAfter = response.RetryAfter,
         };
     }

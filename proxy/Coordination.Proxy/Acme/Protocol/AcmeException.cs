@@ -13,6 +13,9 @@ internal sealed class AcmeException(string reason, string message) : Exception(C
     /// <summary>Gets a value that indicates whether the same order can continue later.</summary>
     public bool IsTransient { get; init; }
 
+    /// <summary>Gets a value that indicates whether the authority responded with 404.</summary>
+    public bool IsNotFound { get; init; }
+
     /// <summary>Gets the pause that the authority demands; null for none.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
