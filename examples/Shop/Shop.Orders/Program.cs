@@ -6,7 +6,9 @@ using Coordination.ServiceDiscovery;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.AddCoordinationClient("coordination");
-builder.Services.AddServiceRegistration("orders");
+
+// Responses link to /shipping, which is another service, so the proxy must not put /orders in front of the link.
+builder.Services.AddServiceRegistration("orders", registration => registration.Metadata["proxy.rewrite"] = "false");
 builder.Services.AddDistributedQueue<Order>("orders");
 
 // HTTP clients find registered services by their names, and repeat a request whose instance is killed.
