@@ -104,6 +104,25 @@ public sealed class GroupCommitterTests : IDisposable
     }
 
     [Fact]
+    public void Hung_disk_is_visible_and_need_not_block_submitters()
+    {
+        using var committer = Start(partitions: 1, new GroupCommitterOptions { QueueItemsMax = 1, BlocksSubmitters = false });
+        _files.IsGated = true;
+        committer.Submit(new PartitionId(0), Request(1), _recorder);
+        _files.AwaitSync();
+
+        committer.Submit(new PartitionId(0), Request(2), _recorder);
+        committer.Submit(new PartitionId(0), Request(3), _recorder);
+
+        var hung = (committer.IsFull, committer.Waited > TimeSpan.Zero);
+        _files.IsGated = false;
+        _files.ReleaseSync();
+        _recorder.AwaitCount(3);
+        Assert.Equal((true, true), hung);
+        Assert.Equal((false, TimeSpan.Zero), (committer.IsFull, committer.Waited));
+    }
+
+    [Fact]
     public void A_callback_can_submit_requests_although_the_queue_is_full()
     {
         using var committer = Start(partitions: 1, new GroupCommitterOptions { QueueItemsMax = 1 });
