@@ -391,7 +391,7 @@ internal sealed class Leader : Role
     /// <summary>A witness leads only until a voter with a state machine has all entries.</summary>
     private void HandOverIfWitness()
     {
-        if (Core.IsWitness && _transfer is null && _witnesses.FindHeir() is { } heir)
+        if (Core.IsWitness && _transfer is null && _witnesses.ChooseHeir() is { } heir)
         {
             Transfer(heir);
         }

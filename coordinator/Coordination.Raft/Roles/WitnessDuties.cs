@@ -12,6 +12,7 @@ namespace Coordination.Raft.Roles;
 internal sealed class WitnessDuties(RaftCore core, ProgressTracker tracker)
 {
     private LogIndex _skipped;
+    private ReplicaId _lastHeir;
 
     private Membership Membership => core.Log.Membership;
 
@@ -84,12 +85,23 @@ internal sealed class WitnessDuties(RaftCore core, ProgressTracker tracker)
         return !shrinksToPair || AllHave(next, enough);
     }
 
-    /// <summary>Returns a full voter that has all entries, so that this witness can hand its leadership over; null if none has.</summary>
-    public ReplicaId? FindHeir()
+    /// <summary>
+    /// Chooses a full voter that has all entries, so that this witness can hand its leadership over; null if none has. The voters take
+    /// turns, because the previous choice may have failed after it got the entries.
+    /// </summary>
+    public ReplicaId? ChooseHeir()
+    {
+        var heir = FindHeirAfter(_lastHeir) ?? FindHeirAfter(ReplicaId.None);
+        _lastHeir = heir ?? _lastHeir;
+        return heir;
+    }
+
+    private ReplicaId? FindHeirAfter(ReplicaId previous)
     {
         foreach (var member in tracker.Members)
         {
-            if (member.VotesIncoming && !Membership.IsWitness(member.Id) && member.Match == core.Log.LastIndex)
+            var isFullVoter = member.VotesIncoming && !Membership.IsWitness(member.Id);
+            if (isFullVoter && member.Id.Value > previous.Value && member.Match == core.Log.LastIndex)
             {
                 return member.Id;
             }
