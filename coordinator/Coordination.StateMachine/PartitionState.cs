@@ -109,6 +109,9 @@ public sealed class PartitionState
         set => _results.BytesMax = value;
     }
 
+    /// <summary>Gets the memory of the keys that the last command returned. For the applying thread.</summary>
+    public long LastResultBytes => _results.IsExceeded ? 0 : _results.Bytes;
+
     /// <summary>Gets the number of changes of keys since the last <see cref="Commit"/>. For the applying thread.</summary>
     public int UncommittedChanges => _changes.Versions.Count + _changes.Received.Count;
 
@@ -251,6 +254,7 @@ public sealed class PartitionState
             MemoryBytes = StateMemory.Estimate(_writer.Tree, _versionCount, _leases),
             HistoryMemoryBytes = StateMemory.EstimateHistory(_writer.Tree, _versionCount),
             VersionCount = _versionCount,
+            IndexedKeys = _writer.Tree.KeyCount,
         };
 
     private void RestoreRows(PartitionPhase begunAs)

@@ -4,7 +4,9 @@ using Coordination.StateMachine.Mvcc;
 namespace Coordination.StateMachine.Apply;
 
 /// <summary>Evaluates the comparisons of a transaction against a view.</summary>
-internal readonly struct ComparisonEvaluator(StoreView view)
+/// <param name="view">The state to read.</param>
+/// <param name="budget">The limit of a read, beyond which the result is invalid. Writes have none, since all replicas must agree.</param>
+internal readonly struct ComparisonEvaluator(StoreView view, ResultBudget? budget = null)
 {
     /// <summary>Evaluates all comparisons. Fails if the view is so old that a value was compacted.</summary>
     public ApplyError Evaluate(IReadOnlyList<Comparison> comparisons, out bool allHold)
@@ -14,7 +16,7 @@ internal readonly struct ComparisonEvaluator(StoreView view)
         foreach (var comparison in comparisons)
         {
             error = Evaluate(comparison, out allHold);
-            if (error != ApplyError.None || !allHold)
+            if (error != ApplyError.None || !allHold || budget is { IsExceeded: true })
             {
                 break;
             }
@@ -31,8 +33,9 @@ internal readonly struct ComparisonEvaluator(StoreView view)
         }
 
         var isEmpty = true;
+        var steps = WriteCost.StepsToVisit(comparison.Range);
         var cursor = view.Index.Scan(comparison.Range);
-        while (cursor.MoveNext())
+        while (cursor.MoveNext() && budget?.TrySpend(steps) != false)
         {
             if (Existing(cursor.Current) is not { } version)
             {
@@ -70,6 +73,8 @@ internal readonly struct ComparisonEvaluator(StoreView view)
             {
                 return ApplyError.Compacted;
             }
+
+            budget?.TrySpend(WriteCost.StepsToLoad(1, value.Value.Length));
         }
 
         holds = Holds(comparison, version, value);

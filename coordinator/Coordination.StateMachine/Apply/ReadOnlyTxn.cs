@@ -7,7 +7,7 @@ namespace Coordination.StateMachine.Apply;
 /// <summary>Executes a read-only transaction on a view, without a log entry.</summary>
 internal static class ReadOnlyTxn
 {
-    public static ApplyError Execute(StoreView view, TxnOperation txn, out TxnResult? result)
+    public static ApplyError Execute(StoreView view, TxnOperation txn, ResultBudget? budget, out TxnResult? result)
     {
         result = null;
         if (!view.Ownership.IsWhole && !TxnScope.IsWithin(txn, view.Ownership))
@@ -15,7 +15,7 @@ internal static class ReadOnlyTxn
             return ApplyError.WrongPartition;
         }
 
-        var error = new ComparisonEvaluator(view).Evaluate(txn.Comparisons, out var succeeded);
+        var error = new ComparisonEvaluator(view, budget).Evaluate(txn.Comparisons, out var succeeded);
         if (error != ApplyError.None)
         {
             return error;
@@ -28,7 +28,7 @@ internal static class ReadOnlyTxn
         {
             var range = chosen[i] as RangeOperation
                 ?? throw new ArgumentException($"A {chosen[i].GetType().Name} cannot run without a log entry.", nameof(txn));
-            error = view.Read(range, out var read);
+            error = view.Read(range, budget, out var read);
             if (error != ApplyError.None)
             {
                 return error;

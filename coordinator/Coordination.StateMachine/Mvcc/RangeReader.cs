@@ -6,9 +6,15 @@ namespace Coordination.StateMachine.Mvcc;
 
 /// <summary>Executes a range request on a <see cref="StoreView"/>.</summary>
 /// <param name="view">The state to read.</param>
-/// <param name="budget">The limit for a range in a write, whose result is empty if it is exceeded; null for none.</param>
+/// <param name="budget">The limits, beyond which the result is incomplete; null for none.</param>
 internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null)
 {
+    /// <summary>The number of collected versions between two checks of their memory.</summary>
+    private const int CheckedVersions = 1024;
+
+    /// <summary>The memory of a collected version, which is a new object if it is superseded.</summary>
+    private const int VersionBytes = 96;
+
     private static readonly RangeResult Nothing = new([], 0, false);
 
     public ApplyError Read(RangeOperation operation, out RangeResult result)
@@ -28,6 +34,11 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
         if (revision < view.CompactRevision)
         {
             return ApplyError.Compacted;
+        }
+
+        if (budget is { IsExceeded: true })
+        {
+            return ApplyError.None;
         }
 
         if (operation.CountOnly)
@@ -51,12 +62,7 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
             return ApplyError.Compacted;
         }
 
-        if (!isPlain)
-        {
-            Filter(versions, operation);
-        }
-
-        return Finish(operation, versions, count, sawAll, out result);
+        return budget is { IsExceeded: true } ? ApplyError.None : Finish(operation, versions, count, sawAll, out result);
     }
 
     /// <summary>Returns whether the result is in key order and without filters, so that the search can stop at the limit.</summary>
@@ -64,12 +70,11 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
         operation is { MinModRevision: 0, MaxModRevision: 0, MinCreateRevision: 0, MaxCreateRevision: 0, Target: SortTarget.Key }
         && operation.Order != SortOrder.Descend;
 
-    private static void Filter(List<KeyVersion> versions, RangeOperation operation) =>
-        versions.RemoveAll(version =>
-            (operation.MinModRevision != 0 && version.Modified.Main < operation.MinModRevision)
-            || (operation.MaxModRevision != 0 && version.Modified.Main > operation.MaxModRevision)
-            || (operation.MinCreateRevision != 0 && version.CreateRevision < operation.MinCreateRevision)
-            || (operation.MaxCreateRevision != 0 && version.CreateRevision > operation.MaxCreateRevision));
+    private static bool Passes(KeyVersion version, RangeOperation operation) =>
+        (operation.MinModRevision == 0 || version.Modified.Main >= operation.MinModRevision)
+        && (operation.MaxModRevision == 0 || version.Modified.Main <= operation.MaxModRevision)
+        && (operation.MinCreateRevision == 0 || version.CreateRevision >= operation.MinCreateRevision)
+        && (operation.MaxCreateRevision == 0 || version.CreateRevision <= operation.MaxCreateRevision);
 
     private ApplyError Finish(
         RangeOperation operation, List<KeyVersion> versions, long count, bool sawAll, out RangeResult result)
@@ -88,6 +93,11 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
             more = true;
         }
 
+        if (!TryReserve(versions, needsValues))
+        {
+            return ApplyError.None;
+        }
+
         var items = new List<KeyValue>(versions.Count);
         foreach (var version in versions)
         {
@@ -97,7 +107,8 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
                 return ApplyError.Compacted;
             }
 
-            if (budget?.TryTake(version.Key.Length, value.Value.Length) == false)
+            // The index does not know the length of a superseded value.
+            if (version.ValueLength < 0 && !TryReserve(0, value.Value.Length))
             {
                 return ApplyError.None;
             }
@@ -114,6 +125,20 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
         result = new RangeResult(items, count, more);
         return ApplyError.None;
     }
+
+    private bool TryReserve(List<KeyVersion> versions, bool needsValues)
+    {
+        var bytes = 0L;
+        foreach (var version in versions)
+        {
+            bytes += version.Key.Length + (needsValues ? Math.Max(0, version.ValueLength) : 0);
+        }
+
+        return TryReserve(versions.Count, bytes);
+    }
+
+    private bool TryReserve(int keys, long bytes) =>
+        budget is null || (budget.TryTakeAll(keys, bytes) && budget.TrySpend(WriteCost.StepsToLoad(keys, bytes)));
 
     private static bool SortByValue(RangeOperation operation, List<KeyValue> items)
     {
@@ -141,7 +166,7 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
         sawAll = true;
         if (operation.Range.IsSingleKey)
         {
-            if (Existing(view.Index.Find(operation.Range.Start), revision) is { } only)
+            if (Existing(view.Index.Find(operation.Range.Start), revision) is { } only && Passes(only, operation))
             {
                 versions.Add(only);
             }
@@ -150,10 +175,11 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
         }
 
         var lengthMax = Sorter.LengthMax(operation);
+        var steps = WriteCost.StepsToVisit(operation.Range);
         var cursor = view.Index.Scan(operation.Range);
-        while (cursor.MoveNext())
+        while (cursor.MoveNext() && budget?.TrySpend(steps) != false)
         {
-            if (Existing(cursor.Current, revision) is not { } version)
+            if (Existing(cursor.Current, revision) is not { } version || !Passes(version, operation))
             {
                 continue;
             }
@@ -165,9 +191,14 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
             }
 
             versions.Add(version);
+            if (versions.Count % CheckedVersions == 0 && budget?.HasRoom((long)versions.Count * VersionBytes) == false)
+            {
+                break;
+            }
+
             if (versions.Count >= lengthMax)
             {
-                Filter(versions, operation);
+                budget?.TrySpend((long)versions.Count * WriteCost.SortSteps);
                 Sorter.Shorten(versions, operation);
             }
         }
@@ -175,8 +206,13 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
         return versions;
     }
 
-    private long Count(KeyRange range, long revision) =>
-        revision == view.Revision ? view.Index.CountLive(range) : view.Index.CountLive(range, revision);
+    private long Count(KeyRange range, long revision)
+    {
+        var visited = 0L;
+        var count = revision == view.Revision ? view.Index.CountLive(range) : view.Index.CountLive(range, revision, ref visited);
+        budget?.TrySpend(visited);
+        return count;
+    }
 
     private static KeyVersion? Existing(KeyVersion? newest, long revision) =>
         newest?.At(revision) is { IsTombstone: false } version ? version : null;

@@ -4,24 +4,39 @@ using Coordination.StateMachine.Mvcc.Index;
 namespace Coordination.StateMachine.Mvcc;
 
 /// <summary>
-/// Limits the keys and values that a write loads. A short request can name more of them than fit into memory, and every replica applies it.
+/// Limits the keys and values that a request loads, and the work of a read. A short request can name more of them than fit into memory.
 /// Not thread-safe.
 /// </summary>
-internal sealed class ResultBudget
+public class ResultBudget
 {
     /// <summary>The memory of a key in a result and in the response, without the bytes of key and value.</summary>
     private const int ItemBytes = 256;
 
-    private long _bytes;
+    /// <summary>What each additional copy of a key takes, without the bytes of key and value.</summary>
+    private const int CopyBytes = 64;
+
+    private long _steps;
 
     /// <summary>Gets or sets the limit in bytes.</summary>
     public long BytesMax { get; set; } = long.MaxValue;
 
-    /// <summary>Gets a value that indicates whether the current write has asked for more than the limit.</summary>
-    public bool IsExceeded => _bytes > BytesMax;
+    /// <summary>Gets the limit for the work, in the unit of <see cref="WriteCost.Steps"/>.</summary>
+    public long StepsMax { get; init; } = long.MaxValue;
+
+    /// <summary>Gets how many times each key and value is in memory until the response is sent.</summary>
+    public int Copies { get; init; } = 1;
+
+    /// <summary>Gets the memory that the request has asked for.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Gets a value that indicates whether the request has asked for more than a limit. Its result is then incomplete.</summary>
+    public bool IsExceeded => Bytes > BytesMax || IsOutOfSteps;
+
+    /// <summary>Gets a value that indicates whether the request needs more than <see cref="StepsMax"/>.</summary>
+    public bool IsOutOfSteps => _steps > StepsMax;
 
     /// <summary>Estimates the bytes that a write loads, from the index alone. It leaves out sorted, filtered and past ranges.</summary>
-    public static long Estimate(KeyTreeSnapshot index, Operation operation) => operation switch
+    internal static long Estimate(KeyTreeSnapshot index, Operation operation) => operation switch
     {
         PutOperation put when put.ReturnPrevious || put.IgnoreValue => SizeOf(index.Find(put.Key), hasValue: true),
         DeleteRangeOperation { ReturnPrevious: true } delete => Estimate(index, delete.Range, long.MaxValue, hasValues: true),
@@ -32,12 +47,43 @@ internal sealed class ResultBudget
     };
 
     /// <summary>Starts to count for the next write.</summary>
-    public void Reset() => _bytes = 0;
+    internal void Reset() => (Bytes, _steps) = (0, 0);
 
     /// <summary>Counts a key that is loaded. Returns false if the limit is exceeded.</summary>
-    public bool TryTake(int keyBytes, int valueBytes)
+    internal bool TryTake(int keyBytes, int valueBytes) => TryTakeAll(1, (long)keyBytes + valueBytes);
+
+    /// <summary>Counts keys before they are loaded. Returns false if the limit is exceeded.</summary>
+    internal bool TryTakeAll(long keys, long bytes) => TryAdd((keys * (ItemBytes + ((Copies - 1) * CopyBytes))) + (bytes * Copies));
+
+    /// <summary>Returns whether there is room for temporary memory, which is no part of the result.</summary>
+    internal bool HasRoom(long bytes)
     {
-        _bytes += (long)ItemBytes + keyBytes + valueBytes;
+        var hasRoom = TryAdd(bytes);
+        Bytes -= hasRoom ? bytes : 0;
+        return hasRoom;
+    }
+
+    /// <summary>Counts work. Returns false if a limit is exceeded.</summary>
+    internal bool TrySpend(long steps)
+    {
+        _steps += steps;
+        return !IsExceeded;
+    }
+
+    /// <summary>Called when <see cref="Bytes"/> has passed <see cref="BytesMax"/>. It can raise the limit.</summary>
+    protected virtual void Grow()
+    {
+    }
+
+    private bool TryAdd(long bytes)
+    {
+        var wasExceeded = IsExceeded;
+        Bytes += bytes;
+        if (Bytes > BytesMax && !wasExceeded)
+        {
+            Grow();
+        }
+
         return !IsExceeded;
     }
 
@@ -65,6 +111,6 @@ internal sealed class ResultBudget
         return bytes;
     }
 
-    private static long SizeOf(KeyVersion? newest, bool hasValue) =>
+    internal static long SizeOf(KeyVersion? newest, bool hasValue) =>
         newest is { IsTombstone: false } ? (long)ItemBytes + newest.Key.Length + (hasValue ? newest.ValueLength : 0) : 0;
 }

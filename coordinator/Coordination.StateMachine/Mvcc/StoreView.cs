@@ -71,6 +71,12 @@ public sealed class StoreView
     /// <summary>Gets the progress of a new partition that receives its first keys.</summary>
     public ReceivedKeys Received { get; internal init; } = ReceivedKeys.None;
 
+    /// <summary>Gets the work that one write may take. It is always enough to sort all keys once.</summary>
+    public long WriteStepsMax => WriteCost.StepsAllowed + ((1 + WriteCost.SortSteps) * IndexedKeys);
+
+    /// <summary>Gets the number of keys in the index, including tombstones.</summary>
+    internal long IndexedKeys { get; init; }
+
     internal KeyTreeSnapshot Index => _index;
 
     /// <summary>Reads a range.</summary>
@@ -80,10 +86,13 @@ public sealed class StoreView
     /// None, or the reason for a rejection: the revision is compacted (see <see cref="IsOvertaken"/>) or in the future, or the partition
     /// does not own all keys of the range.
     /// </returns>
-    public ApplyError Read(RangeOperation operation, out RangeResult result)
+    public ApplyError Read(RangeOperation operation, out RangeResult result) => Read(operation, null, out result);
+
+    /// <summary>Reads a range within a budget. The result is invalid if the budget is exceeded afterwards.</summary>
+    public ApplyError Read(RangeOperation operation, ResultBudget? budget, out RangeResult result)
     {
         ArgumentNullException.ThrowIfNull(operation);
-        return new RangeReader(this).Read(operation, out result);
+        return new RangeReader(this, budget).Read(operation, out result);
     }
 
     /// <summary>Returns the number of existing keys that the ranges of a write delete at most.</summary>
@@ -96,6 +105,9 @@ public sealed class StoreView
 
     /// <summary>Estimates the memory for the keys and values that a write loads, such as previous values and ranges.</summary>
     public long EstimateLoadedBytes(Operation operation) => ResultBudget.Estimate(_index, operation);
+
+    /// <summary>Estimates what it takes at most to apply a write to this state.</summary>
+    public WriteCost EstimateCost(Operation operation) => new WriteEstimator(this).Estimate(operation);
 
     /// <summary>
     /// Reads keys that were moved to another partition, for that partition to copy them. They stay readable until the copy is finished,
@@ -176,10 +188,13 @@ public sealed class StoreView
     /// <param name="txn">The transaction.</param>
     /// <param name="result">The result, on success.</param>
     /// <inheritdoc cref="Read(RangeOperation, out RangeResult)" path="/returns"/>
-    public ApplyError Read(TxnOperation txn, out TxnResult? result)
+    public ApplyError Read(TxnOperation txn, out TxnResult? result) => Read(txn, null, out result);
+
+    /// <summary>Executes such a transaction within a budget. The result is invalid if the budget is exceeded afterwards.</summary>
+    public ApplyError Read(TxnOperation txn, ResultBudget? budget, out TxnResult? result)
     {
         ArgumentNullException.ThrowIfNull(txn);
-        return ReadOnlyTxn.Execute(this, txn, out result);
+        return ReadOnlyTxn.Execute(this, txn, budget, out result);
     }
 
     /// <summary>

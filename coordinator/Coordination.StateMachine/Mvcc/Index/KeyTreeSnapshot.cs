@@ -44,19 +44,32 @@ internal readonly struct KeyTreeSnapshot(KeyTreeNode root)
     /// Returns the number of keys in a range that existed at a revision. It visits only the ends of the range, and the nodes in which keys
     /// were created or deleted since then.
     /// </summary>
-    public long CountLive(KeyRange range, long revision) => range.IsEmpty ? 0 : CountLive(_root, range.Start, range.End, revision);
+    public long CountLive(KeyRange range, long revision)
+    {
+        var visited = 0L;
+        return CountLive(range, revision, ref visited);
+    }
+
+    /// <summary>Counts the keys at a revision, and adds the size of the visited nodes to <paramref name="visited"/>.</summary>
+    public long CountLive(KeyRange range, long revision, ref long visited) =>
+        range.IsEmpty ? 0 : CountLive(_root, range.Start, range.End, revision, ref visited);
+
+    /// <summary>Measures a range, much faster than a scan: it looks only at existing keys, and only if sizes are needed.</summary>
+    public RangeSize Measure(KeyRange range, bool needsBytes) =>
+        range.IsEmpty ? default : RangeSize.Of(_root, range.Start, range.End, needsBytes);
 
     /// <summary>Creates a cursor before the first key of the range.</summary>
     public KeyTreeCursor Scan(KeyRange range) => new(_root, range);
 
     /// <summary>Counts the keys of a subtree. An end of the range that is outside of the subtree is null.</summary>
-    private static long CountLive(KeyTreeNode node, byte[]? start, byte[]? end, long revision)
+    private static long CountLive(KeyTreeNode node, byte[]? start, byte[]? end, long revision, ref long visited)
     {
         if (start is null && end is null && node.LiveSince <= revision)
         {
             return node.Live;
         }
 
+        visited += node.Count;
         long live = 0;
         if (node is KeyTreeBranch branch)
         {
@@ -64,7 +77,7 @@ internal readonly struct KeyTreeSnapshot(KeyTreeNode root)
             var last = end is null ? branch.Count - 1 : branch.ChildOf(end);
             for (var i = first; i <= last; i++)
             {
-                live += CountLive(branch.Children[i], i == first ? start : null, i == last ? end : null, revision);
+                live += CountLive(branch.Children[i], i == first ? start : null, i == last ? end : null, revision, ref visited);
             }
 
             return live;
