@@ -92,6 +92,7 @@ internal sealed class Applier(
 
             var result = Apply(entry, command, proposals);
             forwards.Add(entry.Index, entry.Term, result);
+            forwards.LimitResults(result is null ? 0 : _state.LastResultBytes, options.ResultBytesMax);
             AppliedBytes += entry.SizeBytes;
         }
 

@@ -18,6 +18,12 @@ internal sealed class ForwardTracker
     /// </summary>
     private const int KeptMax = 16_384;
 
+    /// <summary>Smaller results are not counted.</summary>
+    private const int LargeBytesMin = 1024;
+
+    private readonly Queue<(ulong Index, long Bytes)> _large = new();
+    private long _largeBytes;
+
     /// <summary>The results by index modulo the length, which is a power of two.</summary>
     private Applied[] _applied = [];
     private ulong _lastIndex;
@@ -51,6 +57,29 @@ internal sealed class ForwardTracker
             }
 
             Find(index.Value) = new Applied(index.Value, term.Value, result);
+        }
+    }
+
+    /// <summary>
+    /// Counts the memory of the result that was added last, and drops large results that are not needed or exceed a limit. A command whose
+    /// result was dropped has an unknown outcome.
+    /// </summary>
+    public void LimitResults(long lastBytes, long bytesMax)
+    {
+        if (Count > 0 && lastBytes >= LargeBytesMin)
+        {
+            _large.Enqueue((_lastIndex, lastBytes));
+            _largeBytes += lastBytes;
+        }
+
+        while (_large.TryPeek(out var oldest)
+            && (Count == 0 || oldest.Index <= _begunIndex || _largeBytes > bytesMax || Find(oldest.Index).Index != oldest.Index))
+        {
+            _largeBytes -= _large.Dequeue().Bytes;
+            if (Find(oldest.Index).Index == oldest.Index)
+            {
+                Find(oldest.Index) = default;
+            }
         }
     }
 

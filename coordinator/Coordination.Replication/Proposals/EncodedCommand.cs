@@ -10,6 +10,9 @@ namespace Coordination.Replication.Proposals;
 /// </summary>
 internal readonly struct EncodedCommand
 {
+    /// <summary>A larger buffer is not kept, because each thread of the pool would have one.</summary>
+    private const int KeptBytesMax = 256 << 10;
+
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? _buffer;
 
@@ -28,6 +31,7 @@ internal readonly struct EncodedCommand
         var buffer = _buffer ??= new ArrayBufferWriter<byte>(1024);
         buffer.ResetWrittenCount();
         CommandCodec.Encode(command, buffer);
+        _buffer = buffer.Capacity <= KeptBytesMax ? buffer : null;
         return From(CommandMemory.Copy(partition, buffer.WrittenSpan));
     }
 

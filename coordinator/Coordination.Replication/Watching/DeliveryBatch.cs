@@ -8,6 +8,9 @@ internal sealed class DeliveryBatch
     /// <summary>The size of a delivery without its events.</summary>
     private const int DeliveryBytes = 32;
 
+    /// <summary>The size of a notice without its events.</summary>
+    private const int NoticeBytes = 112;
+
     private WatchDelivery[] _items = new WatchDelivery[LengthMin];
     private WatchNotice? _last;
 
@@ -55,6 +58,22 @@ internal sealed class DeliveryBatch
             WatchDelivery[] grouped = [.. added.OrderBy(static delivery => delivery.WatchId)];
             grouped.CopyTo(_items, first);
         }
+    }
+
+    /// <inheritdoc cref="DeliveryQueue.Measure"/>
+    public long Measure(HashSet<WatchNotice> known, List<WatchNotice> added)
+    {
+        var bytes = (long)Count * DeliveryBytes;
+        foreach (var (_, notice) in Items.Span)
+        {
+            if (known.Add(notice))
+            {
+                added.Add(notice);
+                bytes += NoticeBytes + notice.Events.Length;
+            }
+        }
+
+        return bytes;
     }
 
     public void Append(DeliveryBatch other)

@@ -17,6 +17,7 @@ internal sealed class DeliveryQueue : IValueTaskSource<ReadOnlyMemory<WatchDeliv
     private DeliveryBatch _taken = new();
     private long _bytes;
     private int _historyStart;
+    private int _waits;
     private bool _isWaiting;
     private volatile bool _wantsDrain;
     private volatile WatchStreamEnd _end;
@@ -34,10 +35,32 @@ internal sealed class DeliveryQueue : IValueTaskSource<ReadOnlyMemory<WatchDeliv
     public bool IsDirty { get; set; }
 
     /// <summary>For the hub: gets a value that indicates whether the queue is full.</summary>
-    public bool IsFull =>
-        Volatile.Read(ref _bytes) + _building.Bytes >= (_budget.IsSpent ? _options.StreamBytesLow : _options.StreamBytesMax);
+    public bool IsFull => Bytes >= (_budget.IsSpent ? _options.StreamBytesLow : _options.StreamBytesMax) || _end == WatchStreamEnd.Dropped;
 
-    private bool IsDrained => Volatile.Read(ref _bytes) + _building.Bytes < _options.StreamBytesLow;
+    /// <summary>For the hub: gets the size of the unsent deliveries.</summary>
+    public long Bytes => Volatile.Read(ref _bytes) + _building.Bytes;
+
+    private bool IsDrained => Bytes < _options.StreamBytesLow && _end != WatchStreamEnd.Dropped;
+
+    /// <summary>For the hub: returns the number of calls of this method since the reader last took deliveries.</summary>
+    public int CountWait() => Interlocked.Increment(ref _waits);
+
+    /// <summary>For the hub: returns the memory of the deliveries without known notices, and adds the others to both collections.</summary>
+    public long Measure(HashSet<WatchNotice> known, List<WatchNotice> added)
+    {
+        lock (_gate)
+        {
+            return _building.Measure(known, added) + _ready.Measure(known, added) + _taken.Measure(known, added);
+        }
+    }
+
+    /// <summary>For the hub: ends the stream of a slow reader.</summary>
+    public void Drop()
+    {
+        EndWith(WatchStreamEnd.Dropped);
+        _building.Clear();
+        _historyStart = 0;
+    }
 
     /// <summary>For the hub: returns whether the queue has room again. If not, the reader wakes the hub when it has.</summary>
     public bool TryResume()
@@ -199,6 +222,7 @@ internal sealed class DeliveryQueue : IValueTaskSource<ReadOnlyMemory<WatchDeliv
     private ReadOnlyMemory<WatchDelivery> TakeLocked()
     {
         _isWaiting = false;
+        _waits = 0;
         (_taken, _ready) = (_ready, _taken);
         return _taken.Items;
     }

@@ -6,7 +6,7 @@ namespace Coordination.Replication.Watching;
 /// Sends writes to the watchers of an index. It finds the watchers of each key, encodes each event once, and adds a delivery for each
 /// watcher. A watcher stops and continues from history if its stream is full, or the write is large. Only the hub's turn uses it.
 /// </summary>
-internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options)
+internal sealed class FanOut(IWatchEventEncoder encoder, SlowStreams slow, WatchHubOptions options)
 {
     /// <summary>The maximum size of a response without its events: the header, the id and the framing.</summary>
     public const int ResponseOverheadBytes = 64;
@@ -79,6 +79,7 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
         {
             Undelivered++;
             Volatile.Write(ref _eventsSent, _eventsSent + notices.Sum(static notice => (long)notice.EventCount));
+            slow.OnEncoded(notices.Sum(static notice => (long)notice.Events.Length));
         }
     }
 
@@ -140,6 +141,7 @@ internal sealed class FanOut(IWatchEventEncoder encoder, WatchHubOptions options
         foreach (var notice in _notices)
         {
             Volatile.Write(ref _eventsSent, _eventsSent + ((long)sent * notice.EventCount));
+            slow.OnEncoded(notice.Events.Length + ((long)sent * ResponseOverheadBytes));
         }
     }
 

@@ -46,6 +46,12 @@ public sealed record WatchHubOptions
     public long QueuedBytesMax { get; init; } = 512L << 20;
 
     /// <summary>
+    /// Gets the memory for the unsent events of all streams, in which shared events count once. Above it, the slowest streams are dropped.
+    /// The default is no limit.
+    /// </summary>
+    public long RetainedBytesMax { get; init; } = long.MaxValue;
+
+    /// <summary>
     /// Gets the maximum size of unprocessed events. Above it, events are dropped and all watchers read history instead. The default is 64
     /// MiB.
     /// </summary>

@@ -21,6 +21,9 @@ public sealed class WatchStream : IDisposable
     /// <summary>Gets the reason why the stream ended.</summary>
     public WatchStreamEnd End => Queue.End;
 
+    /// <summary>Gets or sets the action that stops a blocked reader when the stream is dropped. It must not block.</summary>
+    public Action? Dropped { get; set; }
+
     internal DeliveryQueue Queue { get; }
 
     internal WatcherSet Watchers { get; } = new();

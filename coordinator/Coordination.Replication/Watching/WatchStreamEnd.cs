@@ -11,4 +11,7 @@ public enum WatchStreamEnd
 
     /// <summary>The hub stopped.</summary>
     Stopped,
+
+    /// <summary>The client read too slowly, and the hub needed the memory of its events.</summary>
+    Dropped,
 }

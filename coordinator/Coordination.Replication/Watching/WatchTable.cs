@@ -31,7 +31,7 @@ internal sealed class WatchTable
         _view = view;
         _options = options;
         _time = time;
-        _fanOut = new FanOut(encoder, options);
+        _fanOut = new FanOut(encoder, new SlowStreams(_streams, options, logger), options);
         _catchUp = new CatchUp(_fanOut, new LargeRevisionSender(_fanOut, encoder, options, logger), adoptions, options);
         _progress = new ProgressTable(_fanOut);
         _processed = view().Revision;

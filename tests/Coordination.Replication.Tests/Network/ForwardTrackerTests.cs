@@ -7,6 +7,22 @@ namespace Coordination.Replication.Tests.Network;
 
 public sealed class ForwardTrackerTests
 {
+    [Fact]
+    public void Large_results_are_dropped_beyond_their_limit_and_small_ones_stay()
+    {
+        var tracker = new ForwardTracker();
+        tracker.Begin(4);
+        for (var index = 1UL; index <= 4; index++)
+        {
+            tracker.Add(new LogIndex(index), new Term(7), new ApplyResult(ApplyError.None, null, 0));
+            tracker.LimitResults(index == 1 ? 100 : 400_000, 1_000_000);
+        }
+
+        var ends = Enumerable.Range(1, 4).Select(i => tracker.End(new ForwardPosition(ForwardEnd.Appended, (ulong)i, 7))!.Value.End);
+
+        Assert.Equal([ProposalEnd.Applied, ProposalEnd.TimedOut, ProposalEnd.Applied, ProposalEnd.Applied], ends.ToList());
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -38,6 +38,32 @@ public sealed class SlowClientTests
         Assert.Equal([1002], await stalled.RevisionsAsync(1));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Streams_that_have_stalled_longest_are_dropped_unless_they_share_their_events(bool isShared)
+    {
+        var fixture = new WatchFixture(Small with { RetainedBytesMax = 110_000 });
+        var streams = Enumerable.Range(0, 10).Select(_ => fixture.Hub.OpenStream()).ToList();
+        var clients = streams.ConvertAll(static stream => new WatchClient(stream));
+        using var quick = fixture.Open();
+        await quick.CreateAsync(Watch("quick"));
+        for (var i = 0; i < clients.Count; i++)
+        {
+            await clients[i].CreateAsync(Watch(isShared ? "0" : $"{i}"));
+        }
+
+        for (var i = 0; i < clients.Count; i++)
+        {
+            fixture.Put($"{i}", new string('v', 30_000));
+            var revision = fixture.Put("quick");
+            Assert.Equal([revision], await quick.RevisionsAsync(1));
+        }
+
+        Assert.Equal(streams[..(isShared ? 0 : 7)], streams.Where(static stream => stream.End == WatchStreamEnd.Dropped));
+        clients.ForEach(static client => client.Dispose());
+    }
+
     [Fact]
     public async Task Total_size_of_all_streams_is_limited()
     {

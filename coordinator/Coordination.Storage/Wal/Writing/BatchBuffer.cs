@@ -12,6 +12,12 @@ internal sealed class BatchBuffer
 {
     private const int InitialBytes = 64 * Sector.Bytes;
 
+    /// <summary>A larger buffer is released after <see cref="SmallBatchesMax"/> batches that did not need it.</summary>
+    private const int KeptBytesMax = 1 << 20;
+
+    private const int SmallBatchesMax = 16;
+
+    private int _smallBatches;
     private byte[] _bytes = new byte[InitialBytes];
     private int _position = BatchHeader.PayloadOffset;
     private int _sectorEnd = Sector.Bytes;
@@ -24,6 +30,12 @@ internal sealed class BatchBuffer
 
     public void Clear()
     {
+        _smallBatches = _bytes.Length > KeptBytesMax && _sectorEnd <= KeptBytesMax ? _smallBatches + 1 : 0;
+        if (_smallBatches >= SmallBatchesMax)
+        {
+            _bytes = new byte[InitialBytes];
+        }
+
         PayloadBytes = 0;
         _position = BatchHeader.PayloadOffset;
         _sectorEnd = Sector.Bytes;
