@@ -6,6 +6,7 @@ namespace Coordination.Consul;
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     UseStringEnumConverter = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(ReadOnlyMemory<byte>))]
 [JsonSerializable(typeof(ConsulSection.Holder))]
 [JsonSerializable(typeof(KvAttributes))]
 [JsonSerializable(typeof(Session))]

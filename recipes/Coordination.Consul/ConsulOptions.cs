@@ -26,6 +26,9 @@ internal sealed record ConsulOptions
     /// <summary>Gets the function that returns the address of this machine, for local services that register without one.</summary>
     public required Func<CancellationToken, Task<string>> GetAddress { get; init; }
 
+    /// <summary>Gets what admits connections and requests; null to admit all.</summary>
+    public HttpGuard? Guard { get; init; }
+
     public Func<bool> HasLeader { get; init; } = static () => true;
 
     public string NodeName { get; init; } = Environment.MachineName;

@@ -44,7 +44,7 @@ internal sealed partial class ConsulServer(ConsulOptions options, ILoggerFactory
         ];
         var router = new Router(routes, _datacenters, options, _logger);
         _server = await PlainHttpServer.StartAsync(
-            "Consul's API", options.Listen, router.RespondAsync, SetLimits, loggers, cancellationToken);
+            "Consul's API", options.Listen, router.RespondAsync, SetLimits, loggers, cancellationToken, options.Guard);
         foreach (var endPoint in EndPoints)
         {
             Log.Ready(_logger, endPoint);

@@ -32,13 +32,19 @@ internal sealed class PlainHttpServer : IAsyncDisposable
     /// <param name="setLimits">Sets the limits of connections and requests.</param>
     /// <param name="loggers">The factory of the server's loggers.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
+    /// <param name="guard">Admits connections and requests; null to admit all.</param>
     /// <exception cref="IOException">An address cannot be used.</exception>
     public static async Task<PlainHttpServer> StartAsync(
         string name, IReadOnlyList<IPEndPoint> endPoints, RequestDelegate respond, Action<KestrelServerLimits> setLimits,
-        ILoggerFactory loggers, CancellationToken cancellationToken)
+        ILoggerFactory loggers, CancellationToken cancellationToken, HttpGuard? guard = null)
     {
         var (options, ports) = Configure(endPoints);
         setLimits(options.Limits);
+        if (guard is not null)
+        {
+            ports.ForEach(port => port.Use(guard.Connections));
+            respond = guard.Protect(respond);
+        }
 
         // The handlers never block, and to wake a further thread for each request and response costs more than most of them.
         var sockets = new SocketTransportOptions { UnsafePreferInlineScheduling = true, CreateBoundListenSocket = SharedSockets.BindTcp };

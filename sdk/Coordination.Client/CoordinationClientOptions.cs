@@ -140,6 +140,9 @@ public sealed class CoordinationClientOptions
     /// <summary>Gets or sets a value that indicates whether <see cref="CallInvokers"/> serve batches of writes, as grains do.</summary>
     internal bool CallInvokersServeBatches { get; set; }
 
+    /// <summary>Gets or sets the function that creates the limit of each <see cref="PrefixFeed"/>; null for no limits.</summary>
+    internal Func<IFeedLimit>? FeedLimits { get; set; }
+
     /// <summary>Gets or sets a function that returns the address of this machine, for a client without connections.</summary>
     internal Func<IPAddress>? GetOwnAddress { get; set; }
 

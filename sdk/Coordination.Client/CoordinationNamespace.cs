@@ -44,6 +44,9 @@ public sealed class CoordinationNamespace
     /// <summary>Gets an object that is the same for all namespaces and scopes of a client.</summary>
     internal object ClientIdentity => _connections;
 
+    /// <inheritdoc cref="CoordinationClientOptions.FeedLimits"/>
+    internal Func<IFeedLimit>? FeedLimits => _connections.Options.FeedLimits;
+
     /// <summary>Opens a cache: a copy of a key range in this process that a watch keeps up to date.</summary>
     /// <param name="range">The keys, such as <c>KeyRange.Prefix("services/")</c>.</param>
     /// <param name="cancellationToken">Cancels the wait for the first snapshot.</param>

@@ -3,7 +3,23 @@ namespace Coordination.Consul;
 /// <summary>Creates the parts of responses.</summary>
 internal static class Json
 {
-    public static JsonArray List(IEnumerable<JsonNode> items) => new([.. items]);
+    /// <summary>The number of items after which a list reserves the memory that it has allocated.</summary>
+    private const int ReservedItems = 32;
+
+    public static JsonArray List(IEnumerable<JsonNode> items)
+    {
+        var (list, before) = (new JsonArray(), GC.GetAllocatedBytesForCurrentThread());
+        foreach (var item in items)
+        {
+            list.Add(item);
+            if (list.Count % ReservedItems == 0)
+            {
+                HttpGuard.Current?.Reserve(GC.GetAllocatedBytesForCurrentThread() - before);
+            }
+        }
+
+        return list;
+    }
 
     public static JsonArray Texts(IEnumerable<string> texts) => List(texts.Select(static text => (JsonNode)text));
 

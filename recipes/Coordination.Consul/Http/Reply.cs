@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 
 namespace Coordination.Consul;
 
@@ -15,7 +14,7 @@ internal sealed record Reply(ReadOnlyMemory<byte> Body, string? ContentType, int
     public TimeSpan? StaleFor { get; init; }
 
     public static Reply Of(JsonNode? json) =>
-        new(JsonSerializer.SerializeToUtf8Bytes(json, ConsulJson.Default.JsonNode!), "application/json");
+        new(ResponseBuffer.Serialize(json, ConsulJson.Default.JsonNode!), "application/json");
 
     public static Reply Text(int status, string text) => new(Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8", status);
 }

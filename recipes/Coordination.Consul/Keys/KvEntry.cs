@@ -12,7 +12,7 @@ internal sealed record KvEntry(string Key, Value Value, KvAttributes Attributes,
             ["LockIndex"] = Attributes.LockIndex,
             ["Key"] = Key,
             ["Flags"] = Attributes.Flags,
-            ["Value"] = Value.Bytes.IsEmpty ? null : Convert.ToBase64String(Value.Bytes.Span),
+            ["Value"] = Value.Bytes.IsEmpty ? null : JsonValue.Create(Value.Bytes, ConsulJson.Default.ReadOnlyMemoryByte),
             ["CreateIndex"] = CreateIndex,
             ["ModifyIndex"] = ModifyIndex,
         };

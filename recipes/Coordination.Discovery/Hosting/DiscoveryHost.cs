@@ -39,7 +39,8 @@ internal sealed class DiscoveryHost(
 
         if (options.ListsListen.Count > 0)
         {
-            _lists = await ListServer.StartAsync(options.ListsListen, source, loggers, cancellationToken).ConfigureAwait(false);
+            _lists = await ListServer.StartAsync(options.ListsListen, source, loggers, cancellationToken, services.GetService<HttpGuard>())
+                .ConfigureAwait(false);
         }
 
         if (options.ConsulListen.Count > 0)

@@ -6,7 +6,7 @@ namespace Coordination.Discovery;
 /// <param name="ContentType">The type of the response.</param>
 /// <param name="IncludesAll">Whether the list has critical and draining instances, if the URL does not say it.</param>
 /// <param name="Write">Writes the list.</param>
-internal sealed record ListFormat(string ContentType, bool IncludesAll, Func<IReadOnlyList<ListedInstance>, byte[]> Write)
+internal sealed record ListFormat(string ContentType, bool IncludesAll, Func<IReadOnlyList<ListedInstance>, ReadOnlyMemory<byte>> Write)
 {
     public const string Text = "text/plain; charset=utf-8";
 

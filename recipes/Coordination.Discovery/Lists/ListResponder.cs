@@ -52,7 +52,7 @@ internal sealed class ListResponder(RegistrySource source)
     private static Task WriteTextAsync(HttpContext context, int status, string text) =>
         WriteAsync(context, status, ListFormat.Text, Encoding.UTF8.GetBytes(text));
 
-    private static Task WriteAsync(HttpContext context, int status, string type, byte[] body)
+    private static Task WriteAsync(HttpContext context, int status, string type, ReadOnlyMemory<byte> body)
     {
         var response = context.Response;
         response.StatusCode = status;

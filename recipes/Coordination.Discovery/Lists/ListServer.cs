@@ -17,12 +17,14 @@ internal static partial class ListServer
     /// <param name="source">The registry.</param>
     /// <param name="loggers">The factory of the server's loggers.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
+    /// <param name="guard">Admits connections and requests; null to admit all.</param>
     /// <exception cref="IOException">An address cannot be used.</exception>
     public static async Task<PlainHttpServer> StartAsync(
-        IReadOnlyList<IPEndPoint> endPoints, RegistrySource source, ILoggerFactory loggers, CancellationToken cancellationToken)
+        IReadOnlyList<IPEndPoint> endPoints, RegistrySource source, ILoggerFactory loggers, CancellationToken cancellationToken,
+        HttpGuard? guard = null)
     {
         var server = await PlainHttpServer.StartAsync(
-            "lists over HTTP", endPoints, new ListResponder(source).RespondAsync, SetLimits, loggers, cancellationToken)
+            "lists over HTTP", endPoints, new ListResponder(source).RespondAsync, SetLimits, loggers, cancellationToken, guard)
             .ConfigureAwait(false);
         var logger = loggers.CreateLogger(typeof(ListServer));
         foreach (var endPoint in server.EndPoints)

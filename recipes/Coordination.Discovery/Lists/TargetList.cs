@@ -9,7 +9,7 @@ internal static partial class TargetList
 {
     private const string Prefix = "__meta_coordination_";
 
-    public static byte[] Write(IReadOnlyList<ListedInstance> instances) => JsonSerializer.SerializeToUtf8Bytes(
+    public static ReadOnlyMemory<byte> Write(IReadOnlyList<ListedInstance> instances) => ResponseBuffer.Serialize(
         instances.Select(static listed => new Group([listed.Target], GetLabels(listed.Instance, listed.Role))), Json.Default.Groups);
 
     /// <summary>

@@ -7,6 +7,9 @@ namespace Coordination.Recipes;
 /// <summary>Reads the instances of a registry, and logs a warning once for each value that cannot be read. Thread-safe.</summary>
 internal sealed partial class InstanceReader(Key prefix, ILogger logger)
 {
+    /// <summary>Replaces a value for which a copy of the registry has no memory.</summary>
+    public static readonly Value Omitted = "(omitted)";
+
     /// <summary>The number of warnings to remember. When it is reached, warnings can be repeated.</summary>
     private const int WarningsMax = 10_000;
 
@@ -26,6 +29,11 @@ internal sealed partial class InstanceReader(Key prefix, ILogger logger)
 
         try
         {
+            if (key.Value == Omitted)
+            {
+                throw new JsonException("it does not fit into the memory of this member; write less metadata.");
+            }
+
             var instance = InstanceDocument.Read(service, id, key, out var portsError);
             instance = ChecksAddresses ? HostAddress.Check(instance) : instance;
             if (portsError is not null && TryRemember(key))

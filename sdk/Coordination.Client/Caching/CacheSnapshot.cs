@@ -55,7 +55,7 @@ public sealed class CacheSnapshot
     internal CacheSnapshot At(long revision) => new(_keys, revision);
 
     /// <summary>Returns the snapshot after the changes of a revision.</summary>
-    internal (CacheSnapshot Snapshot, IReadOnlyList<CacheChange> Changes) After(WatchBatch batch)
+    internal (CacheSnapshot Snapshot, IReadOnlyList<CacheChange> Changes) After(WatchBatch batch, IFeedLimit? limit = null)
     {
         List<CacheChange> changes = new(batch.Events.Count);
         var keys = _keys.ToBuilder();
@@ -65,12 +65,13 @@ public sealed class CacheSnapshot
             if (before is not null)
             {
                 keys.Remove(before);
+                limit?.Remove(before);
             }
 
-            if (kind == WatchEventKind.Put)
+            if (kind == WatchEventKind.Put && (limit is null ? after : limit.Add(after)) is { } kept)
             {
-                keys.Add(after);
-                changes.Add(new CacheChange(after.Key, before, after));
+                keys.Add(kept);
+                changes.Add(new CacheChange(after.Key, before, kept));
             }
             else if (before is not null)
             {

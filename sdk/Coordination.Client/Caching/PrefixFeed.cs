@@ -18,13 +18,15 @@ internal static class PrefixFeed
     /// <param name="hasOtherKeys">
     /// Returns whether the store still has the other keys that the reader knows. Called after a broken connection. Null if there are none.
     /// </param>
+    /// <param name="limits">Creates the limit for the memory of the keys; null for that of the client.</param>
     public static async IAsyncEnumerable<PrefixChange> FollowAsync(
         CoordinationNamespace store, Key prefix, [EnumeratorCancellation] CancellationToken cancellationToken,
-        Func<CancellationToken, Task<bool>>? hasOtherKeys = null)
+        Func<CancellationToken, Task<bool>>? hasOtherKeys = null, Func<IFeedLimit>? limits = null)
     {
+        using var limit = (limits ?? store.FeedLimits)?.Invoke();
         var range = KeyRange.Prefix(prefix);
         var readTimestamp = Stopwatch.GetTimestamp();
-        var change = await Retry.UntilAnsweredAsync(token => ReadAsync(store, range, token), cancellationToken).ConfigureAwait(false);
+        var change = await ReadAllAsync().ConfigureAwait(false);
         var known = change.Keys;
         yield return change;
         while (true)
@@ -34,42 +36,47 @@ internal static class PrefixFeed
                 StartRevision = known.Revision + 1,
                 ReadTimestamp = readTimestamp,
                 HasHistory = async (revision, token) =>
-                    await KnownHistory.IsSameAsync(store.KeyValues, range, known.KeyValues, revision, token).ConfigureAwait(false)
+                    (limit is { IsComplete: false }
+                        || await KnownHistory.IsSameAsync(store.KeyValues, range, known.KeyValues, revision, token).ConfigureAwait(false))
                     && (hasOtherKeys is null || await hasOtherKeys(token).ConfigureAwait(false)),
             };
             var watch = store.Watches.WatchRangeAsync(range, options, cancellationToken).GetAsyncEnumerator(cancellationToken);
             await using var disposal = watch.ConfigureAwait(false);
-            CompactedException? end;
-            while ((end = await MoveNextAsync(watch).ConfigureAwait(false)) is null)
+            CompactedException? end = null;
+            while (limit is not { NeedsReload: true } && (end = await MoveNextAsync(watch).ConfigureAwait(false)) is null)
             {
-                (known, var changes) = known.After(watch.Current);
-                yield return new PrefixChange(known, changes);
+                (known, var changes) = known.After(watch.Current, limit);
+                yield return change = new PrefixChange(known, changes);
             }
 
             readTimestamp = Stopwatch.GetTimestamp();
-            change = await Retry.UntilAnsweredAsync(token => ReadAsync(store, range, token), cancellationToken).ConfigureAwait(false);
+            change = await ReadAllAsync().ConfigureAwait(false);
             var missed = new PrefixChange(
-                change.Keys, [.. change.Keys.Since(known).OrderBy(static key => key.After is not null)], end.HasLostData);
+                change.Keys, [.. change.Keys.Since(known).OrderBy(static key => key.After is not null)], end is { HasLostData: true });
             known = change.Keys;
             if (missed.HasLostData || missed.Changes.Count > 0)
             {
                 yield return missed;
             }
         }
+
+        Task<PrefixChange> ReadAllAsync() => Retry.UntilAnsweredAsync(token => ReadAsync(store, range, limit, token), cancellationToken);
     }
 
-    private static async Task<PrefixChange> ReadAsync(CoordinationNamespace store, KeyRange range, CancellationToken cancellationToken)
+    private static async Task<PrefixChange> ReadAsync(
+        CoordinationNamespace store, KeyRange range, IFeedLimit? limit, CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
+                limit?.Clear();
                 List<KeyValue> keys = [];
                 var revision = 0L;
                 await foreach (var page in store.KeyValues.GetPagesAsync(range, cancellationToken: cancellationToken).ConfigureAwait(false))
                 {
                     revision = page.SnapshotRevision;
-                    keys.AddRange(page.KeyValues);
+                    keys.AddRange(limit is null ? page.KeyValues : page.KeyValues.Select(limit.Add).OfType<KeyValue>());
                 }
 
                 return PrefixChange.First(keys, revision);

@@ -58,6 +58,10 @@ internal static class CallFailure
         _ => failure.GetBaseException().Message,
     }).TrimEnd('.');
 
+    /// <summary>Returns whether the server has refused a read because the response would not fit into its memory.</summary>
+    public static bool IsResponseTooLarge(Exception refusal) =>
+        refusal.Message.StartsWith("coordination: the response is too large", StringComparison.Ordinal);
+
     public static FailureKind KindOf(RpcException error)
     {
         if (NotBegun.Contains(error.Status.Detail) || error.Status.Detail.StartsWith(IsWitness, StringComparison.Ordinal)

@@ -75,7 +75,18 @@ public sealed class KeyValueClient
             _prefix, range, new RangeOptions { Read = options ?? ReadOptions.Default, Limit = pageSize });
         while (true)
         {
-            var response = await RangeAsync(request, cancellationToken).ConfigureAwait(false);
+            Protocol.Etcd.RangeResponse response;
+            try
+            {
+                response = await RangeAsync(request, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RequestRefusedException refusal) when (request.Limit > 1 && CallFailure.IsResponseTooLarge(refusal))
+            {
+                request = request.Clone();
+                request.Limit = Math.Max(1, request.Limit / 4);
+                continue;
+            }
+
             if (request.Revision <= 0)
             {
                 request.Revision = response.Header.Revision;

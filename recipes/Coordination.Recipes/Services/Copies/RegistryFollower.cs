@@ -26,6 +26,9 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
     /// <summary>Gets what to do if the store refuses the user, for the log.</summary>
     public string Advice { get; init; } = string.Empty;
 
+    /// <summary>Gets the function that creates the limit for the memory of the copy; null for that of the client.</summary>
+    public Func<IFeedLimit>? Limits { get; init; }
+
     private string Label => Service is null ? $"the registry {copy.Current.Name}".TrimEnd() : $"the service {Service}";
 
     /// <summary>Follows the registry until it is cancelled.</summary>
@@ -115,7 +118,7 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
         var prefix = SkipsServices ? copy.Prefix.Append(SiteSet.DrainedKey)
             : Service is null ? copy.Prefix
             : copy.Prefix.Append($"{Service}/");
-        await foreach (var change in PrefixFeed.FollowAsync(store, prefix, cancellationToken).ConfigureAwait(false))
+        await foreach (var change in PrefixFeed.FollowAsync(store, prefix, cancellationToken, limits: Limits).ConfigureAwait(false))
         {
             if (change.HasLostData)
             {

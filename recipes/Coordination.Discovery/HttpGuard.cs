@@ -1,0 +1,24 @@
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
+
+namespace Coordination.Discovery;
+
+/// <summary>Lets the host of a <see cref="PlainHttpServer"/> admit its connections and requests.</summary>
+/// <param name="Connections">The middleware for connections.</param>
+/// <param name="Requests">The middleware for requests.</param>
+/// <param name="Reserve">Raises the memory of the current response to a size, or throws a <see cref="BadHttpRequestException"/>.</param>
+internal sealed record HttpGuard(
+    Func<ConnectionDelegate, ConnectionDelegate> Connections, Func<RequestDelegate, RequestDelegate> Requests, Action<long> Reserve)
+{
+    private static readonly AsyncLocal<HttpGuard?> Flow = new();
+
+    /// <summary>Gets the guard of the current request; null if it has none.</summary>
+    public static HttpGuard? Current => Flow.Value;
+
+    /// <summary>Returns a handler that admits the requests of another one.</summary>
+    public RequestDelegate Protect(RequestDelegate respond) => Requests(async http =>
+    {
+        Flow.Value = this;
+        await respond(http).ConfigureAwait(false);
+    });
+}
