@@ -2,12 +2,17 @@ using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Coordination.Api.Admission;
+using Coordination.Partitioning.Memory;
 
 namespace Coordination.Api.V2;
 
 /// <summary>Writes responses as etcd does: compact, with a line feed at the end, and with escapes for characters of markup.</summary>
 internal static class V2Json
 {
+    private const int EscapeBytes = 6;
+    private const int SegmentLength = 4096;
+
     private static readonly JsonWriterOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Writes a response.</summary>
@@ -42,7 +47,7 @@ internal static class V2Json
 
     private static byte[] Write(Action<Utf8JsonWriter> content, bool hasLineEnd = true)
     {
-        using var buffer = new MemoryStream();
+        using var buffer = new ReservingBuffer();
         using (var json = new Utf8JsonWriter(buffer, Readable))
         {
             content(json);
@@ -54,18 +59,43 @@ internal static class V2Json
         }
 
         // Outside of texts, JSON has none of these characters.
-        return buffer.GetBuffer().AsSpan(0, (int)buffer.Length).IndexOfAny((byte)'<', (byte)'>', (byte)'&') < 0
-            ? buffer.ToArray()
-            : [.. buffer.ToArray().SelectMany(Escape)];
+        var rest = buffer.GetBuffer().AsSpan(0, (int)buffer.Length);
+        var length = rest.Length + ((EscapeBytes - 1) * rest.CountAny("<>&"u8));
+        CallMemory.Current?.HoldResponse((long)buffer.Capacity + length);
+        var escaped = new byte[length];
+        var room = escaped.AsSpan();
+        while (rest.IndexOfAny("<>&"u8) is >= 0 and var at)
+        {
+            rest[..at].CopyTo(room);
+            Escape(rest[at]).CopyTo(room[at..]);
+            room = room[(at + EscapeBytes)..];
+            rest = rest[(at + 1)..];
+        }
+
+        rest.CopyTo(room);
+        return escaped;
     }
 
-    private static byte[] Escape(byte character) => character switch
+    private static ReadOnlySpan<byte> Escape(byte character) => character switch
     {
-        (byte)'<' => [.. "\\u003c"u8],
-        (byte)'>' => [.. "\\u003e"u8],
-        (byte)'&' => [.. "\\u0026"u8],
-        _ => [character],
+        (byte)'<' => "\\u003c"u8,
+        (byte)'>' => "\\u003e"u8,
+        _ => "\\u0026"u8,
     };
+
+    /// <summary>Writes a value in segments, because the writer needs up to 30 bytes for each character that it gets at once.</summary>
+    private static void WriteValue(Utf8JsonWriter json, ReadOnlySpan<char> value)
+    {
+        json.WritePropertyName("value");
+        do
+        {
+            var length = Math.Min(value.Length, SegmentLength);
+            json.WriteStringValueSegment(value[..length], isFinalSegment: length == value.Length);
+            json.Flush();
+            value = value[length..];
+        }
+        while (!value.IsEmpty);
+    }
 
     private static void WriteNode(Utf8JsonWriter json, Node node, DateTimeOffset now)
     {
@@ -77,7 +107,7 @@ internal static class V2Json
 
         if (node.Value is not null)
         {
-            json.WriteString("value", node.Value);
+            WriteValue(json, node.Value);
         }
 
         if (node.IsDirectory)

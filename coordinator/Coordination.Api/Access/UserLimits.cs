@@ -13,6 +13,9 @@ namespace Coordination.Api.Access;
 /// </summary>
 internal sealed class UserLimits(EtcdServiceOptions options) : IDisposable
 {
+    /// <summary>The number of watch streams that a user can have beyond one for each watch.</summary>
+    public const int IdleStreamsMax = 100;
+
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly FrozenSet<string> _unlimited = options.UnlimitedUsers.ToFrozenSet(StringComparer.Ordinal);
@@ -23,9 +26,8 @@ internal sealed class UserLimits(EtcdServiceOptions options) : IDisposable
     /// </summary>
     private readonly PartitionedRateLimiter<string>? _bytes = CreateBuckets(options.UserBytesPerSecond, queued: int.MaxValue);
 
-    private readonly PartitionedRateLimiter<string>? _watches = options.UserWatchesMax == 0 ? null
-        : PartitionedRateLimiter.Create<string, string>(user => RateLimitPartition.GetConcurrencyLimiter(
-            user, _ => new ConcurrencyLimiterOptions { PermitLimit = options.UserWatchesMax }));
+    private readonly PartitionedRateLimiter<string>? _watches = CreateCounts(options.UserWatchesMax, 0);
+    private readonly PartitionedRateLimiter<string>? _streams = CreateCounts(options.UserWatchesMax, IdleStreamsMax);
 
     /// <summary>Gets a value that indicates whether users have limits.</summary>
     public bool IsOn => _requests is not null || _bytes is not null || _watches is not null;
@@ -92,13 +94,24 @@ internal sealed class UserLimits(EtcdServiceOptions options) : IDisposable
         return (null, EtcdErrors.UserLimit("user-watches", options.UserWatchesMax));
     }
 
+    /// <summary>Counts a watch stream, which takes memory even without watches. Disposal of the result ends it.</summary>
+    /// <exception cref="RpcException">The user has reached the limit.</exception>
+    public IDisposable? OpenStream(string user) => _streams?.AttemptAcquire(user) is var permit && permit is null or { IsAcquired: true }
+        ? permit
+        : throw EtcdErrors.Refuse(EtcdErrors.UserLimit("user-watches", options.UserWatchesMax));
+
     /// <inheritdoc/>
     public void Dispose()
     {
         _requests?.Dispose();
         _bytes?.Dispose();
         _watches?.Dispose();
+        _streams?.Dispose();
     }
+
+    private static PartitionedRateLimiter<string>? CreateCounts(long limit, int extra) => limit == 0 ? null
+        : PartitionedRateLimiter.Create<string, string>(user => RateLimitPartition.GetConcurrencyLimiter(
+            user, _ => new ConcurrencyLimiterOptions { PermitLimit = (int)Math.Min(limit + extra, int.MaxValue) }));
 
     private static PartitionedRateLimiter<string>? CreateBuckets(int perSecond, int queued) => perSecond == 0 ? null
         : PartitionedRateLimiter.Create<string, string>(user => RateLimitPartition.GetTokenBucketLimiter(

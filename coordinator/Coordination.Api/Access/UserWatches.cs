@@ -8,6 +8,9 @@ internal sealed class UserWatches(UserLimits limits, string user) : IDisposable
 {
     private readonly Stack<RateLimitLease?> _open = [];
 
+    /// <inheritdoc cref="UserLimits.OpenStream"/>
+    public IDisposable? OpenStream() => limits.OpenStream(user);
+
     /// <summary>Counts a watch. Returns the refusal if the user has reached the limit.</summary>
     public Status? Open()
     {

@@ -1,5 +1,6 @@
 using Coordination.Api.Access;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Protocol.Etcd;
@@ -121,6 +122,7 @@ internal sealed class FolderService(PartitionRouter router, PartitionMaps maps, 
         {
             read.Key = OrZero(listing.Next.Span.SequenceCompareTo(range.Start) > 0 ? listing.Next.Span : range.Start);
             read.Limit = listing.KeysPerRead;
+            CallMemory.Current?.ReuseResults();
             var page = await router.RangeAsync(read, caller).ConfigureAwait(false);
             listing.Add(page.Kvs);
             if (!page.More)

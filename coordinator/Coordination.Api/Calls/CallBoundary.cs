@@ -1,6 +1,8 @@
 using Coordination.Api.Access;
+using Coordination.Api.Admission;
 using Coordination.Api.Audit;
 using Coordination.Api.Requests.Space;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
@@ -16,7 +18,7 @@ namespace Coordination.Api.Calls;
 internal sealed partial class CallBoundary(
     LeaderMonitor leaders, ClientVersions versions, CallerIdentification callers, AccessMetrics metrics, UserLimits limits,
     AuditLog audit, WitnessCalls witness, EtcdServiceOptions options, TimeProvider time, IHostApplicationLifetime lifetime,
-    ILogger<CallBoundary> logger)
+    ClientMemory memory, ILogger<CallBoundary> logger)
 {
     private const string RequireLeaderHeader = "hasleader";
 
@@ -24,6 +26,9 @@ internal sealed partial class CallBoundary(
 
     /// <summary>Gets the memory for messages that have not arrived completely.</summary>
     public RequestMemory Arriving { get; } = new(options.ArrivingRequestBytesMax);
+
+    /// <summary>Gets the memory for all clients.</summary>
+    public ClientMemory Memory => memory;
 
     /// <summary>Gets the limits of users.</summary>
     public UserLimits Limits => limits;
@@ -178,6 +183,7 @@ internal sealed partial class CallBoundary(
             }
 
             using var watch = binding.IsWatch && limits.IsOn ? limits.OpenWatch(caller) : null;
+            using var wait = binding.IsRenewal ? null : CallMemory.Current?.OpenWatch(HttpAdmission.RecipeWaitBytes);
             await method(caller, ended.Token).ConfigureAwait(false);
             if (record is not null)
             {

@@ -1,4 +1,7 @@
+using Coordination.Api.Admission;
+using Coordination.Partitioning.Memory;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Api.Calls;
 
@@ -16,10 +19,14 @@ internal sealed class ClientPort
     /// <summary>Returns whether a request arrived on a client port.</summary>
     public static bool Has(HttpContext http) => http.Features.Get<ClientPort>() is not null;
 
-    /// <summary>Marks all connections of an end point.</summary>
-    public static void MarkConnections(ListenOptions listen) => listen.Use(static next => connection =>
+    /// <summary>Marks all connections of an end point, and reserves their memory if the host counts it.</summary>
+    public static void MarkConnections(ListenOptions listen)
     {
-        connection.Features.Set(Mark);
-        return next(connection);
-    });
+        var memory = listen.ApplicationServices.GetService<ClientMemory>();
+        listen.Use(next => connection =>
+        {
+            connection.Features.Set(Mark);
+            return memory is null ? next(connection) : ConnectionMemory.ServeAsync(memory, connection, next);
+        });
+    }
 }

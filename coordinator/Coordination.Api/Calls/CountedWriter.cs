@@ -1,4 +1,6 @@
 using Coordination.Api.Access;
+using Coordination.Partitioning.Memory;
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace Coordination.Api.Calls;
@@ -15,10 +17,14 @@ internal sealed class CountedWriter<T>(IServerStreamWriter<T> writer, MethodCoun
 
     public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
 
-    public Task WriteAsync(T message, CancellationToken cancellationToken)
+    public async Task WriteAsync(T message, CancellationToken cancellationToken)
     {
         counters.OnSent();
         limits.OnMessage(caller, message);
-        return writer.WriteAsync(message, cancellationToken);
+        var call = CallMemory.Current;
+        call?.HoldResponse(2L * ((message as IMessage)?.CalculateSize() ?? 0));
+        call?.OnWaiting();
+        await writer.WriteAsync(message, cancellationToken).ConfigureAwait(false);
+        call?.OnSent();
     }
 }

@@ -1,3 +1,5 @@
+using Coordination.Api.Admission;
+using Coordination.Partitioning.Memory;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -28,6 +30,7 @@ internal static class EtcdMarshaller
         where T : class, IMessage<T>, IBufferMessage
     {
         counters?.OnReceivedBytes(context.PayloadLength);
+        MessageMemory.Reserve(CallMemory.Current, parser, context.PayloadAsReadOnlySequence());
         try
         {
             return parser.ParseFrom(context.PayloadAsReadOnlySequence());

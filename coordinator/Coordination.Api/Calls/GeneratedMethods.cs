@@ -1,6 +1,9 @@
+using Coordination.Api.Admission;
 using Coordination.Api.Gateway;
 using Coordination.Api.Grains;
 using Coordination.Api.Watching;
+using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
@@ -33,12 +36,26 @@ internal sealed class GeneratedMethods(WatchService watches, HealthService healt
             Define(
                 MethodType.ServerStreaming, ServiceNames.Health, nameof(health.Watch), HealthCheckRequest.Parser,
                 HealthCheckResponse.Parser),
-            [], (_, request, responses, call) => health.Watch(request, responses, call));
+            [], (_, request, responses, call) => WaitAsync(() => health.Watch(request, responses, call)));
         context.AddDuplexStreamingMethod(
             Define(
                 MethodType.DuplexStreaming, ServiceNames.Reflection, nameof(reflection.ServerReflectionInfo),
                 ServerReflectionRequest.Parser, ServerReflectionResponse.Parser),
-            [], (_, requests, responses, call) => reflection.ServerReflectionInfo(requests, responses, call));
+            [], (_, requests, responses, call) => WaitAsync(() => reflection.ServerReflectionInfo(requests, responses, call)));
+    }
+
+    /// <summary>Counts a stream as a waiting call, so that leaked ones leave memory for lease renewals.</summary>
+    private static async Task WaitAsync(Func<Task> serve)
+    {
+        try
+        {
+            using var wait = CallMemory.Current?.OpenWatch(HttpAdmission.WaitBytes);
+            await serve().ConfigureAwait(false);
+        }
+        catch (RefusedException refused)
+        {
+            throw EtcdErrors.Refuse(refused.Refusal);
+        }
     }
 
     private static Method<TRequest, TResponse> Define<TRequest, TResponse>(

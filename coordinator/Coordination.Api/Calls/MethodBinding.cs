@@ -9,4 +9,8 @@ namespace Coordination.Api.Calls;
 /// <param name="IsWatch">Whether each call is a watch for the limits of its user.</param>
 /// <param name="IsCarrier">Whether it only carries calls of other methods. Then only these count for the limits of its user.</param>
 internal sealed record MethodBinding(
-    string FullName, MethodCounters Counters, bool SignsIn = false, bool IsWatch = false, bool IsCarrier = false);
+    string FullName, MethodCounters Counters, bool SignsIn = false, bool IsWatch = false, bool IsCarrier = false)
+{
+    /// <summary>Gets a value that indicates whether the method renews leases. It is still served when watches are refused.</summary>
+    public bool IsRenewal { get; } = FullName.EndsWith("/LeaseKeepAlive", StringComparison.Ordinal);
+}

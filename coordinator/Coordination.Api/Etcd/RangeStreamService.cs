@@ -1,5 +1,7 @@
 using Coordination.Api.Access;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Protocol.Etcd;
 using Coordination.StateMachine.Mvcc.Index;
@@ -28,7 +30,7 @@ internal sealed class RangeStreamService(KeyValueService keys, PartitionMaps map
             for (var isFirst = true; ; isFirst = false)
             {
                 (part.Limit, part.CountOnly) = (Math.Min(size, left), request.CountOnly || left == 0);
-                var page = await keys.RangeAsync(part.Clone(), caller).ConfigureAwait(false);
+                var page = await ReadPageAsync(part, caller).ConfigureAwait(false);
                 if (isFirst)
                 {
                     end.Count += page.Count;
@@ -42,6 +44,7 @@ internal sealed class RangeStreamService(KeyValueService keys, PartitionMaps map
                     var chunk = new RangeStreamResponse { RangeResponse = new RangeResponse { Kvs = { end.Kvs } } };
                     await responses.WriteAsync(chunk, cancellationToken).ConfigureAwait(false);
                     end.Kvs.Clear();
+                    CallMemory.Current?.HoldResponse(page.CalculateSize());
                 }
 
                 end.Kvs.AddRange(page.Kvs);
@@ -52,12 +55,29 @@ internal sealed class RangeStreamService(KeyValueService keys, PartitionMaps map
                 }
 
                 part.Key = ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]);
-                size = Math.Clamp(size * BytesWanted / page.CalculateSize(), 1, 2 * size);
+                size = Math.Clamp(part.Limit * BytesWanted / page.CalculateSize(), 1, 2 * part.Limit);
             }
         }
 
         end.More = !request.CountOnly && request.Limit > 0 && end.Count > request.Limit;
         await responses.WriteAsync(new RangeStreamResponse { RangeResponse = end }, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads the next keys. Lowers the limit if their values are much larger than the previous ones.</summary>
+    private async Task<RangeResponse> ReadPageAsync(RangeRequest part, Caller caller)
+    {
+        while (true)
+        {
+            try
+            {
+                return await keys.RangeAsync(part.Clone(), caller).ConfigureAwait(false);
+            }
+            catch (RefusedException large) when (
+                part.Limit > 1 && (large.Refusal == MemoryRefusals.ResponseTooLarge || large.Refusal == MemoryRefusals.Busy))
+            {
+                part.Limit = Math.Max(1, part.Limit / 4);
+            }
+        }
     }
 
     /// <summary>Rejects the options that etcd rejects, with the same messages.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Coordination.Api.Requests;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
@@ -80,6 +81,7 @@ internal sealed class SnapshotService
 
     public async Task SnapshotAsync(IAsyncStreamWriter<SnapshotResponse> responses, CancellationToken cancellationToken)
     {
+        using var reserved = CallMemory.Current?.OpenWatch(CacheBytes);
         var copy = Path.Combine(_directory, Interlocked.Increment(ref _begun).ToString(CultureInfo.InvariantCulture));
         RealFileSystem.Instance.CreateDirectory(_directory);
         using var others = new SnapshotKeys(copy + ".keys");

@@ -1,6 +1,8 @@
 using System.Text.Json;
+using Coordination.Api.Admission;
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Gateway;
 
@@ -11,11 +13,13 @@ internal sealed class JsonMessages<T> : IAsyncStreamReader<T>, IAsyncDisposable
     private readonly MessageParser<T> _parser;
     private readonly CancellationTokenSource _ended;
     private readonly IAsyncEnumerator<JsonElement> _objects;
+    private readonly ReservingReader? _body;
     private Task<bool> _reading = Task.FromResult(false);
 
     public JsonMessages(HttpContext http, MessageParser<T> parser)
     {
         _parser = parser;
+        _body = http.Features.Get<IRequestBodyPipeFeature>() as ReservingReader;
         _ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         _objects = JsonSerializer
             .DeserializeAsyncEnumerable(http.Request.Body, JsonElementTypes.Default.JsonElement, topLevelValues: true, _ended.Token)
@@ -31,6 +35,7 @@ internal sealed class JsonMessages<T> : IAsyncStreamReader<T>, IAsyncDisposable
     {
         try
         {
+            _body?.NextMessage();
             _reading = _objects.MoveNextAsync().AsTask();
             if (!await _reading.WaitAsync(cancellationToken).ConfigureAwait(false))
             {

@@ -1,6 +1,9 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Threading.Channels;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Google.Protobuf;
 using Grpc.Core;
@@ -67,6 +70,7 @@ internal sealed class GrainMethods(EtcdServiceOptions options)
         }
 
         counters?.OnReceivedBytes(request.Length);
+        MessageMemory.Reserve(CallMemory.Current, parser, new ReadOnlySequence<byte>(request));
         try
         {
             return parser.ParseFrom(request);

@@ -1,4 +1,5 @@
 using Coordination.Api.Gateway;
+using Coordination.Partitioning.Memory;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Net.Http.Headers;
@@ -21,7 +22,10 @@ internal static class JsonCall
         RefusingAsync(http, dialect, async () =>
         {
             var request = await dialect.ReadAsync(http, parser).ConfigureAwait(false);
+            var call = CallMemory.Current;
+            call?.OnWorking();
             var response = await method(request).ConfigureAwait(false);
+            call?.HoldResponse((long)response.CalculateSize() * call.Copies);
             await WriteAsync(http, dialect.Encode(response), http.RequestAborted).ConfigureAwait(false);
         });
 

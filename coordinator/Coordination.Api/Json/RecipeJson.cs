@@ -1,4 +1,5 @@
 using System.Text;
+using Coordination.Api.Admission;
 using Coordination.Partitioning.Requests;
 using Google.Protobuf;
 using Grpc.Core;
@@ -16,6 +17,8 @@ internal sealed class RecipeJson : JsonDialect
     private static readonly JsonFormatter Formatter =
         new(new JsonFormatter.Settings(formatDefaultValues: true).WithPreserveProtoFieldNames(true));
 
+    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
+
     private RecipeJson()
     {
     }
@@ -31,14 +34,24 @@ internal sealed class RecipeJson : JsonDialect
 
     public override Task<T> ReadAsync<T>(HttpContext http, MessageParser<T> parser) => JsonRequest.ReadAsync(http, parser);
 
-    public override ReadOnlyMemory<byte> Encode(IMessage message) => Encoding.UTF8.GetBytes(Formatter.Format(message) + "\n");
+    public override ReadOnlyMemory<byte> Encode(IMessage message) => Format(message, "\n");
 
-    public override ReadOnlyMemory<byte> EncodePart(IMessage message) => Encoding.UTF8.GetBytes(Formatter.Format(message));
+    public override ReadOnlyMemory<byte> EncodePart(IMessage message) => Format(message, string.Empty);
 
     public override ReadOnlyMemory<byte> Encode(Status refusal) => Encoding.UTF8.GetBytes(Describe(refusal) + "\n");
 
     public override ReadOnlyMemory<byte> EncodeEnd(Status refusal) =>
         Encoding.UTF8.GetBytes($$"""{"error":{{Describe(refusal)}}}""");
+
+    private static ReadOnlyMemory<byte> Format(IMessage message, string end)
+    {
+        var buffer = new ReservingBuffer();
+        using var text = new StreamWriter(buffer, Utf8, bufferSize: 256);
+        Formatter.Format(message, text);
+        text.Write(end);
+        text.Flush();
+        return buffer.GetBuffer().AsMemory(0, (int)buffer.Length);
+    }
 
     private static string Describe(Status refusal) =>
         $$"""{"code":{{(int)refusal.StatusCode}},"message":{{JsonText.Quote(refusal.Detail)}}}""";

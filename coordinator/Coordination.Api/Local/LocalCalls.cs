@@ -25,7 +25,8 @@ internal sealed class LocalCalls(LocalMethods methods, WatchService watches, Lea
     private static readonly Task<Metadata> NoHeaders = Task.FromResult(Metadata.Empty);
 
     /// <summary>A client of this node.</summary>
-    public CoordinationClient CreateClient() => new(new CoordinationClientOptions { Endpoints = { Address }, CallInvokers = _ => this });
+    public CoordinationClient CreateClient(Func<IFeedLimit>? feedLimits = null) =>
+        new(new CoordinationClientOptions { Endpoints = { Address }, CallInvokers = _ => this, FeedLimits = feedLimits });
 
     /// <inheritdoc/>
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(

@@ -5,12 +5,14 @@ using Coordination.Api.Calls;
 using Coordination.Api.Watching;
 using Coordination.Client;
 using Coordination.Partitioning.Access;
+using Coordination.Partitioning.Memory;
 using Caller = Coordination.Api.Access.Caller;
 
 namespace Coordination.Api.Local;
 
 /// <summary>Provides clients whose calls stay in this process, one for each user. Thread-safe.</summary>
-internal sealed class LocalClients(LocalMethods methods, WatchService watches, LeaderMonitor leaders, AccessControl access, AuditLog audit)
+internal sealed class LocalClients(
+    LocalMethods methods, WatchService watches, LeaderMonitor leaders, AccessControl access, AuditLog audit, ClientMemory memory)
 {
     private readonly ConcurrentDictionary<string, CoordinationClient> _clients = new(StringComparer.Ordinal);
 
@@ -37,5 +39,6 @@ internal sealed class LocalClients(LocalMethods methods, WatchService watches, L
     /// <summary>Returns what carries the calls of a client that the caller creates.</summary>
     public LocalCalls CreateCalls(string user) => new(methods, watches, leaders, new Caller(access, user), audit);
 
-    private CoordinationClient Create(Caller caller) => new LocalCalls(methods, watches, leaders, caller, audit).CreateClient();
+    private CoordinationClient Create(Caller caller) =>
+        new LocalCalls(methods, watches, leaders, caller, audit).CreateClient(() => new FeedMemory(memory, CallMemory.Current));
 }

@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Coordination.Api.Access;
 using Coordination.Api.Calls;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
+using Coordination.Protocol.Etcd;
 
 namespace Coordination.Api.Local;
 
@@ -11,6 +14,8 @@ namespace Coordination.Api.Local;
 /// </summary>
 internal sealed class LocalMethods
 {
+    private static readonly byte[] RegistryPrefix = Encoding.UTF8.GetBytes(Coordination.Recipes.ServiceRegistry.PrefixDefault);
+
     private readonly ConcurrentDictionary<string, Delegate> _methods = new(StringComparer.Ordinal);
 
     /// <summary>Adds a method of one message in and one out.</summary>
@@ -25,7 +30,21 @@ internal sealed class LocalMethods
     {
         try
         {
-            return await ((Func<TRequest, Caller, ValueTask<TResponse>>)Get(path))(request, caller).ConfigureAwait(false);
+            // Recipes collect the pages of a range, and discard what they have read otherwise.
+            var call = CallMemory.Current;
+            if (request is not RangeRequest { Revision: > 0, Limit: > 0, KeysOnly: false, SortTarget: RangeRequest.Types.SortTarget.Key })
+            {
+                call?.ReuseResults();
+            }
+
+            var response = await ((Func<TRequest, Caller, ValueTask<TResponse>>)Get(path))(request, caller).ConfigureAwait(false);
+            if (response is RangeResponse { Kvs: [var first, ..] keys } && first.Key.Span.StartsWith(RegistryPrefix))
+            {
+                // The fields of an instance become objects, first of the recipe and then of the response.
+                call?.Take(3 * keys.Sum(static key => FeedMemory.SizeOfFields(key.Value.Span)));
+            }
+
+            return response;
         }
         catch (RefusedException refused)
         {

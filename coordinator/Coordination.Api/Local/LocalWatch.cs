@@ -1,8 +1,10 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Threading.Channels;
+using Coordination.Api.Admission;
 using Coordination.Api.Watching;
+using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Grpc.Core;
 
@@ -20,8 +22,16 @@ internal sealed class LocalWatch : IClientStreamWriter<WatchRequest>, IAsyncStre
     /// <summary>Requests that wait until the service has dealt with those before.</summary>
     private const int RequestsMax = 16;
 
+    /// <summary>The memory of this side of the call, and of its reader.</summary>
+    private const int ReaderBytes = 32 << 10;
+
+    private static readonly PipeOptions SmallPipe = new(pauseWriterThreshold: 8 << 10, resumeWriterThreshold: 4 << 10);
+    private static readonly WatchResponse Nothing = new();
+
     private readonly Channel<WatchRequest> _requests = Channel.CreateBounded<WatchRequest>(RequestsMax);
-    private readonly Pipe _responses = new();
+    private readonly Pipe _responses = new(CallMemory.Current is null ? PipeOptions.Default : SmallPipe);
+    private readonly CallMemory? _call = CallMemory.Current;
+    private readonly Reservation? _message;
     private readonly CancellationTokenSource _ended;
     private readonly Task _serving;
 
@@ -32,11 +42,12 @@ internal sealed class LocalWatch : IClientStreamWriter<WatchRequest>, IAsyncStre
     public LocalWatch(WatchService service, WatchOwner client, CancellationToken cancellationToken)
     {
         _ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        _message = _call is null ? null : new Reservation(_call.Memory, MemoryUse.Result, _call);
         _serving = ServeAsync(service, client, _ended.Token);
     }
 
     /// <inheritdoc/>
-    public WatchResponse Current { get; private set; } = new();
+    public WatchResponse Current { get; private set; } = Nothing;
 
     /// <inheritdoc/>
     public WriteOptions? WriteOptions { get; set; }
@@ -58,13 +69,18 @@ internal sealed class LocalWatch : IClientStreamWriter<WatchRequest>, IAsyncStre
     /// <inheritdoc/>
     public async Task<bool> MoveNext(CancellationToken cancellationToken)
     {
+        Current = Nothing;
+        _message?.Clear();
         while (true)
         {
             var read = await _responses.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-            if (TryParse(read.Buffer, out var response, out var end))
+            var length = FindLength(read.Buffer);
+            await ReserveAsync(length ?? 0).ConfigureAwait(false);
+            if (read.Buffer.Length - PrefixBytes >= length)
             {
-                _responses.Reader.AdvanceTo(end);
-                Current = response;
+                var message = read.Buffer.Slice(PrefixBytes, length.Value);
+                Current = WatchResponse.Parser.ParseFrom(message);
+                _responses.Reader.AdvanceTo(message.End);
                 return true;
             }
 
@@ -81,38 +97,44 @@ internal sealed class LocalWatch : IClientStreamWriter<WatchRequest>, IAsyncStre
     /// <summary>Ends the call.</summary>
     public void Dispose()
     {
+        _message?.Dispose();
         _ended.Cancel();
         _ended.Dispose();
     }
 
-    private static bool TryParse(in ReadOnlySequence<byte> buffer, out WatchResponse response, out SequencePosition end)
+    private static int? FindLength(in ReadOnlySequence<byte> buffer)
     {
-        response = null!;
-        end = buffer.Start;
-        if (buffer.Length < PrefixBytes)
-        {
-            return false;
-        }
+        var reader = new SequenceReader<byte>(buffer);
+        return reader.TryRead(out _) && reader.TryReadBigEndian(out int length) ? length : null;
+    }
 
-        Span<byte> prefix = stackalloc byte[PrefixBytes];
-        buffer.Slice(0, PrefixBytes).CopyTo(prefix);
-        var length = BinaryPrimitives.ReadInt32BigEndian(prefix[1..]);
-        if (buffer.Length - PrefixBytes < length)
+    /// <summary>Waits for the memory of a response before it is received, because each call decodes its own copy of the events.</summary>
+    private async ValueTask ReserveAsync(long length)
+    {
+        var bytes = length * HttpCallMemory.RecipeCopies;
+        try
         {
-            return false;
+            if (_message is { Bytes: 0 } && !_message.TryResize(bytes))
+            {
+                await _call!.Memory.WaitAsync(_message, bytes).ConfigureAwait(false);
+            }
         }
-
-        var message = buffer.Slice(PrefixBytes, length);
-        response = WatchResponse.Parser.ParseFrom(message);
-        end = message.End;
-        return true;
+        catch (RefusedException)
+        {
+            throw EtcdErrors.Refuse(MemoryRefusals.ResponseDropped);
+        }
     }
 
     private async Task ServeAsync(WatchService service, WatchOwner client, CancellationToken ended)
     {
         try
         {
+            using var reserved = client.IsInProcess ? null : _call?.OpenWatch(ReaderBytes);
             await service.RunAsync(new Requests(_requests.Reader), _responses.Writer, client, ended).ConfigureAwait(false);
+        }
+        catch (RefusedException refused)
+        {
+            throw EtcdErrors.Refuse(refused.Refusal);
         }
         finally
         {

@@ -1,9 +1,11 @@
 using Coordination.Api.Requests.Checks;
 using Coordination.Api.Requests.Space;
 using Coordination.Api.Requests.Translation;
+using Coordination.Api.Requests.Work;
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Corruption;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
@@ -31,16 +33,19 @@ namespace Coordination.Api.Requests;
 /// <param name="space">The quota.</param>
 /// <param name="pending">Limits the memory of large writes until they are applied, in all partitions together.</param>
 /// <param name="shown">The revisions that clients have seen.</param>
+/// <param name="reads">Executes reads.</param>
+/// <param name="memory">The memory for clients.</param>
 /// <param name="options">The limits of requests.</param>
 internal sealed class LocalPartition(
     PartitionReplica replica, PartitionReplica first, NodeIdentity identity, SpaceGuard space, RequestMemory pending, ShownRevisions shown,
-    EtcdServiceOptions options) : ILocalPartition
+    BoundedReads reads, ClientMemory memory, EtcdServiceOptions options) : ILocalPartition
 {
     private const int PartKeysMax = 1000;
     private const long PartBytesMax = 512 * 1024;
 
     private readonly HistoryHashes _hashes = new();
     private readonly ClientTerm _term = new(first);
+    private readonly ExpensiveWrites _expensive = new(replica.ResultBytesMax, options.RequestTimeout);
 
     /// <inheritdoc/>
     public PartitionReplica Replica => replica;
@@ -61,10 +66,10 @@ internal sealed class LocalPartition(
         while (true)
         {
             Admit(view.Access.CheckRead(caller, operation.Range));
-            var error = view.Read(operation, out var result);
+            var (error, result) = await reads.ReadAsync(view, operation).ConfigureAwait(false);
             if (error == ApplyError.None)
             {
-                return ResponseTranslation.ToResponse(result, Header(view.Revision));
+                return ResponseTranslation.ToResponse((RangeResult)result!, Header(view.Revision));
             }
 
             view = await NewerAsync(view, error).ConfigureAwait(false);
@@ -77,8 +82,9 @@ internal sealed class LocalPartition(
         await space.UseAsync(SpaceCost.Of(request, replica.View)).ConfigureAwait(false);
         RequestChecks.Check(request);
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
-        var outcome = await WriteAsync(
-            new PutCommand(RequestTranslation.ToOperation(request)) { Caller = caller }, bytes).ConfigureAwait(false);
+        var operation = RequestTranslation.ToOperation(request);
+        using var permit = request.PrevKv || request.IgnoreValue ? await AdmitAsync(operation).ConfigureAwait(false) : null;
+        var outcome = await WriteAsync(new PutCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
         return ResponseTranslation.ToResponse(ResultOf<PutResult>(outcome), Header(outcome));
     }
 
@@ -89,7 +95,7 @@ internal sealed class LocalPartition(
         RequestChecks.Check(request);
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
         var operation = RequestTranslation.ToOperation(request);
-        space.CheckMemory(operation);
+        using var permit = await AdmitAsync(operation).ConfigureAwait(false);
         var outcome = await WriteAsync(new DeleteRangeCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
         return ResponseTranslation.ToResponse(ResultOf<DeleteRangeResult>(outcome), Header(outcome));
     }
@@ -107,7 +113,7 @@ internal sealed class LocalPartition(
 
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
         var operation = RequestTranslation.ToOperation(request);
-        space.CheckMemory(operation);
+        using var permit = await AdmitAsync(operation).ConfigureAwait(false);
         var outcome = await WriteAsync(new TxnCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
         return ResponseTranslation.ToResponse(ResultOf<TxnResult>(outcome), Header(outcome));
     }
@@ -265,10 +271,10 @@ internal sealed class LocalPartition(
         while (true)
         {
             Admit(view.CheckAccess(caller, operation));
-            var error = view.Read(operation, out var result);
+            var (error, result) = await reads.ReadAsync(view, operation).ConfigureAwait(false);
             if (error == ApplyError.None && result is not null)
             {
-                return ResponseTranslation.ToResponse(result, Header(view.Revision));
+                return ResponseTranslation.ToResponse((TxnResult)result, Header(view.Revision));
             }
 
             view = await NewerAsync(view, error).ConfigureAwait(false);
@@ -287,6 +293,20 @@ internal sealed class LocalPartition(
         {
             throw new RefusedException(Refusals.Of(error));
         }
+    }
+
+    /// <summary>Refuses a write that needs too much work or memory, and lets an expensive one wait. Returns null for a cheap one.</summary>
+    private async ValueTask<IDisposable?> AdmitAsync(Operation operation)
+    {
+        var view = replica.View;
+        var cost = view.EstimateCost(operation);
+        if (cost.Steps > view.WriteStepsMax)
+        {
+            throw new RefusedException(RequestRefusals.TooMuchWork);
+        }
+
+        space.CheckMemory(operation);
+        return ExpensiveWrites.IsCheap(cost) ? null : await _expensive.AdmitAsync(cost).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -313,6 +333,7 @@ internal sealed class LocalPartition(
 
         try
         {
+            await memory.WaitForEntryAsync(bytes).ConfigureAwait(false);
             return await ExecuteAsync(command).ConfigureAwait(false);
         }
         finally

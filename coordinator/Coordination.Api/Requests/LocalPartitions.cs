@@ -1,4 +1,6 @@
 using Coordination.Api.Requests.Space;
+using Coordination.Api.Requests.Work;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
@@ -9,15 +11,17 @@ namespace Coordination.Api.Requests;
 
 /// <summary>Creates the <see cref="LocalPartition"/> of each replica, with its quota. Thread-safe.</summary>
 internal sealed class LocalPartitions(
-    PartitionHost host, NodeIdentity identity, EtcdServiceOptions options, TimeProvider time, ILogger<SpaceGuard> logger) : ILocalPartitions
+    PartitionHost host, NodeIdentity identity, ClientMemory memory, EtcdServiceOptions options, TimeProvider time,
+    ILogger<SpaceGuard> logger) : ILocalPartitions
 {
     private readonly RequestMemory _pending = new(options.PendingRequestBytesMax);
+    private readonly BoundedReads _reads = new(memory, options);
 
     /// <inheritdoc/>
     public ILocalPartition Create(PartitionReplica replica, ShownRevisions shown)
     {
         var quota = new SpaceQuota(options.QuotaBytes, () => replica.SizeBytes, time);
         var space = new SpaceGuard(replica, quota, host, time, logger);
-        return new LocalPartition(replica, host.Default, identity, space, _pending, shown, options);
+        return new LocalPartition(replica, host.Default, identity, space, _pending, shown, _reads, memory, options);
     }
 }

@@ -1,4 +1,8 @@
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
+using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
+using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
@@ -16,15 +20,38 @@ internal sealed class MessageMethod<TRequest, TResponse>(
     where TRequest : class, IMessage<TRequest>, IBufferMessage
     where TResponse : class, IMessage<TResponse>, IBufferMessage
 {
+    /// <summary>A range is sent directly from its values, and etcd's other responses from one buffer.</summary>
+    private readonly int _copies = typeof(TResponse) == typeof(RangeResponse) ? 1
+        : binding.IsCarrier || binding.FullName.StartsWith("/etcdserverpb.", StringComparison.Ordinal) ? 2
+        : HttpCallMemory.RecipeCopies;
+
     public override async Task InvokeAsync(IFeatureCollection features)
     {
+        using var call = new HttpCallMemory(boundary.Memory, _copies, features);
+        if (!call.TryOpen(MemoryUse.Call))
+        {
+            UnaryCall.Refuse(features, EtcdErrors.TooManyRequests);
+            return;
+        }
+
         try
         {
             var body = features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader;
-            var request = await UnaryCall.ReadAsync(body, parser, requestBytesMax, boundary.Arriving, binding.Counters)
+            var request = await UnaryCall.ReadAsync(body, parser, requestBytesMax, boundary.Arriving, call, binding.Counters)
                 .ConfigureAwait(false);
+
+            // A plain put loads nothing, and saves the execution context.
+            if (request is not PutRequest { PrevKv: false, IgnoreValue: false })
+            {
+                call.Enter();
+            }
+
             var response = await method(request, features).ConfigureAwait(false);
-            UnaryCall.Write(features, response, binding.Counters);
+            await UnaryCall.WriteAsync(features, response, call, binding.Counters).ConfigureAwait(false);
+        }
+        catch (RefusedException refused)
+        {
+            UnaryCall.Refuse(features, EtcdErrors.Of(refused.Refusal));
         }
         catch (RpcException refusal)
         {

@@ -2,8 +2,11 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Text;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Api.Requests.Space;
+using Coordination.Partitioning.Memory;
+using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
@@ -29,7 +32,7 @@ internal static class UnaryCall
     /// There is not exactly one message, it is too large, compressed or malformed, or too many large ones arrive at the same time.
     /// </exception>
     public static async ValueTask<T> ReadAsync<T>(
-        PipeReader body, MessageParser<T> parser, int bytesMax, RequestMemory arriving, MethodCounters counters)
+        PipeReader body, MessageParser<T> parser, int bytesMax, RequestMemory arriving, CallMemory call, MethodCounters counters)
         where T : class, IMessage<T>, IBufferMessage
     {
         var taken = 0;
@@ -42,13 +45,26 @@ internal static class UnaryCall
                 var length = buffer.Length >= PrefixBytes ? ReadPrefix(buffer, bytesMax) : int.MaxValue;
                 if (read.IsCompleted)
                 {
-                    return Complete(body, parser, buffer, length, counters);
+                    call.OnWorking();
+                    return Complete(body, parser, buffer, length, call, counters);
                 }
 
                 CheckEnd(buffer, length);
                 if (taken == 0 && length is >= RequestMemory.LargeBytesMin and < int.MaxValue)
                 {
-                    taken = arriving.TryTake(length) ? length : throw EtcdErrors.Refuse(EtcdErrors.TooManyRequests);
+                    if (!arriving.TryTake(length))
+                    {
+                        call.Memory.AbortStalled(length);
+                        throw EtcdErrors.Refuse(EtcdErrors.TooManyRequests);
+                    }
+
+                    taken = length;
+                    call.HoldRequest(length);
+                }
+
+                if (taken > 0)
+                {
+                    call.OnWaiting();
                 }
 
                 // Waits for the end of the request too: a response that overtakes it would reset the stream.
@@ -64,20 +80,27 @@ internal static class UnaryCall
         }
     }
 
-    /// <summary>Writes the response, and counts its bytes. It is sent when the request ends.</summary>
-    public static void Write<T>(IFeatureCollection features, T message, MethodCounters counters)
+    /// <summary>Writes the response, and counts its bytes. A small one is sent when the request ends.</summary>
+    public static Task WriteAsync<T>(IFeatureCollection features, T message, CallMemory call, MethodCounters counters)
         where T : class, IMessage<T>, IBufferMessage
     {
+        var length = message.CalculateSize();
+        call.HoldResponse((long)length + (message is RangeResponse ? Math.Min(length, ReservingBody.PartBytes) : length));
         features.GetRequiredFeature<IHttpResponseFeature>().Headers.ContentType = ContentType;
         features.GetRequiredFeature<IHttpResponseTrailersFeature>().Trailers[StatusHeader] = Succeeded;
         var body = features.GetRequiredFeature<IHttpResponseBodyFeature>().Writer;
-        var length = message.CalculateSize();
         counters.OnSentBytes(length);
         var prefix = body.GetSpan(PrefixBytes);
         prefix[0] = 0;
         BinaryPrimitives.WriteInt32BigEndian(prefix[1..], length);
         body.Advance(PrefixBytes);
+        if (length >= ClientMemory.LargeBytesMin)
+        {
+            return new LargeResponseWriter(body, call).WriteAsync(message, length);
+        }
+
         message.WriteTo(body);
+        return Task.CompletedTask;
     }
 
     /// <summary>Ends the call with a status and without a message.</summary>
@@ -114,7 +137,7 @@ internal static class UnaryCall
     }
 
     private static T Complete<T>(
-        PipeReader body, MessageParser<T> parser, in ReadOnlySequence<byte> buffer, int length, MethodCounters counters)
+        PipeReader body, MessageParser<T> parser, in ReadOnlySequence<byte> buffer, int length, CallMemory call, MethodCounters counters)
         where T : class, IMessage<T>, IBufferMessage
     {
         CheckEnd(buffer, length);
@@ -124,6 +147,7 @@ internal static class UnaryCall
         }
 
         counters.OnReceivedBytes(length);
+        MessageMemory.Reserve(call, parser, buffer.Slice(PrefixBytes, length));
         var message = Parse(parser, buffer.Slice(PrefixBytes, length));
         body.AdvanceTo(buffer.End);
         return message;

@@ -12,6 +12,9 @@ namespace Coordination.Api.Watching;
 /// <param name="startsLate">Whether there is a delay between the response to the creation and the first event.</param>
 internal sealed class ClientWatch(long id, WatchCreation creation, bool startsLate)
 {
+    /// <summary>Gets the memory that is reserved for the watch.</summary>
+    public long MemoryBytes { get; init; }
+
     public long Id { get; } = id;
 
     public WatchCreation Creation { get; } = creation;

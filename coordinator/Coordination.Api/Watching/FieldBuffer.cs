@@ -37,10 +37,16 @@ internal ref struct FieldBuffer(Span<byte> room)
     {
         if (!content.IsEmpty)
         {
-            WriteVarint(((ulong)field << WireTypeBits) | LengthDelimited);
-            WriteVarint((ulong)content.Length);
+            WriteHead(field, content.Length);
             WriteRaw(content);
         }
+    }
+
+    /// <summary>Writes the tag and the length of a field whose content follows.</summary>
+    public void WriteHead(int field, int length)
+    {
+        WriteVarint(((ulong)field << WireTypeBits) | LengthDelimited);
+        WriteVarint((ulong)length);
     }
 
     /// <summary>Writes encoded fields.</summary>

@@ -11,6 +11,9 @@ internal sealed class LocalWatchFeed(PartitionReplica replica) : IWatchFeed
     /// <inheritdoc/>
     public ulong Term => replica.Term;
 
+    /// <summary>Sets <see cref="WatchStream.Dropped"/>.</summary>
+    public void OnDropped(Action dropped) => _stream.Dropped = dropped;
+
     /// <inheritdoc/>
     public ValueTask CreateAsync(WatchCreation creation, CancellationToken cancellation) => _stream.CreateAsync(creation, cancellation);
 

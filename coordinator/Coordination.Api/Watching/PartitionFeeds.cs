@@ -13,7 +13,8 @@ namespace Coordination.Api.Watching;
 /// </summary>
 /// <param name="sources">Opens feeds.</param>
 /// <param name="received">Called from any thread when a feed has a batch or has ended.</param>
-internal sealed class PartitionFeeds(IWatchFeeds sources, Action<PartitionFeed> received)
+/// <param name="dropped">Called from any thread when a partition has dropped a feed, because the client is too slow.</param>
+internal sealed class PartitionFeeds(IWatchFeeds sources, Action<PartitionFeed> received, Action dropped)
 {
     private readonly Dictionary<uint, PartitionFeed> _feeds = [];
     private readonly Dictionary<uint, int> _failures = [];
@@ -141,6 +142,7 @@ internal sealed class PartitionFeeds(IWatchFeeds sources, Action<PartitionFeed> 
         {
             try
             {
+                (source as LocalWatchFeed)?.OnDropped(dropped);
                 feed = new PartitionFeed(partition, source, received);
                 _feeds.Add(partition, feed);
             }

@@ -36,6 +36,7 @@ internal sealed class PeerWatchService(PeerWatches watches, TimeProvider time)
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         using var stream = replica.Watches.OpenStream();
+        stream.Dropped = () => _ = ending.CancelAsync();
         await using var closing = ending.Token.UnsafeRegister(static stream => ((WatchStream)stream!).Dispose(), stream)
             .ConfigureAwait(false);
         var reading = ReadAsync(requestStream, stream, ending.Token);
@@ -99,7 +100,7 @@ internal sealed class PeerWatchService(PeerWatches watches, TimeProvider time)
     private static async Task SendAsync(PartitionReplica replica, WatchStream stream, PipeWriter output, CancellationToken ending)
     {
         // The other member replaces the identity.
-        var writer = new WatchResponseWriter(0, replica.Id);
+        var writer = new WatchResponseWriter(0, replica.Id) { PartBytes = WatchResponseWriter.BytesPerFlush };
         while (await stream.TakeAsync().ConfigureAwait(false) is { IsEmpty: false } deliveries)
         {
             var term = replica.Term;
@@ -115,11 +116,15 @@ internal sealed class PeerWatchService(PeerWatches watches, TimeProvider time)
                     deliveries = deliveries[writer.Write(output, deliveries.Span[..CountBeforeMove(deliveries.Span)], term)..];
                 }
 
-                var flushed = await output.FlushAsync(ending).ConfigureAwait(false);
-                if (flushed.IsCompleted)
+                do
                 {
-                    return;
+                    writer.WriteRest(output);
+                    if ((await output.FlushAsync(ending).ConfigureAwait(false)).IsCompleted)
+                    {
+                        return;
+                    }
                 }
+                while (writer.HasRest);
             }
         }
     }

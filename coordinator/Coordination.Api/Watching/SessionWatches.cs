@@ -172,7 +172,8 @@ internal sealed class SessionWatches
             return false;
         }
 
-        if (refusal is null && _client.Limits?.Open() is { } limit)
+        var bytes = SessionMemory.SizeOf(creation.Range, slices.Count);
+        if (refusal is null && _client.OpenWatch(bytes) is { } limit)
         {
             if (!isFirst)
             {
@@ -194,7 +195,7 @@ internal sealed class SessionWatches
             return true;
         }
 
-        var watch = new ClientWatch(creation.WatchId ?? NextId(), creation, startsLate: _delayStart is not null);
+        var watch = new ClientWatch(creation.WatchId ?? NextId(), creation, startsLate: _delayStart is not null) { MemoryBytes = bytes };
         var subscription = new Subscription(watch, null, creation.Range) { NextRevision = creation.StartRevision };
         lock (_lock)
         {
@@ -241,7 +242,7 @@ internal sealed class SessionWatches
             _watches.Remove(watch.Id);
         }
 
-        _client.Limits?.Close();
+        _client.CloseWatch(watch.MemoryBytes);
         _feeds.Cancel(watch);
     }
 

@@ -33,6 +33,15 @@ internal sealed record WatchOwner(bool NeedsLeader)
     /// <summary>Gets the count of the call's watches for the limits of its user; null without limits.</summary>
     public UserWatches? Limits { get; init; }
 
+    /// <summary>Gets a value that indicates whether the client is a recipe, whose call has reserved the memory of the watch.</summary>
+    public bool IsInProcess => Counters is null;
+
+    /// <summary>Gets the memory of the call's watches; null for clients in this process.</summary>
+    public SessionMemory? Memory { get; init; }
+
+    /// <summary>Gets the action that breaks the call when it ends in the middle of a response, where no status can follow.</summary>
+    public Action? Abort { get; init; }
+
     /// <summary>Gets the counters for the call; null for calls in this process.</summary>
     public MethodCounters? Counters { get; init; }
 
@@ -48,6 +57,25 @@ internal sealed record WatchOwner(bool NeedsLeader)
             KnowsPartitions = headers["knows-partitions"] == "true",
             Counters = counters,
         };
+
+    /// <summary>Counts a watch with its memory. Returns the refusal if a limit is reached.</summary>
+    public Status? OpenWatch(long bytes)
+    {
+        var refusal = Limits?.Open();
+        if (refusal is null && (refusal = Memory?.Add(bytes)) is not null)
+        {
+            Limits?.Close();
+        }
+
+        return refusal;
+    }
+
+    /// <summary>Ends a watch that was counted.</summary>
+    public void CloseWatch(long bytes)
+    {
+        Limits?.Close();
+        Memory?.Remove(bytes);
+    }
 
     /// <summary>Counts a request of the call.</summary>
     public void OnReceived(WatchRequest request)

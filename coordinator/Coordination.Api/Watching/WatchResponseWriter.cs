@@ -14,7 +14,7 @@ internal sealed class WatchResponseWriter(ulong clusterId, ulong memberId)
     /// <summary>
     /// The size after which responses are sent. It is large enough for efficient writes, and small enough to limit memory.
     /// </summary>
-    private const int BytesPerFlush = 64 * 1024;
+    public const int BytesPerFlush = 64 * 1024;
 
     /// <summary>The maximum size of a response without its events: the prefix, nine small fields and the longest reason.</summary>
     private const int OverheadBytesMax = 256;
@@ -25,12 +25,20 @@ internal sealed class WatchResponseWriter(ulong clusterId, ulong memberId)
     private const int TogetherBytesMax = 1024 * 1024;
 
     private readonly byte[] _header = new byte[HeaderBytesMax];
+    private readonly Queue<ReadOnlyMemory<byte>> _rest = new();
+    private int _restStart;
     private int _headerLength;
     private long _headerRevision;
     private ulong _headerTerm;
 
     /// <summary>Gets the number of responses that the last call wrote.</summary>
     public int Responses { get; private set; }
+
+    /// <summary>Gets a value that indicates whether the last response is incomplete, so that <see cref="WriteRest"/> must follow.</summary>
+    public bool HasRest => _rest.Count > 0;
+
+    /// <summary>Gets or sets the size of the parts in which large responses are written. By default they are written whole.</summary>
+    public int PartBytes { get; set; } = int.MaxValue;
 
     /// <summary>Gets the size of these responses in bytes.</summary>
     public long Bytes { get; private set; }
@@ -47,7 +55,7 @@ internal sealed class WatchResponseWriter(ulong clusterId, ulong memberId)
         Responses = 0;
         var room = output.GetSpan(OverheadBytesMax);
         var used = 0;
-        while (written < deliveries.Length && Bytes < BytesPerFlush)
+        while (written < deliveries.Length && Bytes < Math.Min(BytesPerFlush, PartBytes))
         {
             var together = deliveries.Slice(written, CountTogether(deliveries[written..], out var eventBytes));
             written += together.Length;
@@ -64,12 +72,35 @@ internal sealed class WatchResponseWriter(ulong clusterId, ulong memberId)
             Responses++;
             foreach (ref readonly var delivery in together)
             {
-                WriteEvents(output, delivery.Notice.Events.Span, ref room, ref used);
+                if (eventBytes > PartBytes)
+                {
+                    _rest.Enqueue(delivery.Notice.Events);
+                }
+                else
+                {
+                    WriteEvents(output, delivery.Notice.Events.Span, ref room, ref used);
+                }
             }
         }
 
         output.Advance(used);
         return written;
+    }
+
+    /// <summary>Writes the next part of an incomplete response, if there is one.</summary>
+    public void WriteRest(IBufferWriter<byte> output)
+    {
+        for (var room = PartBytes; room > 0 && _rest.TryPeek(out var events);)
+        {
+            var length = Math.Min(room, events.Length - _restStart);
+            output.Write(events.Span.Slice(_restStart, length));
+            (room, _restStart) = (room - length, _restStart + length);
+            if (_restStart == events.Length)
+            {
+                _rest.Dequeue();
+                _restStart = 0;
+            }
+        }
     }
 
     /// <summary>Writes a response of any kind.</summary>

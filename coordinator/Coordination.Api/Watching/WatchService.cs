@@ -4,6 +4,7 @@ using Coordination.Api.Access;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
 using Coordination.Api.Gateway;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
@@ -39,7 +40,7 @@ internal sealed class WatchService(
     {
         var http = context.GetHttpContext();
         versions.OnStream(http.Request.Headers);
-        var client = await IdentifyAsync(http).ConfigureAwait(false);
+        var client = await IdentifyAsync(http).ConfigureAwait(false) with { Abort = http.Abort };
         await RunAsync(requestStream, http.Response.BodyWriter, client, context.CancellationToken).ConfigureAwait(false);
     }
 
@@ -120,10 +121,17 @@ internal sealed class WatchService(
             throw EtcdErrors.Refuse(EtcdErrors.NoLeader);
         }
 
+        using var permit = client.Limits?.OpenStream();
+        using var memory = !client.IsInProcess && CallMemory.Current is { } call ? new SessionMemory(call) : null;
+        if (memory?.Open() is { } refusal)
+        {
+            throw EtcdErrors.Refuse(refusal);
+        }
+
         // A member with a stalled disk has no new events. The client resumes at another one.
         var bypassed = client.NeedsLeader ? replica.Bypassed : CancellationToken.None;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(left, lost, bypassed, lifetime.ApplicationStopping);
-        var session = new WatchSession(feeds, requests, responses, identity, client, time, ending);
+        var session = new WatchSession(feeds, requests, responses, identity, client with { Memory = memory }, time, ending);
         try
         {
             _sessions[session] = client;

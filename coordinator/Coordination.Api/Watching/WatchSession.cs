@@ -23,6 +23,9 @@ internal sealed class WatchSession
     /// <summary>The number of notices that are translated before their responses are written.</summary>
     private const int TranslatedMax = 512;
 
+    /// <summary>The number of bytes that a client in this process gets at once.</summary>
+    private const int LocalPartBytes = 16 << 10;
+
     // The loop continues on the thread that adds a message, which saves a switch of threads for each batch.
     private readonly Channel<SessionInput> _inputs = Channel.CreateUnbounded<SessionInput>(
         new UnboundedChannelOptions { SingleReader = true, AllowSynchronousContinuations = true });
@@ -58,7 +61,7 @@ internal sealed class WatchSession
         _client = client;
         _ending = ending;
         _writer = new WatchResponseWriter(identity.ClusterId, identity.MemberId);
-        _feeds = new PartitionFeeds(sources, feed => Add(new SessionInput(SessionInputKind.Batch, feed)));
+        _feeds = new PartitionFeeds(sources, feed => Add(new SessionInput(SessionInputKind.Batch, feed)), () => _ = ending.CancelAsync());
         var delay = new StartDelay(time);
         _watches = new SessionWatches(sources, _feeds, client, client.ListensLate
             ? watch => AddAfter(delay.WaitAsync(ending.Token), new SessionInput(SessionInputKind.Start, Watch: watch))
@@ -92,6 +95,11 @@ internal sealed class WatchSession
             // First, because an exception of a feed would keep the user's permits forever.
             _client.Limits?.Dispose();
             _feeds.Close();
+            if (_writer.HasRest)
+            {
+                _client.Abort?.Invoke();
+            }
+
             await _ending.CancelAsync().ConfigureAwait(false);
             await ((Task)_reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -108,13 +116,18 @@ internal sealed class WatchSession
                     // Not in a separate method, whose state would be allocated whenever the connection is busy.
                     for (var left = responses; !left.IsEmpty;)
                     {
+                        _writer.PartBytes = _client.Memory?.PartBytes ?? LocalPartBytes;
                         left = left[_writer.Write(_output, left.Span, _sources.GetClientTerm((input.Feed ?? _feeds.Default).Term))..];
                         _client.OnSent(_writer.Responses, _writer.Bytes);
-                        var flushed = await _output.FlushAsync(_ending.Token).ConfigureAwait(false);
-                        if (flushed.IsCompleted)
+                        do
                         {
-                            return;
+                            _writer.WriteRest(_output);
+                            if ((await _output.FlushAsync(_ending.Token).ConfigureAwait(false)).IsCompleted)
+                            {
+                                return;
+                            }
                         }
+                        while (_writer.HasRest);
                     }
 
                     _watches.ClearResponses();

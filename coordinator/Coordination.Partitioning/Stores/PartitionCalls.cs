@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication.Network;
@@ -13,8 +14,8 @@ namespace Coordination.Partitioning.Stores;
 /// Answers other members about the partitions of which this one has a replica; never by asking a third, so that no call goes in circles.
 /// From any thread.
 /// </summary>
-internal sealed partial class PartitionCalls(PartitionStores stores, IPartitionHosting replicas, ILogger<PartitionCalls> logger)
-    : IPartitionCalls
+internal sealed partial class PartitionCalls(
+    PartitionStores stores, IPartitionHosting replicas, ClientMemory memory, ILogger<PartitionCalls> logger) : IPartitionCalls
 {
     /// <inheritdoc/>
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
@@ -46,7 +47,7 @@ internal sealed partial class PartitionCalls(PartitionStores stores, IPartitionH
                 request = PartitionCallCodec.DecodeCaller(request[1..], out caller);
             }
 
-            return await AnswerAsync(store, (PartitionCallKind)request.Span[0], request[1..], caller).ConfigureAwait(false);
+            return await AnswerWithMemoryAsync(store, request, caller, cancellationToken).ConfigureAwait(false);
         }
         catch (RefusedException refusal)
         {
@@ -60,6 +61,28 @@ internal sealed partial class PartitionCalls(PartitionStores stores, IPartitionH
         {
             LogSenseless(senseless);
             return PartitionCallCodec.Answer(Refusals.Unexpected);
+        }
+    }
+
+    private async ValueTask<ReadOnlyMemory<byte>> AnswerWithMemoryAsync(
+        ILocalPartition store, ReadOnlyMemory<byte> request, CommandCaller? caller, CancellationToken ended)
+    {
+        // The other member repeats a read elsewhere after a second, so a wait would multiply the load.
+        var call = new CallMemory(memory, CallMemory.BufferedCopies) { CanWait = false };
+        ReservedAnswer? reserved = null;
+        try
+        {
+            call.Enter();
+            var answer = await AnswerAsync(store, (PartitionCallKind)request.Span[0], request[1..], caller).ConfigureAwait(false);
+            reserved = answer.Length < ClientMemory.LargeBytesMin ? null : new ReservedAnswer(answer, call, ended);
+            return reserved?.Memory ?? answer;
+        }
+        finally
+        {
+            if (reserved is null)
+            {
+                call.Dispose();
+            }
         }
     }
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Protocol.Etcd;
@@ -128,6 +129,25 @@ internal sealed class RemotePartition(
         await CallAsync(PartitionCallCodec.Encode(PartitionCallKind.Txn, request, caller), isRead: false).ConfigureAwait(false),
         TxnResponse.Parser);
 
+    /// <summary>Reserves the memory to decode a response. A write was executed by now, so its refusal must not invite a retry.</summary>
+    private static void Reserve(long bytes, bool isRead)
+    {
+        if (bytes < ClientMemory.LargeBytesMin || CallMemory.Current is not { } call)
+        {
+            return;
+        }
+
+        bytes *= call.Copies + 1;
+        if (isRead)
+        {
+            call.Take(bytes);
+        }
+        else if (!call.TryTake(bytes))
+        {
+            throw new RefusedException(MemoryRefusals.ResponseDropped);
+        }
+    }
+
     private T Showing<T>(T response, ResponseHeader header)
     {
         shown.Raise(entry.Id, header.Revision);
@@ -146,6 +166,7 @@ internal sealed class RemotePartition(
                 var result = await CallAsync(member, request, isRead && left > ReadPatience ? ReadPatience : left).ConfigureAwait(false);
                 if (result.End == PartitionCallEnd.Answered && !result.Answer.Span.SequenceEqual(NoReplica))
                 {
+                    Reserve(result.Answer.Length, isRead);
                     return result.Answer;
                 }
 

@@ -13,7 +13,7 @@ namespace Coordination.Server.Discovery;
 /// <summary>Connects Consul's API to the store and the users of this member.</summary>
 internal sealed class ConsulHost(
     NodeOptions options, RegistryHost registry, LocalClients clients, BasicSignIn signIn, CallerIdentification callers, UserLimits limits,
-    LeaderMonitor leaders, ILoggerFactory loggers)
+    LeaderMonitor leaders, HttpGuard guard, ILoggerFactory loggers)
 {
     private readonly BrowserAccess _browsers = new(options);
 
@@ -28,6 +28,7 @@ internal sealed class ConsulHost(
             ChecksLoopback = new CheckNetworks(options.CheckNetworks).IsAllowed(IPAddress.Loopback),
             Client = registry.Client,
             Registry = registry.Copy,
+            Guard = guard,
             SignIn = SignInAsync,
             HasLeader = () => leaders.HasLeader,
             GetAddress = _ => Task.FromResult(

@@ -1,4 +1,6 @@
+using Coordination.Api.Admission;
 using Coordination.Discovery;
+using Coordination.Partitioning.Memory;
 
 namespace Coordination.Server.Discovery;
 
@@ -13,6 +15,13 @@ internal static class DiscoveryHosting
             return;
         }
 
+        services.AddSingleton(static provider =>
+        {
+            var memory = provider.GetRequiredService<ClientMemory>();
+            return new HttpGuard(
+                next => connection => ConnectionMemory.ServeAsync(memory, connection, next),
+                next => http => HttpAdmission.ServeAsync(memory, http, next), HttpAdmission.ReserveResponse);
+        });
         services.AddSingleton<RegistryHost>();
         services.AddHostedService(static provider => provider.GetRequiredService<RegistryHost>());
         services.AddSingleton<ConsulHost>();

@@ -1,13 +1,14 @@
 using Coordination.Api.Local;
 using Coordination.Client;
 using Coordination.Discovery;
+using Coordination.Partitioning.Memory;
 using Coordination.Recipes;
 
 namespace Coordination.Server.Discovery;
 
 /// <summary>Keeps a copy of the registry while the member serves clients, for everything that offers services without a library.</summary>
-internal sealed class RegistryHost(NodeOptions options, LocalClients clients, TimeProvider time, ILogger<RegistryHost> logger)
-    : BackgroundService
+internal sealed class RegistryHost(
+    NodeOptions options, LocalClients clients, ClientMemory memory, TimeProvider time, ILogger<RegistryHost> logger) : BackgroundService
 {
     private const string Advice = "While authentication is enabled, the user of --registry-user needs permission to read it.";
 
@@ -23,5 +24,6 @@ internal sealed class RegistryHost(NodeOptions options, LocalClients clients, Ti
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new RegistryFollower(Copy, Client.Root, time, logger) { Advice = Advice }.RunAsync(stoppingToken);
+        new RegistryFollower(Copy, Client.Root, time, logger) { Advice = Advice, Limits = () => new RegistryLimit(memory, logger) }
+            .RunAsync(stoppingToken);
 }

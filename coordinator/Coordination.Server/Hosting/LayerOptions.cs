@@ -1,8 +1,10 @@
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Watching;
 using Coordination.Server.Identity;
 using Coordination.Server.Listening;
+using Microsoft.Extensions.Logging;
 
 namespace Coordination.Server.Hosting;
 
@@ -17,6 +19,11 @@ internal static class LayerOptions
 
     /// <summary>The log of a witness can use the available memory divided by this number, if that is less than the default.</summary>
     private const int WitnessLogDivisor = 4;
+
+    /// <summary>Up to this heap, a burst of calls on one connection can exhaust the memory before the member can refuse them.</summary>
+    private const long SmallHeapBytesMax = 2L << 30;
+
+    private const int HeapBytesPerStream = 64 << 10;
 
     private static long AvailableMemory => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
@@ -52,6 +59,8 @@ internal static class LayerOptions
             {
                 ProgressNotifyInterval = options.WatchProgressNotifyInterval,
                 ResponseBytesMax = options.Api.MessageBytesMax,
+                QueuedBytesMax = Math.Min(watches.QueuedBytesMax, shares.Events),
+                RetainedBytesMax = shares.Events,
                 BacklogBytesMax = Math.Min(watches.BacklogBytesMax, shares.Events),
                 RevisionBytesMax = Math.Min(watches.RevisionBytesMax, shares.Events),
             },
@@ -91,6 +100,28 @@ internal static class LayerOptions
         };
     }
 
+    /// <summary>Creates the memory for clients, which shrinks as the keys grow.</summary>
+    public static ClientMemory CreateClientMemory(NodeOptions options, PartitionHost store, ILoggerFactory loggers)
+    {
+        var bytesMin = new MemoryShares(AvailableMemory).Results;
+        var heap = AvailableMemory <= HeapCheck.HeapBytesMax ? new HeapCheck(AvailableMemory) : null;
+        return new ClientMemory(
+            () => Math.Max(bytesMin, store.SpareMemoryBytes), options.Api.RequestTimeout, options.TimeProvider,
+            loggers.CreateLogger<ClientMemory>())
+        {
+            HasRoom = heap is null ? null : heap.TryAddReservation,
+            TryAddEntry = heap is null ? null : heap.TryAddEntry,
+        };
+    }
+
     /// <summary>Returns the limits for the connections of clients.</summary>
-    public static ClientLimits OfClients(NodeOptions options) => options.Clients with { MaxRequestBytes = options.MaxRequestBytes };
+    public static ClientLimits OfClients(NodeOptions options)
+    {
+        var (limits, available) = (options.Clients with { MaxRequestBytes = options.MaxRequestBytes }, AvailableMemory);
+        return available > SmallHeapBytesMax ? limits : limits with
+        {
+            MaxConcurrentStreams = (uint)Math.Min(limits.MaxConcurrentStreams, available / HeapBytesPerStream),
+            PooledBytesMax = new MemoryShares(available).Buffers,
+        };
+    }
 }

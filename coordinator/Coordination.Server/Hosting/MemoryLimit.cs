@@ -41,6 +41,13 @@ internal static partial class MemoryLimit
             GC.RefreshMemoryLimit();
         }
 
+        if (heap <= HeapCheck.HeapBytesMax)
+        {
+            // By default, the shared pool keeps 32 arrays of each size for each core, even if they have megabytes.
+            Environment.SetEnvironmentVariable("DOTNET_SYSTEM_BUFFERS_SHAREDARRAYPOOL_MAXPARTITIONCOUNT", "1");
+            Environment.SetEnvironmentVariable("DOTNET_SYSTEM_BUFFERS_SHAREDARRAYPOOL_MAXARRAYSPERPARTITION", "2");
+        }
+
         if (limit < TrimmedBytesMax && OperatingSystem.IsLinux())
         {
             _trimming = StartTrimming();

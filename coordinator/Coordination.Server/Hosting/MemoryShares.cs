@@ -36,6 +36,9 @@ internal readonly struct MemoryShares(long available)
     /// <summary>Gets the memory for the events that wait for watches, and again for the responses with one revision.</summary>
     public long Events => available / 16;
 
+    /// <summary>Gets the memory for the buffers that client connections reuse.</summary>
+    public long Buffers => available / 48;
+
     /// <summary>Gets the memory for requests that are not finished.</summary>
     public long Requests => available / 16;
 }

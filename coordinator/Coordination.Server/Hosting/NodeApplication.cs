@@ -1,6 +1,8 @@
 using Coordination.Api;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Api.V2;
+using Coordination.Partitioning.Memory;
 using Coordination.Server.Http;
 using Coordination.Server.Listening;
 using Coordination.Server.Listening.Ports;
@@ -29,6 +31,8 @@ internal static class NodeApplication
         NodeServices.Start(application.Services, options, foundation);
         application.Use(next => context => PlainText.ExplainRefusalsAsync(context, next));
         application.Use(next => context => application.Services.GetRequiredService<BrowserAccess>().InvokeAsync(context, next));
+        var memory = application.Services.GetRequiredService<ClientMemory>();
+        application.Use(next => context => ClientPort.Has(context) ? HttpAdmission.ServeAsync(memory, context, next) : next(context));
         application.UseRouting();
         application.MapHttpEndpoints();
         application.MapApi();

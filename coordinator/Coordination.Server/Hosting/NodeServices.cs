@@ -19,6 +19,7 @@ using Coordination.Partitioning.Corruption;
 using Coordination.Partitioning.Leases;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
@@ -53,6 +54,7 @@ internal static class NodeServices
         services.AddSingleton(options);
         services.AddSingleton(LayerOptions.OfApi(options, foundation.Directory));
         services.AddSingleton(options.TimeProvider);
+        services.AddSingleton(LayerOptions.CreateClientMemory(options, foundation.Store, foundation.Loggers));
         AddFoundation(services, options, foundation);
         AddPartitions(services);
         AddAccessControl(services);
@@ -73,6 +75,7 @@ internal static class NodeServices
         foundation.Metrics.Observe(foundation.Silo);
         foundation.Metrics.Observe(services.GetRequiredService<MemberReplacement>());
         StoreMemoryMetrics.Observe(foundation.Meters, foundation.Store);
+        ClientMemoryMetrics.Observe(foundation.Meters, services.GetRequiredService<ClientMemory>());
     }
 
     /// <summary>Adds what identifies users, and the services that administer them.</summary>

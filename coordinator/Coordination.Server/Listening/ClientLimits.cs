@@ -23,6 +23,9 @@ internal sealed record ClientLimits
     /// <summary>Gets the timeout of a ping, which closes the connection (<c>--grpc-keepalive-timeout</c>); zero for none.</summary>
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>Gets the size of the buffers that connections keep for reuse; null for Kestrel's own pool.</summary>
+    public long? PooledBytesMax { get; init; }
+
     /// <summary>Largest gRPC message that is received, in bytes.</summary>
     public int ReceiveMessageBytesMax => MaxRequestBytes + EtcdServiceOptions.MessageOverheadBytes;
 }

@@ -32,6 +32,11 @@ internal static class PortHosting
         this IServiceCollection services, IReadOnlyList<SharedPort> ports, ClientLimits limits, SharedPortLimits? portLimits = null)
     {
         AddSharedPorts(services, portLimits);
+        if (limits.PooledBytesMax is { } pooled)
+        {
+            services.AddSingleton<IMemoryPoolFactory<byte>>(_ => new BoundedBufferPool(pooled));
+        }
+
         services.Configure<GrpcServiceOptions>(grpc => KestrelLimits.Apply(limits, grpc));
         services.Configure<KestrelServerOptions>(kestrel =>
         {

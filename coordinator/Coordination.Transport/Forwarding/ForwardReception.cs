@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Threading.Channels;
 using Coordination.Raft.Identity;
 using Coordination.Transport.Links;
@@ -134,6 +136,13 @@ internal sealed class ForwardReception(IPeerReceiver receiver, MemberId sender, 
 
             await answers.WriteAsync(batch, cancellation).ConfigureAwait(false);
             counters?.OtherSent(bytes);
+            for (var i = 0; i < batch.Answers.Count; i++)
+            {
+                if (MemoryMarshal.TryGetMemoryManager<byte, MemoryManager<byte>>(batch.Answers[i].Payload.Memory, out var owner))
+                {
+                    ((IDisposable)owner).Dispose();
+                }
+            }
         }
     }
 }

@@ -16,5 +16,5 @@ public readonly record struct ForwardRequest(PartitionId Partition, byte Kind, R
 
 /// <summary>The response to a forwarded request.</summary>
 /// <param name="Failure">0 for success; other codes are defined by the sender and the receiver.</param>
-/// <param name="Payload">The payload, which is opaque to the transport.</param>
+/// <param name="Payload">The payload, which is opaque to the transport. Its memory manager is disposed after it was sent.</param>
 public readonly record struct ForwardAnswer(uint Failure, ReadOnlyMemory<byte> Payload);

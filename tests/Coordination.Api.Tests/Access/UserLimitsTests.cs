@@ -72,6 +72,30 @@ public sealed class UserLimitsTests
         await Eventually.Holds(async () => !(await CreateAsync(first)).Canceled);
     }
 
+    [Fact]
+    public async Task Streams_without_watches_are_limited_too()
+    {
+        await using var node = await GuardedNode.StartAsync(
+            static options => options with { UserLimits = new UserLimitOptions(Watches: 1) });
+        var ada = await node.SignInAsync("ada");
+        var streams = Enumerable.Range(0, 1 + Api.Access.UserLimits.IdleStreamsMax)
+            .Select(_ => node.Watches.Watch(ada, cancellationToken: Cancelled)).ToList();
+        Assert.Single(await Task.WhenAll(streams.Select(stream => CreateAsync(stream))), static response => !response.Canceled);
+
+        using var refused = node.Watches.Watch(ada, cancellationToken: Cancelled);
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => refused.ResponseStream.MoveNext(Cancelled));
+        Assert.Contains("--user-watches=1", refusal.Status.Detail, StringComparison.Ordinal);
+
+        streams.ForEach(static stream => stream.Dispose());
+        await Eventually.Succeeds(
+            async () =>
+            {
+                using var next = node.Watches.Watch(ada, cancellationToken: Cancelled);
+                await CreateAsync(next);
+            },
+            WaitOptions.Despite<RpcException>());
+    }
+
     /// <summary>A stream of changes of the HTTP API, of a document, and a watch of etcd's clients.</summary>
     [Fact]
     public async Task Streams_of_changes_count_as_watches()

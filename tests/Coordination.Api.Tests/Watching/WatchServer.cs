@@ -8,6 +8,7 @@ using Coordination.Api.Watching;
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Processes;
@@ -57,7 +58,8 @@ internal sealed class WatchServer : IAsyncDisposable
         var identity = new NodeIdentity(11, 12);
         var maps = new PartitionMaps(host.Default.Metadata, static _ => [12]);
         var options = new EtcdServiceOptions { DataDirectory = folder.FullName };
-        var locals = new LocalPartitions(host, identity, options, TimeProvider.System, NullLogger<SpaceGuard>.Instance);
+        var memory = new ClientMemory(static () => 1L << 30, options.RequestTimeout, TimeProvider.System, NullLogger.Instance);
+        var locals = new LocalPartitions(host, identity, memory, options, TimeProvider.System, NullLogger<SpaceGuard>.Instance);
         var stores = new PartitionStores(host, maps, _peers, locals, options, TimeProvider.System);
         var members = new ClusterMembers(
             new StoredIdentity(11, 12, []), isNew: true, TimeProvider.System, NullLogger<ClusterMembers>.Instance);

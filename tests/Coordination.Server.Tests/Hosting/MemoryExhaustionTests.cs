@@ -8,9 +8,6 @@ namespace Coordination.Server.Tests.Hosting;
 /// <summary>A server whose memory ends must not continue with state that the failed step left behind.</summary>
 public sealed class MemoryExhaustionTests : IDisposable
 {
-    private static readonly RangeRequest LargeValues =
-        new() { Key = ByteString.CopyFromUtf8("large/"), RangeEnd = ByteString.CopyFromUtf8("large0") };
-
     private readonly string _folder = Directory.CreateTempSubdirectory("memory-exhaustion-").FullName;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -18,9 +15,9 @@ public sealed class MemoryExhaustionTests : IDisposable
     [Fact]
     public async Task Server_ends_when_its_memory_is_exhausted_and_starts_again_with_its_data()
     {
-        // A heap of 20 MiB is sufficient to serve, but not for a response of all large values.
+        // A heap of 20 MiB is sufficient to serve, but not for the cache that the flag asks for, which grows with reads.
         var heap = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = "1400000" };
-        await using (var small = NodeProgram.StartNode(_folder, heap))
+        await using (var small = NodeProgram.StartNode(_folder, heap, "--store-memory-bytes=1000000000"))
         {
             await small.Ready;
             using var channel = GrpcChannel.ForAddress(small.ClientUrl());
@@ -32,8 +29,9 @@ public sealed class MemoryExhaustionTests : IDisposable
             {
                 try
                 {
-                    await keys.PutAsync(Put($"large/{i}", 1_400_000), cancellationToken: Stop);
-                    await keys.RangeAsync(LargeValues, cancellationToken: Stop);
+                    await keys.PutAsync(Put($"large/{i}", 15_000), cancellationToken: Stop);
+                    var earlier = new RangeRequest { Key = ByteString.CopyFromUtf8($"large/{i / 2}") };
+                    await keys.RangeAsync(earlier, cancellationToken: Stop);
                 }
                 catch (RpcException)
                 {

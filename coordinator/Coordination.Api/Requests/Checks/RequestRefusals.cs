@@ -19,6 +19,11 @@ internal static class RequestRefusals
     public static readonly Refusal ResultTooLarge = new(
         RefusalKind.Unknown, "the write was applied, but this member has no memory for the keys and values that it returns");
 
+    /// <summary>Not one of etcd's, which would stall.</summary>
+    public static readonly Refusal TooMuchWork = new(
+        RefusalKind.ResourceExhausted,
+        "coordination: the request examines too many keys and values; use fewer or smaller ranges, or compact deleted keys");
+
     /// <summary>Describes a write that returns or copies too many values.</summary>
     public static Refusal DescribeLoad(long bytes, long bytesMax) => new(
         RefusalKind.ResourceExhausted,

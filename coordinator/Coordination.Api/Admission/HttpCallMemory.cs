@@ -1,0 +1,68 @@
+using Coordination.Partitioning.Memory;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Coordination.Api.Admission;
+
+/// <summary>The memory of a call that has arrived by gRPC or HTTP. Thread-safe.</summary>
+internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCollection features) : CallMemory(memory, copies)
+{
+    /// <summary>The copies of a value that a recipe decodes to text, and encodes again.</summary>
+    public const int RecipeCopies = 8;
+
+    /// <summary>A connection leaves a third of what it has, so it gets at most three quarters of what the others leave.</summary>
+    private const int SparedPart = 3;
+
+    private const int CallBytes = 6 << 10;
+    private const int StreamBytes = 12 << 10;
+
+    private readonly Lock _lock = new();
+    private ConnectionMemory? _connection;
+    private int _bytes;
+
+    public override long SparedBytes => (_connection?.Bytes ?? 0) / SparedPart;
+
+    /// <summary>Reserves the memory of the call itself, or returns false.</summary>
+    public bool TryOpen(MemoryUse use)
+    {
+        var bytes = use == MemoryUse.Call ? CallBytes : StreamBytes;
+        _connection = features.Get<ConnectionMemory>();
+        _bytes = Memory.TryTake(use, bytes, SparedBytes) ? bytes : 0;
+        _connection?.Add(_bytes);
+        if (_bytes == 0)
+        {
+            Memory.ReportShortage();
+        }
+
+        return _bytes > 0;
+    }
+
+    public override void OnReserved(bool isData, long growth)
+    {
+        base.OnReserved(isData, growth);
+        _connection?.Add(isData ? 0 : growth);
+    }
+
+    public override void Abort()
+    {
+        // Kestrel reuses the features for another request, so this one must not end in the meantime.
+        lock (_lock)
+        {
+            if (_bytes > 0)
+            {
+                features.GetRequiredFeature<IHttpRequestLifetimeFeature>().Abort();
+            }
+        }
+    }
+
+    public override void Dispose()
+    {
+        lock (_lock)
+        {
+            Memory.Return(MemoryUse.Call, _bytes);
+            _connection?.Add(-_bytes);
+            _bytes = 0;
+        }
+
+        base.Dispose();
+    }
+}

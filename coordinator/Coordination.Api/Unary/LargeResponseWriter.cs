@@ -1,0 +1,105 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Coordination.Api.Admission;
+using Coordination.Api.Watching;
+using Coordination.Partitioning.Memory;
+using Coordination.Protocol.Etcd;
+using Google.Protobuf;
+
+namespace Coordination.Api.Unary;
+
+/// <summary>
+/// Sends a large response as fast as the client reads it, so that the connection never has a copy of all of it. A range is encoded key by
+/// key. For one call.
+/// </summary>
+internal sealed class LargeResponseWriter(PipeWriter body, CallMemory call)
+{
+    private const int FieldHeadBytesMax = 16;
+
+    private long _unsentBytes;
+
+    /// <exception cref="IOException">The client has left.</exception>
+    public async Task WriteAsync(IMessage message, int length)
+    {
+        if (length <= ReservingBody.PartBytes)
+        {
+            message.WriteTo(body);
+        }
+        else
+        {
+            await (message is RangeResponse range ? WriteAsync(range) : WriteAsync(message.ToByteArray())).ConfigureAwait(false);
+        }
+
+        await FlushAsync().ConfigureAwait(false);
+    }
+
+    private async Task WriteAsync(RangeResponse range)
+    {
+        new RangeResponse { Header = range.Header }.WriteTo(body);
+        foreach (var key in range.Kvs)
+        {
+            var length = key.CalculateSize();
+            WriteHead(RangeResponse.KvsFieldNumber, length);
+            if (length > ReservingBody.PartBytes)
+            {
+                await WriteAsync(key).ConfigureAwait(false);
+                continue;
+            }
+
+            key.WriteTo(body);
+            _unsentBytes += length;
+            if (_unsentBytes >= ReservingBody.PartBytes)
+            {
+                await FlushAsync().ConfigureAwait(false);
+            }
+        }
+
+        // The remaining fields, including those of a newer member that this one does not know.
+        range.Header = null;
+        range.Kvs.Clear();
+        range.WriteTo(body);
+    }
+
+    private async Task WriteAsync(KeyValue key)
+    {
+        var head = key.Clone();
+        (head.Value, head.Lease) = (ByteString.Empty, 0);
+        head.WriteTo(body);
+        if (!key.Value.IsEmpty)
+        {
+            WriteHead(KeyValue.ValueFieldNumber, key.Value.Length);
+        }
+
+        await WriteAsync(key.Value.Memory).ConfigureAwait(false);
+        new KeyValue { Lease = key.Lease }.WriteTo(body);
+    }
+
+    private async Task WriteAsync(ReadOnlyMemory<byte> bytes)
+    {
+        do
+        {
+            var length = Math.Min(bytes.Length, ReservingBody.PartBytes);
+            body.Write(bytes.Span[..length]);
+            bytes = bytes[length..];
+            await FlushAsync().ConfigureAwait(false);
+        }
+        while (!bytes.IsEmpty);
+    }
+
+    private void WriteHead(int field, int length)
+    {
+        var head = new FieldBuffer(body.GetSpan(FieldHeadBytesMax));
+        head.WriteHead(field, length);
+        body.Advance(head.Length);
+    }
+
+    private async ValueTask FlushAsync()
+    {
+        _unsentBytes = 0;
+        call.OnWaiting();
+        if ((await body.FlushAsync().ConfigureAwait(false)).IsCompleted)
+        {
+            throw new IOException("The client has left before the end of the response.");
+        }
+    }
+}

@@ -1,0 +1,112 @@
+using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Coordination.Api.Tests.Admission;
+
+public sealed class ClientMemoryTests
+{
+    private const long Megabyte = 1_000_000;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(7);
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly ClientMemory _memory;
+
+    public ClientMemoryTests() => _memory = new ClientMemory(static () => 100 * Megabyte, Timeout, _time, NullLogger.Instance);
+
+    [Fact]
+    public async Task A_large_read_waits_for_the_end_of_another_and_a_small_one_does_not()
+    {
+        using var first = Holding(50);
+        using var second = Holding(0);
+
+        var waiting = second.TakeAsync(50 * Megabyte).AsTask();
+        using var small = Holding(1);
+        Assert.False(waiting.IsCompleted);
+        first.Dispose();
+        await waiting;
+
+        Assert.Equal(51 * Megabyte, _memory.UsedBytes);
+    }
+
+    [Fact]
+    public async Task A_wait_ends_with_the_request_timeout()
+    {
+        using var first = Holding(50);
+        using var second = Holding(0);
+
+        var waiting = second.TakeAsync(50 * Megabyte).AsTask();
+        _time.Advance(Timeout);
+
+        Assert.Equal(Refusals.TooManyRequests, (await Assert.ThrowsAsync<RefusedException>(() => waiting)).Refusal);
+    }
+
+    [Fact]
+    public async Task Calls_that_hold_results_do_not_wait_for_each_other()
+    {
+        using var first = Holding(30);
+        using var second = Holding(30);
+
+        var refused = await Assert.ThrowsAsync<RefusedException>(() => second.TakeAsync(30 * Megabyte).AsTask());
+
+        Assert.Equal(MemoryRefusals.Busy, refused.Refusal);
+    }
+
+    [Fact]
+    public void Only_a_stalled_call_is_aborted_and_only_when_its_memory_is_needed()
+    {
+        using var stalled = Holding(10);
+        using var slow = Holding(20);
+        using var working = Holding(30);
+        stalled.OnWaiting();
+        slow.OnWaiting();
+        _time.Advance(ClientMemory.StallTime);
+        slow.OnWaiting();
+
+        using var other = Holding(5);
+        Assert.False(other.TryTake(1_000 * Megabyte));
+        Assert.False(stalled.IsAborted);
+        Assert.False(other.TryTake(60 * Megabyte));
+
+        Assert.Equal((true, false, false), (stalled.IsAborted, slow.IsAborted, working.IsAborted));
+    }
+
+    [Fact]
+    public void Watches_at_their_limit_leave_memory_for_renewals_and_reads()
+    {
+        using var leaking = Holding(0);
+        using var watches = leaking.OpenWatch(_memory.LimitOf(MemoryUse.Watch));
+
+        Assert.Throws<RefusedException>(() => leaking.OpenWatch(1));
+        Assert.True(_memory.TryTake(MemoryUse.Result, 20 * Megabyte));
+        Assert.True(_memory.TryTake(MemoryUse.Stream, Megabyte));
+    }
+
+    [Fact]
+    public void Work_that_outlives_its_call_leaks_no_memory()
+    {
+        var call = Holding(1);
+        call.Dispose();
+
+        call.Take(Megabyte);
+        call.HoldResponse(Megabyte);
+
+        Assert.Equal(0, _memory.UsedBytes);
+    }
+
+    private Call Holding(long megabytes)
+    {
+        var call = new Call(_memory);
+        call.Take(megabytes * Megabyte);
+        return call;
+    }
+
+    private sealed class Call(ClientMemory memory) : CallMemory(memory, copies: 1)
+    {
+        public bool IsAborted { get; private set; }
+
+        public override void Abort() => IsAborted = true;
+    }
+}

@@ -1,0 +1,180 @@
+using System.Text;
+using Coordination.Api.Tests.Access;
+using Coordination.Protocol.Etcd;
+using Coordination.Protocol.Etcd.Elections;
+using Coordination.Protocol.Etcd.Locks;
+using Coordination.Protocol.V1;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+using static Coordination.Api.Tests.Requests.ShortRequests;
+
+namespace Coordination.Api.Tests.Admission;
+
+/// <summary>Every RPC at its worst, and the worst requests of the other APIs. A new RPC needs a row.</summary>
+internal static class WorstRequests
+{
+    private const string Served = GreedyClient.Served;
+    private const string TooLarge = "too large";
+    private const string TooMuchWork = "examines too many keys";
+    private const string TooMany = "too many requests";
+    private const string NoWatches = "no memory for more watches";
+
+    private static readonly string LargeText = new('x', WorstData.Megabyte);
+    private static readonly string EscapedText = new('<', WorstData.Megabyte / 4);
+
+    /// <summary>The methods that neither wait nor return much, so that their worst request is a large one.</summary>
+    private static readonly string[] BoundedByRequest =
+    [
+        "KV/Compact", "Lease/LeaseGrant,LeaseRevoke,LeaseTimeToLive,LeaseLeases", "Lock/Unlock", "Election/Proclaim,Resign",
+        "Cluster/MemberList,MemberAdd,MemberRemove,MemberUpdate,MemberPromote", "Maintenance/Alarm,Status,Defragment,MoveLeader,Downgrade",
+        "Auth/AuthEnable,AuthDisable,AuthStatus,Authenticate,UserAdd,UserGet,UserList,UserDelete,UserChangePassword,UserGrantRole",
+        "Auth/UserRevokeRole,RoleAdd,RoleGet,RoleList,RoleDelete,RoleGrantPermission,RoleRevokePermission",
+        "Partitions/ListPartitions,MoveLeader,CreatePartition,CheckPartition,MoveReplica,CompactPartition,GetSelfCompaction,ListRoutes",
+        "Partitions/RepairPartition,JoinPartition,DropPartition", "Audit/ListEntries", "Folders/ListParts,GetRevisions", "Health/Check",
+        "Services/Heartbeat,Drain,UpdateInstance,Deregister", "Configuration/Rollback,SetGrayRelease,PromoteGrayRelease,ClearGrayRelease",
+        "Queues/Acknowledge,Release,Extend,GiveUp,Count,ListQueues,RequeueAll,Requeue,DeleteDeadLetter",
+    ];
+
+    public static IEnumerable<Load> Rows =>
+        Reads().Concat(Writes()).Concat(Streams()).Concat(Recipes()).Concat(Http()).Concat(Large()).Concat(Escapes());
+
+    private static IEnumerable<Load> Reads() =>
+    [
+        Call("KV/Range", 16, All("big/"), TooLarge),
+        Call("KV/Range", 6, All("big/", limit: 25), Served),
+        Call("KV/Range", 200, new RangeRequest { Key = Key("big/00") }, Served) with { Manner = Manner.Stalls },
+        Call("KV/Range", 16, new RangeRequest(All("big/", limit: 1)) { SortTarget = RangeRequest.Types.SortTarget.Value }, TooLarge),
+        Call("KV/Range", 4, new RangeRequest(All("many/")) { SortTarget = RangeRequest.Types.SortTarget.Mod }, Served),
+        Call("KV/RangeStream", 1, All("big/"), Served),
+        Call("KV/Txn", 2, Always([.. Enumerable.Repeat(new RequestOp { RequestRange = All("big/", limit: 1) }, 128)]), TooLarge),
+        Call("KV/Txn", 1, Comparing(128, Range("a")), Served),
+        Call("Folders/ListFolder", 4, new ListFolderRequest { Prefix = Key("many/"), Contains = "absent" }, Served),
+        Call("Maintenance/Hash", 2, new HashRequest(), Served) with { IsOfRoot = true },
+        Call("Maintenance/HashKV", 2, new HashKVRequest(), Served) with { IsOfRoot = true },
+        Call("Maintenance/Snapshot", 50, new SnapshotRequest(), NoWatches) with { IsOfRoot = true, Manner = Manner.Leaks },
+    ];
+
+    private static IEnumerable<Load> Writes() =>
+    [
+        Call("KV/Txn", 40, Comparing(128, Put("a")), TooMuchWork),
+        Call("KV/Txn", 16, Comparing(20, Put("a")), Served),
+        Call("KV/Txn", 8, Always(Put("a"), new RequestOp { RequestRange = All("big/", limit: 12) }), Served),
+        Call("KV/Txn", 4, new TxnRequest { Compare = { Enumerable.Repeat(new Compare(), 1_000_000) } }, TooLarge),
+        Call("KV/Put", 100, new PutRequest { Key = Key("big/79"), Value = Key(LargeText), PrevKv = true }, Served),
+        Call("KV/Put", 100, new PutRequest { Key = Key("big/79"), IgnoreValue = true, PrevKv = true }, Served),
+        Call("KV/Put", 200, new PutRequest { Key = Key("a"), Value = Key(LargeText) }, TooMany) with { Manner = Manner.NeverEnds },
+        Call("KV/DeleteRange", 16, new DeleteRangeRequest { Key = Key("big/"), RangeEnd = Key("big0"), PrevKv = true }, "smaller ranges"),
+        Call("Batches/Write", 1, new WriteBatchRequest { Writes = { Enumerable.Repeat(Nested(Comparing(128, Put("a"))), 128) } }, Served),
+    ];
+
+    private static IEnumerable<Load> Streams() =>
+    [
+        Call("Watch/Watch", 7_400, Watching("idle/", 0), NoWatches) with { Manner = Manner.Stalls },
+        new(PathOf("Watch/Watch"), 240, static i => Load.Frame(Watching("big/", WorstData.FirstRevision + (i % 80))))
+        {
+            Manner = Manner.Stalls, Expected = Served,
+        },
+        Call("Watch/Watch", 100, Watching(LargeText + "/", 0), Served) with { Manner = Manner.Stalls },
+        Call("Lease/LeaseKeepAlive", 5_000, new LeaseKeepAliveRequest { ID = 1 }, TooMany) with
+        {
+            Manner = Manner.NeverEnds, OpensConnections = true,
+        },
+        Leak("Health/Watch", 3_000, NoWatches),
+        Leak("ServerReflection/ServerReflectionInfo", 3_000, NoWatches) with { Manner = Manner.NeverEnds },
+        Call("Lock/Lock", 1_000, new LockRequest { Name = Key("lock") }, NoWatches) with { Manner = Manner.Leaks },
+        Call("Election/Campaign", 1_000, new CampaignRequest { Name = Key("election") }, NoWatches) with { Manner = Manner.Leaks },
+        Call("Election/Observe", 8, new LeaderRequest { Name = Key("big") }, "memory") with { Manner = Manner.Leaks },
+        Leak("Services/Watch", 2_000, NoWatches),
+        Leak("Configuration/WatchDocument", 2_000, NoWatches),
+        Call("Queues/Claim", 2_000, new ClaimRequest { Name = "idle", Wait = new() { Seconds = 60 } }, NoWatches) with
+        {
+            Manner = Manner.Leaks,
+        },
+    ];
+
+    private static IEnumerable<Load> Recipes() =>
+    [
+        Call("Election/Leader", 32, new LeaderRequest { Name = Key("big") }, Served),
+        Call("Services/GetInstance", 16, new GetInstanceRequest { Name = "fields", Id = "1" }, ""),
+        Call("Services/Query", 8, new QueryRequest { Name = "big" }, "memory"),
+        Call("Services/Query", 2, new QueryRequest { Name = "fields" }, ""),
+        Call("Services/ListNames", 8, new ListNamesRequest { Health = true }, "memory"),
+        Call("Services/Watch", 8, new QueryRequest(), "memory") with { Manner = Manner.Stalls },
+        Call("Queues/Enqueue", 50, new EnqueueRequest { Name = "big", Text = LargeText }, Served),
+        Call("Queues/ListMessages", 16, new ListMessagesRequest { Name = "big", Limit = 500 }, ""),
+        Call("Queues/ListDeadLetters", 16, new ListDeadLettersRequest { Name = "dead" }, Served),
+        Call("Configuration/PutDocument", 50, new PutDocumentRequest { Name = "big", Text = LargeText.Replace('x', '\0') }, Served),
+        Call("Configuration/GetDocument", 32, new GetDocumentRequest { Name = "big" }, Served),
+        Call("Configuration/GetHistory", 4, new GetHistoryRequest { Name = "big" }, ""),
+    ];
+
+    private static IEnumerable<Load> Http() =>
+    [
+        Send("POST /v3/kv/range", 16, TooLarge, All("big/").ToString()),
+        Send("POST /v3/kv/range", 12, Served, All("big/", limit: 3).ToString()),
+        Send("POST /v3/kv/txn", 8, "", $"{{\"compare\":[{string.Join(',', Enumerable.Repeat("{}", 1_000_000))}]}}"),
+        Send("POST /v3/kv/put", 100, TooMany, $"{{\"value\":\"{LargeText}") with { Manner = Manner.NeverEnds },
+        Send("POST /v3/watch", 2_000, NoWatches, Watching("big/", WorstData.FirstRevision).ToString()) with { Manner = Manner.Leaks },
+        Send("GET /v1/config/big", 12, ""),
+        Send("GET /v2/keys/tree?recursive=true", 8, ""),
+        Send("GET /v2/keys/idle?wait=true", 3_000, NoWatches) with { Manner = Manner.Leaks },
+        Send("GET /v1/kv/big?recurse", 16, Served) with { Port = Port.Consul },
+        Send("GET /v1/health/service/big", 32, "") with { Port = Port.Consul, Manner = Manner.Stalls },
+        Send("GET /v1/kv/idle?index=999999999", 2_000, "") with { Port = Port.Consul, Manner = Manner.Leaks },
+        Send("GET /prometheus", 32, "") with { Port = Port.Lists, Manner = Manner.Stalls },
+    ];
+
+    /// <summary>These come last, because the pools of .NET keep their buffers for a minute.</summary>
+    private static IEnumerable<Load> Escapes() =>
+    [
+        Call("Services/Register", 16, new RegisterRequest { Name = "huge", Id = "1", Address = "a", Tags = { EscapedText } }, ""),
+        Send("PUT /v1/services/huge/instances/1", 16, "", $$"""{"address":"a","tags":["{{EscapedText}}"]}"""),
+        Send("PUT /v1/agent/service/register", 16, "", $$"""{"Name":"huge","Tags":["{{EscapedText}}"]}""") with { Port = Port.Consul },
+        Call("KV/Range", 1, All("big/", limit: 42), ""),
+    ];
+
+    /// <summary>Makes the first text or bytes of each request large, or adds a large unknown field.</summary>
+    private static IEnumerable<Load> Large() =>
+        from service in BoundedByRequest.Select(static line => line.Split('/'))
+        from method in service[1].Split(',')
+        let request = MethodTable.Rows[PathOf($"{service[0]}/{method}")].Request
+        let field = request.Descriptor.Fields.InFieldNumberOrder()
+            .FirstOrDefault(static field => field.FieldType is FieldType.String or FieldType.Bytes)
+        let tag = (byte)WireFormat.MakeTag(field?.FieldNumber ?? 15, WireFormat.WireType.LengthDelimited)
+        let content = new RangeRequest { Key = Key(field?.FieldType == FieldType.String ? EscapedText : LargeText) }.ToByteArray()[1..]
+        let frame = Load.Frame([.. request.ToByteArray(), tag, .. content])
+        select new Load(PathOf($"{service[0]}/{method}"), 8, _ => frame);
+
+    private static string PathOf(string method) =>
+        MethodTable.Rows.Keys.Single(path => path.EndsWith($".{method}", StringComparison.Ordinal));
+
+    private static Load Call(string method, int count, IMessage request, string expected)
+    {
+        var frame = Load.Frame(request);
+        return new Load(PathOf(method), count, _ => frame) { Expected = expected };
+    }
+
+    private static Load Leak(string method, int count, string expected) =>
+        Call(method, count, MethodTable.Rows[PathOf(method)].Request, expected) with { Manner = Manner.Leaks };
+
+    private static Load Send(string route, int count, string expected, string json = "")
+    {
+        var body = Encoding.UTF8.GetBytes(json);
+        return new Load(route, count, _ => body) { Expected = expected };
+    }
+
+    private static RangeRequest All(string folder, long limit = 0) => new() { Key = Key(folder), RangeEnd = EndOf(folder), Limit = limit };
+
+    private static ByteString EndOf(string folder) => Key(folder[..^1] + "0");
+
+    private static WatchRequest Watching(string folder, long revision) => new()
+    {
+        CreateRequest = new WatchCreateRequest { Key = Key(folder), RangeEnd = EndOf(folder), StartRevision = revision, PrevKv = true },
+    };
+
+    private static TxnRequest Comparing(int count, RequestOp then) => new()
+    {
+        Compare = { Enumerable.Repeat(new Compare { Key = Key("many/"), RangeEnd = EndOf("many/"), Version = 1 }, count) },
+        Success = { then },
+    };
+}
