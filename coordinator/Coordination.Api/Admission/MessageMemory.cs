@@ -21,6 +21,9 @@ internal static class MessageMemory
     /// <summary>A packed number of one byte, in a list that grows by doubling.</summary>
     private const int NumberBytes = 24;
 
+    /// <summary>A key becomes both ends of a range, in the operation, the command, the log entry and their buffers.</summary>
+    private const int RangeKeyCopies = 16;
+
     /// <summary>The pooled buffers that .NET takes for each character when it escapes a long text for JSON.</summary>
     private const int EscapingBytes = 96;
 
@@ -69,6 +72,7 @@ internal static class MessageMemory
                 { FieldType: FieldType.Message } field => Estimate(reader.UnreadSequence.Slice(0, length), field.MessageType, depth - 1),
                 { FieldType: FieldType.String } field => SizeOfText(length, isEscaped: field.Name != "text"),
                 { FieldType: not FieldType.Bytes } => length * NumberBytes,
+                { Name: not ("value" or "body") } when type.Name != "PutRequest" => length * RangeKeyCopies,
                 _ => length * CallMemory.BufferedCopies,
             };
             reader.Advance(length);

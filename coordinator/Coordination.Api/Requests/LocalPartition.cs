@@ -333,7 +333,7 @@ internal sealed class LocalPartition(
 
         try
         {
-            await memory.WaitForEntryAsync(bytes).ConfigureAwait(false);
+            await memory.WaitForEntryAsync((long)bytes * CallMemory.BufferedCopies).ConfigureAwait(false);
             return await ExecuteAsync(command).ConfigureAwait(false);
         }
         finally

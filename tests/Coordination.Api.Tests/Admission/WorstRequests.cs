@@ -74,7 +74,7 @@ internal static class WorstRequests
         {
             Manner = Manner.Stalls, Expected = Served,
         },
-        Call("Watch/Watch", 100, Watching(LargeText + "/", 0), Served) with { Manner = Manner.Stalls },
+        Call("Watch/Watch", 100, Watching(EscapedText + "/", 0), TooMany) with { Manner = Manner.Stalls },
         Call("Lease/LeaseKeepAlive", 5_000, new LeaseKeepAliveRequest { ID = 1 }, TooMany) with
         {
             Manner = Manner.NeverEnds, OpensConnections = true,
