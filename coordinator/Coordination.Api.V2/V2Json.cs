@@ -61,7 +61,7 @@ internal static class V2Json
         // Outside of texts, JSON has none of these characters.
         var rest = buffer.GetBuffer().AsSpan(0, (int)buffer.Length);
         var length = rest.Length + ((EscapeBytes - 1) * rest.CountAny("<>&"u8));
-        CallMemory.Current?.HoldResponse((long)buffer.Capacity + length);
+        CallMemory.Current?.HoldBuffer((2L * buffer.Capacity) + length);
         var escaped = new byte[length];
         var room = escaped.AsSpan();
         while (rest.IndexOfAny("<>&"u8) is >= 0 and var at)

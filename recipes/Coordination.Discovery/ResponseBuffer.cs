@@ -26,8 +26,8 @@ internal sealed class ResponseBuffer : IBufferWriter<byte>
     {
         if (sizeHint > _bytes.FreeCapacity)
         {
-            // The old array, and a new one of at least twice its size.
-            HttpGuard.Current?.Reserve((2L * _bytes.Capacity) + Math.Max(_bytes.Capacity, sizeHint));
+            // The earlier arrays, and a new one of at least twice its size.
+            HttpGuard.Current?.Reserve((3L * _bytes.Capacity) + Math.Max(_bytes.Capacity, sizeHint));
         }
 
         return _bytes.GetMemory(sizeHint);

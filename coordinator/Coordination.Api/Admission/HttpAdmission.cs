@@ -71,7 +71,7 @@ internal static class HttpAdmission
     {
         try
         {
-            CallMemory.Current?.HoldResponse(bytes);
+            CallMemory.Current?.HoldBuffer(bytes);
         }
         catch (RefusedException refused)
         {

@@ -10,8 +10,8 @@ internal sealed class ReservingBuffer : MemoryStream
         get => base.Capacity;
         set
         {
-            // The old and the new array, and the content that is being encoded.
-            CallMemory.Current?.HoldResponse(2L * value);
+            // The new array, the earlier ones, and a copy of the complete response.
+            CallMemory.Current?.HoldBuffer(3L * value);
             base.Capacity = value;
         }
     }

@@ -85,7 +85,7 @@ internal static class UnaryCall
         where T : class, IMessage<T>, IBufferMessage
     {
         var length = message.CalculateSize();
-        call.HoldResponse((long)length + (message is RangeResponse ? Math.Min(length, ReservingBody.PartBytes) : length));
+        call.HoldResponse(message is RangeResponse && length > 4 * ReservingBody.PartBytes ? length : 2L * length);
         features.GetRequiredFeature<IHttpResponseFeature>().Headers.ContentType = ContentType;
         features.GetRequiredFeature<IHttpResponseTrailersFeature>().Trailers[StatusHeader] = Succeeded;
         var body = features.GetRequiredFeature<IHttpResponseBodyFeature>().Writer;

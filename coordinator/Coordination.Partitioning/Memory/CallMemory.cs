@@ -127,6 +127,10 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
         }
     }
 
+    /// <summary>Ensures that the call holds a buffer in addition to its decoded results, which take up to half of their memory.</summary>
+    /// <exception cref="RefusedException">It is not available.</exception>
+    public void HoldBuffer(long bytes) => HoldResponse(((_results?.Bytes ?? 0) / 2) + bytes);
+
     /// <summary>Returns the memory of a response after it was sent.</summary>
     public void OnSent()
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime;
 
 namespace Coordination.Server.Hosting;
 
@@ -24,7 +25,7 @@ internal sealed class HeapCheck(long heapBytes)
     /// <summary>Admits a reservation if the heap has room for it.</summary>
     /// <param name="reserved">The memory that is reserved for data, which may not be allocated yet.</param>
     /// <param name="bytes">The size of the new reservation.</param>
-    public bool TryAddReservation(long reserved, long bytes) => TryAdd(reserved, bytes, heapBytes / 100 * 78);
+    public bool TryAddReservation(long reserved, long bytes) => TryAdd(reserved, bytes, heapBytes / 100 * 72);
 
     /// <summary>Admits a log entry if the heap has room for it. Writes continue longer than large reads.</summary>
     public bool TryAddEntry(long reserved, long bytes) => TryAdd(reserved, bytes, heapBytes / 100 * 85);
@@ -36,6 +37,8 @@ internal sealed class HeapCheck(long heapBytes)
             var (used, began) = (GC.GetTotalMemory(forceFullCollection: false) + reserved, Stopwatch.GetTimestamp());
             if (used + bytes > bytesMax && began >= _collectAt)
             {
+                // Gaps between large arrays count against the limit, too.
+                GCSettings.LargeObjectHeapCompactionMode = GCLargeObjectHeapCompactionMode.CompactOnce;
                 GC.Collect();
                 _usedBytes = GC.GetTotalMemory(forceFullCollection: false) + (reserved / 4);
                 _collectAt = began + (PausePart * (Stopwatch.GetTimestamp() - began));
