@@ -29,7 +29,7 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     /// <summary>The load that <see cref="HasRoom"/> never refuses. It is enough for the largest put.</summary>
     private const int UncheckedBytesMax = 8 << 20;
 
-    private const int EntryDelaysMax = 4;
+    private const int HeapDelaysMax = 4;
 
     private static readonly TimeSpan StallCheckInterval = TimeSpan.FromMilliseconds(500);
 
@@ -136,6 +136,7 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
 
         try
         {
+            var checksAlone = 0;
             while (!late.IsCancellationRequested)
             {
                 var returned = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -143,6 +144,13 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
                 if (reservation.TryResize(Math.Min(bytes, LimitOf(MemoryUse.Result))))
                 {
                     return;
+                }
+
+                // If no other call has data, the heap itself has no room. A client that reads pages can then ask for less.
+                checksAlone = Volatile.Read(ref _dataBytes) == 0 ? checksAlone + 1 : 0;
+                if (checksAlone > HeapDelaysMax)
+                {
+                    throw new RefusedException(MemoryRefusals.ResponseTooLarge);
                 }
 
                 await returned.Task.WaitAsync(StallCheckInterval, time, late.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -162,7 +170,7 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     /// </summary>
     public async ValueTask WaitForEntryAsync(long bytes)
     {
-        for (var i = 0; i < EntryDelaysMax && TryAddEntry?.Invoke(Volatile.Read(ref _dataBytes), bytes) == false; i++)
+        for (var i = 0; i < HeapDelaysMax && TryAddEntry?.Invoke(Volatile.Read(ref _dataBytes), bytes) == false; i++)
         {
             ReportShortage();
             await Task.Delay(StallCheckInterval, time).ConfigureAwait(false);

@@ -75,7 +75,7 @@ internal sealed class GreedyClient(Uri server, string token, Load load) : IAsync
                 .SelectMany(static header => header.Value).FirstOrDefault(Served);
         }
         catch (Exception broken) when (
-            broken is HttpRequestException or IOException or OperationCanceledException or ObjectDisposedException)
+            broken is HttpRequestException or IOException or OperationCanceledException or InvalidOperationException)
         {
             return "broken";
         }

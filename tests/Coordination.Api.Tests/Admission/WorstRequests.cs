@@ -46,7 +46,7 @@ internal static class WorstRequests
         Call("KV/Range", 16, new RangeRequest(All("big/", limit: 1)) { SortTarget = RangeRequest.Types.SortTarget.Value }, TooLarge),
         Call("KV/Range", 4, new RangeRequest(All("many/")) { SortTarget = RangeRequest.Types.SortTarget.Mod }, Served),
         Call("KV/RangeStream", 1, All("big/"), Served),
-        Call("KV/Txn", 2, Always([.. Enumerable.Repeat(new RequestOp { RequestRange = All("big/", limit: 1) }, 128)]), TooLarge),
+        Call("KV/Txn", 1, Always([.. Enumerable.Repeat(new RequestOp { RequestRange = All("big/", limit: 1) }, 128)]), TooLarge),
         Call("KV/Txn", 1, Comparing(128, Range("a")), Served),
         Call("Folders/ListFolder", 4, new ListFolderRequest { Prefix = Key("many/"), Contains = "absent" }, Served),
         Call("Maintenance/Hash", 2, new HashRequest(), Served) with { IsOfRoot = true },
