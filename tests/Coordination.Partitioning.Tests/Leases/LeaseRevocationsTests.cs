@@ -22,7 +22,7 @@ public sealed class LeaseRevocationsTests
         await cluster.UntilLeaderAsync(healthy.Id);
 
         // These wait for the request timeout.
-        Task waiting = Task.WhenAll(stuck.Select(client.RevokeAsync));
+        var waiting = Task.WhenAll(stuck.Select(client.RevokeAsync));
         await Eventually.Equal(string.Empty, () => client.KeysAsync("app/", "app0"));
         for (var round = 0; round < 3; round++)
         {
