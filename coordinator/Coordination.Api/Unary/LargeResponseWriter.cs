@@ -57,7 +57,7 @@ internal sealed class LargeResponseWriter(PipeWriter body, CallMemory call)
         // The remaining fields, including those of a newer member that this one does not know.
         range.Header = null;
         range.Kvs.Clear();
-        range.WriteTo(body);
+        WriteRest(range);
     }
 
     private async Task WriteAsync(KeyValue key)
@@ -71,7 +71,7 @@ internal sealed class LargeResponseWriter(PipeWriter body, CallMemory call)
         }
 
         await WriteAsync(key.Value.Memory).ConfigureAwait(false);
-        new KeyValue { Lease = key.Lease }.WriteTo(body);
+        WriteRest(new KeyValue { Lease = key.Lease });
     }
 
     private async Task WriteAsync(ReadOnlyMemory<byte> bytes)
@@ -84,6 +84,15 @@ internal sealed class LargeResponseWriter(PipeWriter body, CallMemory call)
             await FlushAsync().ConfigureAwait(false);
         }
         while (!bytes.IsEmpty);
+    }
+
+    /// <summary>An empty message advances the writer without a buffer, which Kestrel rejects after the first flush.</summary>
+    private void WriteRest(IMessage fields)
+    {
+        if (fields.CalculateSize() > 0)
+        {
+            fields.WriteTo(body);
+        }
     }
 
     private void WriteHead(int field, int length)
