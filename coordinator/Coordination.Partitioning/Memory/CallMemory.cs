@@ -97,7 +97,7 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
         {
             var results = Get(ref _results, MemoryUse.Result);
             results.Clear();
-            await memory.WaitAsync(results, ResultBytes + bytes).ConfigureAwait(false);
+            await memory.WaitAsync(results, ResultBytes + bytes, Volatile.Read(ref _dataBytes)).ConfigureAwait(false);
         }
 
         Take(bytes);

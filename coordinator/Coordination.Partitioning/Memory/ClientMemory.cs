@@ -121,8 +121,11 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     }
 
     /// <summary>Waits in FIFO order until a reservation has a size, or the largest possible one.</summary>
+    /// <param name="reservation">The reservation.</param>
+    /// <param name="bytes">The size.</param>
+    /// <param name="ownBytes">The other data of the waiting call, such as its request.</param>
     /// <exception cref="RefusedException">The memory was not available in time.</exception>
-    public async Task WaitAsync(Reservation reservation, long bytes)
+    public async Task WaitAsync(Reservation reservation, long bytes, long ownBytes = 0)
     {
         using var late = new CancellationTokenSource(timeout, time);
         try
@@ -147,7 +150,7 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
                 }
 
                 // If no other call has data, the heap itself has no room. A client that reads pages can then ask for less.
-                checksAlone = Volatile.Read(ref _dataBytes) == 0 ? checksAlone + 1 : 0;
+                checksAlone = Volatile.Read(ref _dataBytes) <= ownBytes ? checksAlone + 1 : 0;
                 if (checksAlone > HeapDelaysMax)
                 {
                     throw new RefusedException(MemoryRefusals.ResponseTooLarge);
