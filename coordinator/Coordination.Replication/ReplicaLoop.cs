@@ -335,7 +335,9 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         TakePersisted();
         TakeTicks();
         _messages.Take();
-        while (_calls.TryDequeue(out var call))
+
+        // Later calls wait for the next pass. Clients can add queries as fast as they end, which would starve writes and heartbeats.
+        for (var left = _calls.Count; left > 0 && _calls.TryDequeue(out var call); left--)
         {
             call();
         }

@@ -67,6 +67,31 @@ public sealed class StalledLoopTests
         Assert.NotEqual(0, await fixture.Replica.QueryAsync(static state => state.Leases.Single().RemainingSeconds));
     }
 
+    [Fact]
+    public async Task Calls_that_never_stop_arriving_do_not_starve_a_write()
+    {
+        const int CallsMax = 100_000_000;
+        await using var fixture = new HostFixture();
+        await fixture.OpenAsync();
+        var loop = fixture.Host.Find(new PartitionId(0))!.Loop;
+        var (isWritten, calls) = (false, 0);
+        loop.CallCore(Repeat);
+        await Eventually.Holds(() => Volatile.Read(ref calls) > 0);
+
+        await fixture.ApplyAsync(HostFixture.Put("key", "value"));
+
+        Volatile.Write(ref isWritten, true);
+        Assert.InRange(Volatile.Read(ref calls), 1, CallsMax - 1);
+
+        void Repeat(RaftNode node)
+        {
+            if (Interlocked.Increment(ref calls) < CallsMax && !Volatile.Read(ref isWritten))
+            {
+                loop.CallCore(Repeat);
+            }
+        }
+    }
+
     /// <summary>Adds ticks during a pass, and waits until the next pass has taken them.</summary>
     private static async Task StallAsync(PartitionHost host, int ticks)
     {
