@@ -162,6 +162,13 @@ public sealed class PartitionState
     /// </summary>
     public IReadOnlyCollection<byte[]>? FindLeaseKeys(long id) => _leases.TryFind(id, out var lease) ? lease.Keys : null;
 
+    /// <summary>Returns the cost of listing the keys of a lease or shadow. For the applying thread.</summary>
+    public WriteCost MeasureLeaseKeys(long id) =>
+        _leases.TryFind(id, out var lease) ? WriteCost.OfList(lease.Keys.Count, lease.KeyBytes, keys: 0) : default;
+
+    /// <summary>Returns the cost of listing all leases, and of examining their keys. For the applying thread.</summary>
+    public WriteCost MeasureLeases() => WriteCost.OfList(_leases.All.Count, bytes: 0, _leases.KeyCount);
+
     /// <summary>
     /// Returns whether a user may write at least one of this partition's keys of a lease; null if there are none. For the applying thread.
     /// </summary>

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Coordination.Partitioning.Memory;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication.Leases;
 using Grpc.Core;
@@ -36,9 +37,10 @@ internal static class KeepAliveStream
         CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var window = new RenewalWindow(CallMemory.Current);
         var pending = Channel.CreateBounded<Task<LeaseKeepAliveResponse>>(Order);
         var answeredAt = NeverAnswered;
-        var receiving = ReceiveAsync(requests, pending.Writer, request => renew(request, FollowsPause()), ended.Token);
+        var receiving = ReceiveAsync(requests, pending.Writer, window, request => renew(request, FollowsPause()), ended.Token);
         try
         {
             await foreach (var renewal in pending.Reader.ReadAllAsync(ended.Token).ConfigureAwait(false))
@@ -46,6 +48,7 @@ internal static class KeepAliveStream
                 var response = await renewal.WaitAsync(ended.Token).ConfigureAwait(false);
                 Volatile.Write(ref answeredAt, time.GetTimestamp());
                 await responses.WriteAsync(response, ended.Token).ConfigureAwait(false);
+                window.Leave();
             }
         }
         finally
@@ -64,6 +67,7 @@ internal static class KeepAliveStream
     private static async Task ReceiveAsync(
         IAsyncStreamReader<LeaseKeepAliveRequest> requests,
         ChannelWriter<Task<LeaseKeepAliveResponse>> pending,
+        RenewalWindow window,
         Func<LeaseKeepAliveRequest, ValueTask<LeaseKeepAliveResponse>> renew,
         CancellationToken cancellationToken)
     {
@@ -71,6 +75,7 @@ internal static class KeepAliveStream
         {
             while (await requests.MoveNext(cancellationToken).ConfigureAwait(false))
             {
+                await window.EnterAsync(cancellationToken).ConfigureAwait(false);
                 await pending.WriteAsync(renew(requests.Current).AsTask(), cancellationToken).ConfigureAwait(false);
             }
         }

@@ -20,23 +20,38 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
     /// <summary>All possible keys. Users who may use all of them need no look at the leases.</summary>
     private static readonly KeyRange All = KeyRange.Between([0], null);
 
-    /// <summary>Checks that the caller may list leases.</summary>
+    /// <summary>Checks that the caller may read the keys of a lease.</summary>
     /// <exception cref="Grpc.Core.RpcException">The caller may not, or must sign in.</exception>
-    public async ValueTask CheckListAsync(IReadOnlyList<StoredLease> leases, Caller caller)
+    public static void CheckRead(IReadOnlyList<ByteString> keys, Caller caller)
     {
-        if (caller.FindReadRefusal(All) is null)
+        if (keys.Count > 0 && caller.FindReadRefusal(All) is not null
+            && keys.Select(key => caller.FindReadRefusal(KeyRange.OfKey(key.Span))).FirstOrDefault(static found => found is not null)
+                is { } refusal)
         {
-            return;
+            throw EtcdErrors.Refuse(refusal);
         }
+    }
 
-        // The query ends at the first key that the caller may not read, and copies none.
-        Require(await partition.QueryAsync(state => leases.All(
-            lease => (state.FindLeaseKeys(lease.Id) ?? []).All(key => CanRead(caller, key)))).ConfigureAwait(false));
-        foreach (var lease in leases)
+    /// <summary>Lists the leases, if the caller may.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The caller may not, or must sign in.</exception>
+    public async ValueTask<(IReadOnlyList<StoredLease> Leases, long Revision)> ListAsync(Caller caller)
+    {
+        var readsAll = caller.FindReadRefusal(All) is null;
+        var (leases, isAllowed, revision) = await partition.ListAsync(static state => state.MeasureLeases(), state =>
+        {
+            // The check ends at the first key that the caller may not read, and copies none.
+            var all = state.Leases;
+            var canRead = readsAll || all.All(lease => state.FindLeaseKeys(lease.Id)!.All(key => CanRead(caller, key)));
+            return (all, canRead, state.View.Revision);
+        }).ConfigureAwait(false);
+        Require(isAllowed);
+        foreach (var lease in readsAll ? [] : leases)
         {
             var keys = await ReadElsewhereAsync(lease.Id, lease.Partitions).ConfigureAwait(false);
             Require(keys.All(key => CanRead(caller, key.Span)));
         }
+
+        return (leases, revision);
     }
 
     /// <summary>Checks that the caller may renew a lease.</summary>

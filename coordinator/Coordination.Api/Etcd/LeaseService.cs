@@ -13,7 +13,6 @@ using Coordination.Protocol.Etcd;
 using Coordination.Replication.Leases;
 using Coordination.StateMachine;
 using Coordination.StateMachine.Commands;
-using Coordination.StateMachine.Mvcc.Index;
 using Coordination.StateMachine.Partitions;
 using Google.Protobuf;
 
@@ -83,7 +82,8 @@ internal sealed class LeaseService(
         }
 
         await partition.ReadAsync().ConfigureAwait(false);
-        var found = await partition.QueryAsync(
+        var found = await partition.ListAsync(
+            state => request.Keys ? state.MeasureLeaseKeys(id) : default,
             state => (Keys: KeysOf(state, request), Elsewhere: state.FindLeasePartitions(id), state.View.Revision)).ConfigureAwait(false);
         var response = new LeaseTimeToLiveResponse { Header = partition.Header(found.Revision), ID = id, TTL = -1 };
         if (found.Keys is { } keys && answer.GrantedSeconds > 0)
@@ -108,22 +108,14 @@ internal sealed class LeaseService(
             }
         }
 
-        foreach (var key in response.Keys)
-        {
-            if (caller.FindReadRefusal(KeyRange.OfKey(key.Span)) is { } refusal)
-            {
-                throw EtcdErrors.Refuse(refusal);
-            }
-        }
-
+        LeaseAccess.CheckRead(response.Keys, caller);
         return response;
     }
 
     public async ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, Caller caller)
     {
         caller.Identify();
-        var (leases, revision) = await partition.QueryAsync(static state => (state.Leases, state.View.Revision)).ConfigureAwait(false);
-        await access.CheckListAsync(leases, caller).ConfigureAwait(false);
+        var (leases, revision) = await access.ListAsync(caller).ConfigureAwait(false);
         var response = new LeaseLeasesResponse { Header = partition.Header(revision) };
         foreach (var lease in leases)
         {

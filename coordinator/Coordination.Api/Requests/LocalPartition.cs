@@ -133,7 +133,8 @@ internal sealed class LocalPartition(
         await ReadAsync().ConfigureAwait(false);
 
         // A copy, because the state changes its own set.
-        var keys = await QueryAsync<byte[][]>(state => [.. state.FindLeaseKeys(lease) ?? []]).ConfigureAwait(false);
+        var keys = await ListAsync<byte[][]>(state => state.MeasureLeaseKeys(lease), state => [.. state.FindLeaseKeys(lease) ?? []])
+            .ConfigureAwait(false);
         return Array.ConvertAll(keys, static key => Bytes.ToByteString(key));
     }
 
@@ -236,6 +237,30 @@ internal sealed class LocalPartition(
 
     /// <inheritdoc/>
     public Task<T> QueryAsync<T>(Func<PartitionState, T> query) => UnlessStoppedAsync(replica.QueryAsync(query));
+
+    /// <summary>
+    /// Runs a query that copies a list. A long one reserves its memory first, and takes turns with expensive writes, because it occupies
+    /// the applying thread as they do.
+    /// </summary>
+    /// <exception cref="RefusedException">The member has no memory for the list, or too many are waiting.</exception>
+    public async Task<T> ListAsync<T>(Func<PartitionState, WriteCost> measure, Func<PartitionState, T> copy)
+    {
+        var (cost, list) = await QueryAsync(
+            state => measure(state) is var size && ExpensiveWrites.IsCheap(size) ? (size, copy(state)) : (size, default(T)))
+            .ConfigureAwait(false);
+        if (ExpensiveWrites.IsCheap(cost))
+        {
+            return list!;
+        }
+
+        if (CallMemory.Current is { } call)
+        {
+            await call.TakeAsync(cost.Bytes * Math.Max(call.Copies, CallMemory.BufferedCopies)).ConfigureAwait(false);
+        }
+
+        using var permit = await _expensive.AdmitAsync(cost with { Bytes = 0 }).ConfigureAwait(false);
+        return await QueryAsync(copy).ConfigureAwait(false);
+    }
 
     /// <summary>Waits until the data of all compacted revisions is removed.</summary>
     public Task CompactionFinishedAsync() => UnlessStoppedAsync(AsResultAsync(replica.CompactionFinishedAsync()));

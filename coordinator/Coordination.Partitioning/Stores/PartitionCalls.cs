@@ -73,7 +73,11 @@ internal sealed partial class PartitionCalls(
         try
         {
             call.Enter();
-            var answer = await AnswerAsync(store, (PartitionCallKind)request.Span[0], request[1..], caller).ConfigureAwait(false);
+
+            // Several members can forward as much as each of them admits. Commands are the cluster's own, and have their own limits.
+            var kind = (PartitionCallKind)request.Span[0];
+            call.HoldRequest(kind == PartitionCallKind.Command ? 0 : (long)request.Length * CallMemory.BufferedCopies);
+            var answer = await AnswerAsync(store, kind, request[1..], caller).ConfigureAwait(false);
             reserved = answer.Length < ClientMemory.LargeBytesMin ? null : new ReservedAnswer(answer, call, ended);
             return reserved?.Memory ?? answer;
         }

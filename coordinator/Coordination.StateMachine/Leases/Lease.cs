@@ -18,6 +18,9 @@ internal sealed class Lease(StoredLease stored)
     /// <summary>Gets the attached keys, in order.</summary>
     public IReadOnlyCollection<byte[]> Keys => _keys;
 
+    /// <summary>Gets the total length of the attached keys.</summary>
+    public long KeyBytes { get; private set; }
+
     /// <summary>Gets the first attached key; null if there is none.</summary>
     public byte[]? FirstKey => _keys.Min;
 
@@ -26,8 +29,18 @@ internal sealed class Lease(StoredLease stored)
         key is not null && _keys.Max is { } last && ByteOrder.Instance.Compare(key, last) <= 0 ? _keys.GetViewBetween(key, last).Min : null;
 
     /// <summary>Attaches a key. Returns false if it is attached already.</summary>
-    public bool Attach(byte[] key) => _keys.Add(key);
+    public bool Attach(byte[] key)
+    {
+        var isAdded = _keys.Add(key);
+        KeyBytes += isAdded ? key.Length : 0;
+        return isAdded;
+    }
 
     /// <summary>Detaches a key. Returns false if it is not attached.</summary>
-    public bool Detach(byte[] key) => _keys.Remove(key);
+    public bool Detach(byte[] key)
+    {
+        var isRemoved = _keys.Remove(key);
+        KeyBytes -= isRemoved ? key.Length : 0;
+        return isRemoved;
+    }
 }

@@ -13,11 +13,18 @@ public readonly record struct WriteCost(long Steps, long Bytes)
     /// <summary>The steps to sort a key.</summary>
     internal const int SortSteps = 3;
 
+    /// <summary>The objects for an item in a list of leases or keys.</summary>
+    private const int ItemBytes = 48;
+
     private const int LoadSteps = 16;
     private const int BytesPerStep = 256;
 
     /// <summary>Returns the steps for each key of a scan, which compares it with the end of the range.</summary>
     internal static long StepsToVisit(KeyRange range) => 1 + ((range.End?.Length ?? 0) / BytesPerStep);
+
+    /// <summary>Returns the cost of copying a list, and of checking the permission for some keys.</summary>
+    internal static WriteCost OfList(long items, long bytes, long keys) =>
+        new(StepsToLoad(items + keys, bytes), (items * ItemBytes) + bytes);
 
     internal static long StepsToLoad(long keys, long bytes) => (keys * LoadSteps) + (bytes / BytesPerStep);
 }

@@ -22,10 +22,13 @@ internal static class WorstRequests
     private static readonly string LargeText = new('x', WorstData.Megabyte);
     private static readonly string EscapedText = new('<', WorstData.Megabyte / 4);
 
+    private static readonly byte[] Renewals =
+        [.. Enumerable.Repeat(Load.Frame(new LeaseKeepAliveRequest { ID = WorstData.LeaseWithKeys }), 128).SelectMany(static one => one)];
+
     /// <summary>The methods that neither wait nor return much, so that their worst request is a large one.</summary>
     private static readonly string[] BoundedByRequest =
     [
-        "KV/Compact", "Lease/LeaseGrant,LeaseRevoke,LeaseTimeToLive,LeaseLeases", "Lock/Unlock", "Election/Proclaim,Resign",
+        "KV/Compact", "Lease/LeaseGrant,LeaseRevoke", "Lock/Unlock", "Election/Proclaim,Resign",
         "Cluster/MemberList,MemberAdd,MemberRemove,MemberUpdate,MemberPromote", "Maintenance/Alarm,Status,Defragment,MoveLeader,Downgrade",
         "Auth/AuthEnable,AuthDisable,AuthStatus,Authenticate,UserAdd,UserGet,UserList,UserDelete,UserChangePassword,UserGrantRole",
         "Auth/UserRevokeRole,RoleAdd,RoleGet,RoleList,RoleDelete,RoleGrantPermission,RoleRevokePermission",
@@ -48,6 +51,9 @@ internal static class WorstRequests
         Call("KV/RangeStream", 1, All("big/"), Served),
         Call("KV/Txn", 1, Always([.. Enumerable.Repeat(new RequestOp { RequestRange = All("big/", limit: 1) }, 128)]), TooLarge),
         Call("KV/Txn", 1, Comparing(128, Range("a")), Served),
+        Call("Lease/LeaseLeases", 200, new LeaseLeasesRequest(), "permission denied"),
+        Call("Lease/LeaseLeases", 200, new LeaseLeasesRequest(), Served) with { IsOfRoot = true },
+        Call("Lease/LeaseTimeToLive", 100, new LeaseTimeToLiveRequest { ID = WorstData.LeaseWithKeys, Keys = true }, Served),
         Call("Folders/ListFolder", 4, new ListFolderRequest { Prefix = Key("many/"), Contains = "absent" }, Served),
         Call("Maintenance/Hash", 2, new HashRequest(), Served) with { IsOfRoot = true },
         Call("Maintenance/HashKV", 2, new HashKVRequest(), Served) with { IsOfRoot = true },
@@ -78,6 +84,10 @@ internal static class WorstRequests
         Call("Lease/LeaseKeepAlive", 5_000, new LeaseKeepAliveRequest { ID = 1 }, TooMany) with
         {
             Manner = Manner.NeverEnds, OpensConnections = true,
+        },
+        new(PathOf("Lease/LeaseKeepAlive"), 2_000, static _ => Renewals)
+        {
+            Manner = Manner.Stalls, OpensConnections = true, Expected = Served,
         },
         Leak("Health/Watch", 3_000, NoWatches),
         Leak("ServerReflection/ServerReflectionInfo", 3_000, NoWatches) with { Manner = Manner.NeverEnds },
