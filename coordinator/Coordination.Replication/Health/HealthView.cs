@@ -22,6 +22,22 @@ internal sealed record HealthView(
     public ulong[] FindFasterLeaders(ReplicaMembers group, TimeSpan waited) =>
         FindLeaders(group, (member, report) => member != Self && report.DiskLatency * FasterFactor <= waited);
 
+    /// <summary>
+    /// Returns whether the members beyond a cut link can lead a group, together with faster members that reach them, such as a witness.
+    /// Their own reports cannot arrive, so their disks count as faster.
+    /// </summary>
+    public bool HasLeaderBeyondCut(ReplicaMembers group, TimeSpan waited)
+    {
+        var bridges = Reports.Where(one => one.Key != Self && one.Value.DiskLatency * FasterFactor <= waited
+            && one.Value.Peers.Intersect(Disconnected).Any()).ToList();
+        var beyond = bridges.SelectMany(static one => one.Value.Peers).Intersect(Disconnected).ToList();
+        return group.Voters.Except(group.Witnesses).Intersect(beyond).Any()
+            && HasMajority(group.Voters) && HasMajority(group.OutgoingVoters);
+
+        bool HasMajority(IReadOnlyList<ulong> voters) =>
+            voters.Count == 0 || voters.Intersect(beyond.Concat(bridges.Select(static one => one.Key))).Count() > voters.Count / 2;
+    }
+
     /// <summary>Returns the members that can lead a group, and reach all members of it that this one reaches, and more.</summary>
     public ulong[] FindBetterConnectedLeaders(ReplicaMembers group) =>
     [

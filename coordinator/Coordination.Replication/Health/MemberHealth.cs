@@ -102,7 +102,8 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     {
         var loop = hosted.Loop;
         var leaders = Stall is null ? [] : _view.FindFasterLeaders(loop.Members.View.Published, _disk.Waited);
-        if (leaders.Length > 0)
+        var isSilent = Stall is not null && leaders.Length == 0 && _view.HasLeaderBeyondCut(loop.Members.View.Published, _disk.Waited);
+        if (leaders.Length > 0 || isSilent)
         {
             // If the next write stalls too, the bypass continues without a gap.
             hosted.BypassEndTick = _tick + periodTicks + _roundTicks;
@@ -110,7 +111,7 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
             HandOver(loop, leaders, "this member's disk is stalled");
         }
 
-        loop.Filter.SetDisk(isStalled: leaders.Length > 0, isBypassed: _tick < hosted.BypassEndTick);
+        loop.Filter.SetDisk(isStalled: leaders.Length > 0 || isSilent, isSilent, isBypassed: _tick < hosted.BypassEndTick);
     }
 
     /// <summary>Keeps the leadership of a partition on the side of partition 0's leader, because a lock needs both.</summary>

@@ -14,6 +14,7 @@ internal sealed class ReplicaFilter(bool isWitness)
     private volatile IReadOnlyList<ulong> _detached = [];
     private volatile LeaderView? _heard;
     private volatile bool _isStalled;
+    private volatile bool _isSilent;
 
     /// <summary>Gets a token that is cancelled while requests should go to other members. Each such period has a new token.</summary>
     public CancellationToken Bypassed => _bypass.Token;
@@ -29,9 +30,12 @@ internal sealed class ReplicaFilter(bool isWitness)
     }
 
     /// <summary>Sets <see cref="IsStalled"/> and <see cref="Bypassed"/>. One thread calls it.</summary>
-    public void SetDisk(bool isStalled, bool isBypassed)
+    /// <param name="isStalled">Whether the other replicas can continue without this one.</param>
+    /// <param name="isSilent">Whether it cannot reach a successor, so that its followers have to time out.</param>
+    /// <param name="isBypassed">Whether requests should go to other members.</param>
+    public void SetDisk(bool isStalled, bool isSilent, bool isBypassed)
     {
-        _isStalled = isStalled;
+        (_isStalled, _isSilent) = (isStalled, isSilent);
         if (isBypassed)
         {
             _ = _bypass.CancelAsync();
@@ -68,5 +72,6 @@ internal sealed class ReplicaFilter(bool isWitness)
     /// Returns whether to send a message. A stalled replica starts no election. It answers no heartbeats either, because the leader would
     /// repeat its entries after each answer.
     /// </summary>
-    public bool CanSend(Message message) => !(_isStalled && message is HeartbeatResponse or PreVoteRequest);
+    public bool CanSend(Message message) =>
+        !(_isStalled && message is HeartbeatResponse or PreVoteRequest) && !(_isSilent && message is HeartbeatRequest or AppendRequest);
 }

@@ -29,6 +29,19 @@ public sealed class HealthViewTests
     }
 
     [Fact]
+    public void A_member_beyond_a_cut_link_takes_over_only_through_a_faster_member_that_reaches_it()
+    {
+        var waited = TimeSpan.FromSeconds(3);
+
+        Assert.True(WithBridge(Healthy).HasLeaderBeyondCut(Group, waited));
+        Assert.False(WithBridge(Healthy).HasLeaderBeyondCut(Group with { Witnesses = [3] }, waited));
+        Assert.False(WithBridge(Healthy with { Peers = [1] }).HasLeaderBeyondCut(Group, waited));
+        Assert.False(WithBridge(Healthy with { DiskLatency = waited }).HasLeaderBeyondCut(Group, waited));
+
+        static HealthView WithBridge(HealthReport bridge) => ViewOf(Healthy, bridge) with { Disconnected = [3] };
+    }
+
+    [Fact]
     public void Leadership_does_not_return_to_a_member_with_a_problem() => Assert.All(
         [Healthy, Healthy with { WasBypassed = true }, Healthy with { HasLeader = false }, Healthy with { Peers = [1] }],
         static report => Assert.Equal(report == Healthy, ViewOf(Healthy, report, Healthy).IsFitToLead(Group, 2)));

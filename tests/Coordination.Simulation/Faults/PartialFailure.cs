@@ -26,4 +26,7 @@ internal enum PartialFailure
 
     /// <summary>A client of the victim sends bursts of writes without waiting for responses.</summary>
     GreedyClient,
+
+    /// <summary>Both <see cref="CutLink"/> and <see cref="HungDisk"/>. The victim's successor can be beyond the cut.</summary>
+    CutLinkAndHungDisk,
 }

@@ -42,6 +42,12 @@ internal sealed class PartialFault(
             case PartialFailure.CutLink:
                 Cut();
                 break;
+            case PartialFailure.CutLinkAndHungDisk:
+                // Without the witness, neither side would have a majority.
+                Cut();
+                _victim.HasHungDisk = !world.Options.IsWitness(_victim.Index);
+                Excused = Math.Max(Excused, 1);
+                break;
             case PartialFailure.SlowLinks:
                 world.Network.Slow = (random.NextBool() ? ulong.MaxValue : Between(1 << _victim.Index, ~0), 3 * _timeout / LargeBytes);
                 Write(1, LargeBytes);

@@ -34,7 +34,7 @@ internal sealed class PartialFailurePhase : ILivenessPhase
         _fault = fault;
 
         // After an earlier fault of its disk, the member between the ends of a link does not take over yet.
-        _time = fault.Kind == PartialFailure.CutLink ? -MemberHealth.ProbationPeriods : 0;
+        _time = fault.Kind is PartialFailure.CutLink or PartialFailure.CutLinkAndHungDisk ? -MemberHealth.ProbationPeriods : 0;
         ScheduleCheck();
     }
 
