@@ -29,7 +29,7 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>Otherwise, it is rewritten after a pause: the duration of the last rewrite times this factor.</summary>
     private const int PauseFactor = 30;
 
-    private readonly SpaceAlarms _alarms = new(replica, logger);
+    private readonly SpaceAlarms _alarms = new(replica, options.AutoCompaction.KeptWhenFull, time, logger);
     private readonly RecentRevisions? _recent = options.AutoCompaction.KeptWhenFull is { } kept ? new RecentRevisions(kept, time) : null;
 
     private StoreView? _measuredView;

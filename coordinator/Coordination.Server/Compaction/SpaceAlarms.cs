@@ -6,10 +6,17 @@ namespace Coordination.Server.Compaction;
 
 /// <summary>
 /// Disarms the alarms NOSPACE of a partition that have no cause any more: this member's when it has space, and those of members that have
-/// left the partition. An alarm that an operator activates on a member that has never been full stays. Not thread-safe.
+/// left the partition or are down. An alarm that an operator activates on a running member that has never been full stays. Not thread-safe.
 /// </summary>
-internal sealed partial class SpaceAlarms(PartitionReplica replica, ILogger logger)
+/// <param name="replica">The replica.</param>
+/// <param name="absenceMax">The time for which the alarm of a member that is down protects it; null for no limit.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logger">The logger.</param>
+internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? absenceMax, TimeProvider time, ILogger logger)
 {
+    /// <summary>The time since which this leader has not heard from the member of each alarm.</summary>
+    private Dictionary<ulong, long> _absentSince = [];
+
     /// <summary>The active alarms that a shortage may have caused.</summary>
     private readonly HashSet<Alarm> _automatic = [];
 
@@ -24,9 +31,13 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, ILogger logg
     {
         var status = replica.GetStatus();
         _automatic.IntersectWith(status.Alarms);
+        NoteAbsences(status.Alarms);
         foreach (var alarm in status.Alarms.Where(static alarm => alarm.Kind == AlarmKind.NoSpace))
         {
-            var (isOwn, hasLeft) = (alarm.Member == replica.Id, replica.GetMembers().HasLeft(alarm.Member));
+            // A member that returns without space raises its alarm again.
+            var isOwn = alarm.Member == replica.Id;
+            var hasLeft = replica.GetMembers().HasLeft(alarm.Member)
+                || (_absentSince.TryGetValue(alarm.Member, out var since) && time.GetElapsedTime(since) >= absenceMax);
             if (isStarting || (isOwn ? replica.HasRaisedNoSpace : !hasLeft))
             {
                 _automatic.Add(alarm);
@@ -37,11 +48,15 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, ILogger logg
                 var command = new AlarmCommand(AlarmAction.Deactivate, alarm.Member, alarm.Kind);
                 if ((await replica.ProposeAsync(command).WaitAsync(stopping)).End == ProposalEnd.Applied)
                 {
-                    LogDisarmed(logger, replica.Partition, isOwn ? "this member" : "a former member");
+                    LogDisarmed(logger, replica.Partition, isOwn ? "this member" : "a member that is down or was removed");
                 }
             }
         }
     }
+
+    private void NoteAbsences(IReadOnlyList<Alarm> alarms) => _absentSince = alarms.Count == 0 ? [] : replica.GetMembers().Progress
+        .Where(member => !member.IsRecentlyActive && alarms.Any(alarm => alarm.Member == member.Member))
+        .ToDictionary(static member => member.Member, member => _absentSince.GetValueOrDefault(member.Member, time.GetTimestamp()));
 
     [LoggerMessage(5204, LogLevel.Information, "partition {Partition} has space again: disarmed the alarm NOSPACE of {Member}")]
     private static partial void LogDisarmed(ILogger logger, uint partition, string member);
