@@ -9,7 +9,7 @@ namespace Coordination.Storage.State.RocksDb;
 /// </summary>
 internal sealed unsafe class TableRewrite(RocksDbDatabase database)
 {
-    /// <summary>The approximate size of the tables in one step.</summary>
+    /// <summary>The approximate size of the tables in one step, if the disk has space for it.</summary>
     public const long StepBytes = 64L << 20;
 
     /// <summary>The free space that is enough for a merge of tables and for the writes during it.</summary>
@@ -77,12 +77,15 @@ internal sealed unsafe class TableRewrite(RocksDbDatabase database)
     {
         List<Step> steps = [];
         var (start, bytes) = (first, 0L);
+
+        // In the worst case, nothing in a step is deleted, and it also rewrites the tables that overlap its ends.
+        var stepBytes = Math.Min(StepBytes, database.FreeBytes / 4);
         foreach (var (last, size) in ListRevisionTables())
         {
             if (last.AsSpan().SequenceCompareTo(start) >= 0 && (end.Length == 0 || last.AsSpan().SequenceCompareTo(end) < 0))
             {
                 bytes += size;
-                if (bytes >= StepBytes)
+                if (bytes >= stepBytes)
                 {
                     steps.Add(new Step(ColumnFamily.Revisions, start, last));
                     (start, bytes) = ([.. last, 0], 0);
