@@ -66,16 +66,25 @@ internal static partial class AccessSyntax
             : fields.Where(static field => field.Value.ValueKind == JsonValueKind.String && !Is(field.Name, "name", "path"))
                 .SelectMany(field => texts[field.Name]).DefaultIfEmpty(texts["name"].FirstOrDefault(string.Empty));
         var path = texts["strip"].Any(static strip => Is(strip, "false")) ? texts["path"].FirstOrDefault()?.TrimEnd('/') : null;
-        return services.Select(name => new ProtectedPath(name, texts["port"].FirstOrDefault(string.Empty), path ?? string.Empty));
+        return services.Select(name => new ProtectedPath(name, texts["port"].FirstOrDefault(string.Empty), path ?? string.Empty)
+        {
+            Route = texts["name"].FirstOrDefault(),
+        });
     }
 
-    /// <summary>Returns what a text that is not valid JSON was meant to protect: the services of the routes with rules.</summary>
-    public static IEnumerable<ProtectedPath> FindIntended(string text)
-    {
-        var routes = NextRoute().Split(text).Where(static route => RuleField().IsMatch(route));
-        return routes.SelectMany(static route => ServiceField().Matches(ForwardField().Replace(route, string.Empty)))
-            .Select(static service => new ProtectedPath(service.Groups[1].Value, string.Empty, Path: null));
-    }
+    /// <summary>Returns what a text that is not valid JSON was meant to protect: the paths of the routes with rules.</summary>
+    public static IEnumerable<ProtectedPath> FindIntended(string text) =>
+        from route in NextRoute().Split(text)
+        where RuleField().IsMatch(route)
+        let fields = RouteField().Matches(ForwardField().Replace(route, string.Empty))
+            .ToLookup(static field => field.Groups[1].Value, static field => field.Groups[2].Value, StringComparer.OrdinalIgnoreCase)
+        let paths = fields["strip"].Any(static strip => Is(strip, "false")) ? fields["path"] : []
+        from service in fields["service"].Distinct()
+        from path in paths.DefaultIfEmpty(string.Empty).Distinct()
+        select new ProtectedPath(service, fields["port"].FirstOrDefault(string.Empty), path.TrimEnd('/'))
+        {
+            Route = fields["name"].FirstOrDefault(),
+        };
 
     private static bool IsPublic(JsonElement access) =>
         ChildrenOf(access).ToList() is [var (name, value)] && Is(name, "public") && value.ValueKind == JsonValueKind.True;
@@ -103,15 +112,17 @@ internal static partial class AccessSyntax
         }
     }
 
-    [GeneratedRegex(@"\}[\s,]*\{")]
+    [GeneratedRegex(@"\}(?:[\s,]|//[^\n]{0,500}\n|/\*[^*]*\*/)*\{")]
     private static partial Regex NextRoute();
 
     [GeneratedRegex("""\bforward["']?\s*:\s*\{[^{}]*""", RegexOptions.IgnoreCase)]
     private static partial Regex ForwardField();
 
-    [GeneratedRegex("""\bservice["']?\s*:\s*["']?([^"',\s]+)""", RegexOptions.IgnoreCase)]
-    private static partial Regex ServiceField();
+    [GeneratedRegex("""\b(service|name|path|strip|port)["']?\s*:\s*["']?([^"',\s}]+)""", RegexOptions.IgnoreCase)]
+    private static partial Regex RouteField();
 
-    [GeneratedRegex("""\baccess["']?\s*:[\s{"']*(networks|deny|jwt|forward)\b""", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        """\baccess["']?\s*:[\s{"']*(networks|deny|jwt|forward)\b|(?<![\w-])(networks|deny|jwt|forward)["']?\s*:""",
+        RegexOptions.IgnoreCase)]
     private static partial Regex RuleField();
 }

@@ -25,25 +25,34 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
             string.Join(',', route.Methods), string.Join(',', route.Headers.Select(static header => $"{header.Key}={header.Value}"))))
             .Order(StringComparer.Ordinal)));
         var headers = _headers.Length == 0 ? null : string.Join(',', _headers);
-        return _restricted.Select(one => new ProtectedPath(one.Route.Service, PortOf(one.Route), one.Route.InstancePath, hash, headers));
+        return _restricted.Select(static one => one.Route).Select(
+            route => new ProtectedPath(route.Service, PortOf(route), route.InstancePath, hash, headers)
+            {
+                Route = route.Name,
+                Shared = routes.Any(other => !other.IsRestricted
+                    && AreSame(PortOf(other), PortOf(route)) && AreSame(other.InstancePath, route.InstancePath)),
+            });
     }
 
     /// <summary>Returns the hash of the rule that all restricted routes share; null if they differ.</summary>
     public string? FindOnlyRule() => _restricted.DistinctBy(static one => one.Rule).ToList() is [var only] ? only.Rule : null;
 
     /// <summary>Returns whether these routes have a rule for a path that another document protects, or do not lead to it.</summary>
-    public bool Covers(ProtectedPath wanted)
+    /// <param name="wanted">The path.</param>
+    /// <param name="alias">Another name that the path's port is assumed to have; null for none.</param>
+    public bool Covers(ProtectedPath wanted, string? alias = null)
     {
-        if (_restricted.Length == 0 || wanted.Path is not { } path)
+        var relevant = routes.Where(route => AreSame(PortOf(route), wanted.Port) || AreSame(PortOf(route), alias ?? wanted.Port)).ToList();
+        var owners = relevant.Where(route => AreSame(wanted.Path, route.InstancePath) || IsBelow(wanted.Path, route.InstancePath))
+            .GroupBy(static route => route.InstancePath.Length).MaxBy(static equal => equal.Key);
+        if (owners is null)
         {
-            return _restricted.Length > 0;
+            return _restricted.Length > 0 && relevant.All(route => route.IsRestricted || !IsBelow(route.InstancePath, wanted.Path));
         }
 
-        var relevant = routes.Where(route => AreSame(PortOf(route), wanted.Port)).ToList();
-        var owners = relevant.Where(route => AreSame(path, route.InstancePath) || IsBelow(path, route.InstancePath))
-            .GroupBy(static route => route.InstancePath.Length).MaxBy(static equal => equal.Key);
-        return owners?.Any(static route => route.IsRestricted)
-            ?? relevant.All(route => route.IsRestricted || !IsBelow(route.InstancePath, path));
+        // A public route beside a restricted one is only right if the other document has one too, or already had this restricted route.
+        return owners.All(static route => route.IsRestricted)
+            || owners.Any(route => route.IsRestricted && (wanted.Pending ? route.Name == wanted.Route : wanted.Shared));
     }
 
     /// <summary>Returns why a route would bypass the rule of another one; null if it would not.</summary>
@@ -62,8 +71,8 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
                 + "Set \"strip\": false on the route with the longer path.";
         }
 
-        return others.Find(other => route.IsRestricted && AreTied(route, other)) is { } tied
-            ? $"the route '{tied.Name}' has another rule for the same requests. Change the hosts, methods or order of one of them."
+        return others.Find(other => Overrides(route, other)) is { } tied
+            ? $"the route '{tied.Name}' has another rule for the same requests. Remove one of them, or change its hosts or methods."
             : null;
     }
 
@@ -103,9 +112,10 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         && (inner.Hosts.Count == 0 || outer.Hosts.Count == 0
             || inner.Hosts.Any(left => outer.Hosts.Any(right => HostNames.Overlap(left, right))));
 
-    /// <summary>Returns whether only their names would decide between two routes.</summary>
-    private static bool AreTied(RouteDeclaration left, RouteDeclaration right) =>
-        AreSame(left.Path, right.Path) && left.Order == right.Order && Share(left.Hosts, right.Hosts) && Share(left.Methods, right.Methods)
+    /// <summary>Returns whether only their names would decide between two rules, or a public route's order hides a rule.</summary>
+    private static bool Overrides(RouteDeclaration left, RouteDeclaration right) =>
+        (left.IsRestricted ? left.Order == right.Order : left.Order < right.Order)
+        && AreSame(left.Path, right.Path) && Share(left.Hosts, right.Hosts) && Share(left.Methods, right.Methods)
         && left.Headers.Count == right.Headers.Count
         && left.Headers.All(header => right.Headers.Any(other => AreSame(header.Key, other.Key) && AreSame(header.Value, other.Value)));
 

@@ -3,12 +3,22 @@ namespace Coordination.Proxy;
 /// <summary>A part of a service that a configuration document protects; see docs/registry-layout.md.</summary>
 /// <param name="Service">The service.</param>
 /// <param name="Port">The named port; empty for the main one.</param>
-/// <param name="Path">The prefix of the paths that instances receive; empty for all paths, and null if it is unknown.</param>
+/// <param name="Path">The prefix of the paths that instances receive; empty for all paths.</param>
 /// <param name="Hash">Identifies the routes and rules of the service; null if they are invalid.</param>
 /// <param name="Headers">The identity headers of the service, separated by commas; null for none.</param>
 /// <param name="Revision">The revision of the document. Only a later change can end the protection.</param>
 /// <param name="Last">The number that the document's newest version must have reached by then.</param>
 /// <param name="Pending">Whether it comes from a rejected version.</param>
 internal sealed record ProtectedPath(
-    string Service, string Port, string? Path, string? Hash = null, string? Headers = null, long Revision = 0, long Last = 0,
-    bool Pending = false);
+    string Service, string Port, string Path, string? Hash = null, string? Headers = null, long Revision = 0, long Last = 0,
+    bool Pending = false)
+{
+    /// <summary>Gets a value that indicates whether the document has a public route for it too, as for another host or method.</summary>
+    public bool Shared { get; init; }
+
+    /// <summary>Gets the name of the route in a rejected version; null if it is accepted or has no name.</summary>
+    public string? Route { get; init; }
+
+    /// <summary>Gets a value that indicates whether the store has lost its version. The next one must then also be in force.</summary>
+    public bool Lost { get; init; }
+}

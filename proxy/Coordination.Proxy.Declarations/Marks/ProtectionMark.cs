@@ -13,6 +13,9 @@ internal sealed record ProtectionMark(long? Revision, IReadOnlyList<ProtectedPat
 {
     public static ProtectionMark None { get; } = new(0, []);
 
+    /// <summary>Gets the services whose access the document declares. Only for these does the mark replace paths that were lost.</summary>
+    public IReadOnlyList<string>? Declared { get; init; }
+
     public static string KeyOf(string registryPrefix, string document) => $"{registryPrefix}.protected-{Uri.EscapeDataString(document)}";
 
     /// <summary>Reads a mark. An unreadable one counts as missing, which ends no protection that a proxy knows.</summary>
@@ -21,7 +24,7 @@ internal sealed record ProtectionMark(long? Revision, IReadOnlyList<ProtectedPat
         try
         {
             var mark = key is null ? null : JsonSerializer.Deserialize(key.Value.Bytes.Span, ProtectionJson.Default.ProtectionMark);
-            return mark?.Paths?.All(static path => path is { Service: not null, Port: not null }) == true ? mark : None;
+            return mark?.Paths?.All(static path => path is { Service: not null, Port: not null, Path: not null }) == true ? mark : None;
         }
         catch (JsonException)
         {
@@ -46,7 +49,11 @@ internal sealed record ProtectionMark(long? Revision, IReadOnlyList<ProtectedPat
             var stored = (await root.KeyValues.GetAsync(key, cancellationToken: cancellationToken)).KeyValue;
             var found = await NamedConfiguration.FollowAsync(root, document, cancellationToken).FirstAsync(cancellationToken);
             var before = Read(stored).Paths;
-            var mark = new ProtectionMark(found.Revision, Publication.Of(found).Apply(before.Concat(known)));
+            var publication = Publication.Of(found);
+            var mark = new ProtectionMark(found.Revision, publication.Apply(before.Concat(known)))
+            {
+                Declared = publication.Accepted is null ? null : [.. publication.GetDeclared().Order(StringComparer.Ordinal)],
+            };
             var write = root.KeyValues.When(Condition.ModRevision(key, Comparison.Equal, stored?.ModRevision ?? 0))
                 .Then(Operation.Put(key, JsonSerializer.SerializeToUtf8Bytes(mark, ProtectionJson.Default.ProtectionMark)));
             isCurrent = mark.Paths.ToHashSet().SetEquals(before) || (await write.CommitAsync(cancellationToken)).Succeeded;

@@ -38,15 +38,19 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
     /// <param name="earlier">What was protected before this state was read.</param>
     public IReadOnlyList<ProtectedPath> Apply(IEnumerable<ProtectedPath> earlier)
     {
-        var declared = Document.Routes.Where(static route => route.Rules.Access is not null).Select(static route => route.Service)
-            .Concat(Document.Services.Where(one => one.Value.Expose == true && Document.Refusals.Count == 0).Select(static one => one.Key))
-            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var declared = GetDeclared();
 
         // A path that is newer than the document starts again at this state, so that the next version can end it in any store.
-        var kept = earlier.Select(path => IsOlderThan(path) ? path with { Revision = Found.Revision, Last = Found.Last + 1 } : path)
+        var kept = earlier
+            .Select(path => IsOlderThan(path) ? path with { Revision = Found.Revision, Last = Found.Last + 1, Lost = true } : path)
             .Where(path => Accepted is null || path.Revision == Found.Revision || !(path.Pending || declared.Contains(path.Service)));
-        var own = Document.ProtectedPaths.Select(
-            path => path with { Revision = Found.Revision, Last = Found.Last, Pending = Accepted is null });
+        var own = Document.ProtectedPaths.Select(path => path with
+        {
+            Revision = Found.Revision,
+            Last = Found.Last,
+            Pending = Accepted is null,
+            Route = Accepted is null ? path.Route : null,
+        });
         return
         [
             .. kept.Union(own).GroupBy(static path => (path.Service.ToUpperInvariant(), path.Pending))
@@ -54,7 +58,16 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
         ];
     }
 
-    /// <summary>A restore can give keys new revisions. The version numbers then reveal it, unless the document was created again.</summary>
-    private bool IsOlderThan(ProtectedPath path) =>
-        Found.Revision < path.Revision || (Found.Last < path.Last && Found.CreateRevision <= path.Revision);
+    /// <summary>Returns the services whose access the version declares, as restricted or as public.</summary>
+    public HashSet<string> GetDeclared() =>
+        Document.Routes.Where(static route => route.Rules.Access is not null).Select(static route => route.Service)
+            .Concat(Document.Services.Where(one => one.Value.Expose == true && Document.Refusals.Count == 0).Select(static one => one.Key))
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>
+    /// A restore can give keys new revisions. The version numbers then reveal it, unless the document was created again. A gray release
+    /// raises the newest number, but leaves the restored version in force.
+    /// </summary>
+    private bool IsOlderThan(ProtectedPath path) => Found.Revision < path.Revision
+        || ((path.Lost ? Found.Version?.Number ?? 0 : Found.Last) < path.Last && Found.CreateRevision <= path.Revision);
 }

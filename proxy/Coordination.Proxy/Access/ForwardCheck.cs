@@ -79,7 +79,7 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
             }
         }
 
-        var client = ClientAddress.Find(context);
+        var client = ClientAddress.FindKnown(context);
         var address = client is { IsIPv4MappedToIPv6: true } ? client.MapToIPv4() : client;
         request.Headers.TryAddWithoutValidation(ForwardedTransform.For, address?.ToString());
         request.Headers.TryAddWithoutValidation(ForwardedTransform.Proto, scheme.IsHttps(context) ? Uri.UriSchemeHttps : Uri.UriSchemeHttp);

@@ -29,7 +29,7 @@ internal sealed class RouteAccess(
         return async context =>
         {
             headers.Remove(context);
-            var refusal = IsAllowed(ClientAddress.Find(context), allowed, denied) ? paths.Check(context.Request.Path) : OtherNetwork;
+            var refusal = IsAllowed(ClientAddress.FindKnown(context), allowed, denied) ? paths.Check(context.Request.Path) : OtherNetwork;
             refusal ??= token is null ? null : await token.CheckAsync(context);
             refusal ??= forward is null ? null : await rates.LimitAsync(context, forward);
             await (refusal is null ? next(context) : RefuseAsync(context, refusal));

@@ -4,8 +4,13 @@ namespace Coordination.Proxy;
 
 /// <summary>The address of a request's client. Behind trusted proxies, it comes from <c>X-Forwarded-For</c>.</summary>
 /// <param name="Value">The address.</param>
-internal sealed record ClientAddress(IPAddress Value)
+/// <param name="IsKnown">False if a trusted proxy has reported something else than an address. The value is then that proxy's.</param>
+internal sealed record ClientAddress(IPAddress Value, bool IsKnown)
 {
+    /// <summary>Returns the address that access rules may rely on; null if it is unknown.</summary>
+    public static IPAddress? FindKnown(HttpContext context) =>
+        context.Features.Get<ClientAddress>()?.IsKnown == false ? null : Find(context);
+
     /// <summary>Returns the address of the client; null if the connection has none.</summary>
     public static IPAddress? Find(HttpContext context) =>
         context.Features.Get<ClientAddress>()?.Value ?? context.Connection.RemoteIpAddress;
@@ -22,12 +27,13 @@ internal sealed record ClientAddress(IPAddress Value)
         // Quotes have no meaning here: an open quote from the client would otherwise hide the address that the trusted proxy appended.
         var entries = context.Request.Headers[ForwardedTransform.For].ToString()
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        for (var i = entries.Length - 1; i >= 0 && IsTrusted(address, trusted) && IPEndPoint.TryParse(entries[i], out var peer); i--)
+        var i = entries.Length - 1;
+        for (; i >= 0 && IsTrusted(address, trusted) && IPEndPoint.TryParse(entries[i], out var peer); i--)
         {
             address = peer.Address;
         }
 
-        context.Features.Set(new ClientAddress(address));
+        context.Features.Set(new ClientAddress(address, IsKnown: i < 0 || !IsTrusted(address, trusted)));
     }
 
     /// <summary>Returns whether an address is in one of the networks, also in the form that it has on a port for IPv6.</summary>

@@ -43,8 +43,12 @@ internal sealed record KnownMark(
         }
 
         var mark = ProtectionMark.Read(key);
-        var isLost = mark == ProtectionMark.None || mark.Revision < Stored.Revision;
-        var next = this with { Stored = mark, KeyRevision = key?.ModRevision ?? 0, Lost = isLost ? [.. Lost.Union(Stored.Paths)] : [] };
+
+        // The writer of a later mark may never have known the lost paths, so it must have declared their services.
+        var lost = mark == ProtectionMark.None || mark.Revision < Stored.Revision ? Lost.Union(Stored.Paths)
+            : mark.Revision is null ? []
+            : Lost.Where(path => mark.Declared?.Contains(path.Service, StringComparer.OrdinalIgnoreCase) != true);
+        var next = this with { Stored = mark, KeyRevision = key?.ModRevision ?? 0, Lost = [.. lost] };
 
         // An operator has reset the mark, or it is newer than the document that this proxy last read.
         if (mark.Revision is null || (Publication is null && mark.Revision > DerivedRevision))

@@ -11,7 +11,7 @@ internal sealed class ProtectionPlanner
     private readonly ILookup<string, RouteDeclaration> _routes;
     private readonly ImmutableDictionary<string, ServicePolicy>.Builder _services;
     private readonly List<Refusal> _refusals;
-    private readonly List<(string Service, string Header)> _headers = [];
+    private readonly List<(string Service, ProtectedPath Path)> _protected = [];
     private readonly HashSet<string> _closed = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _withheld = new(StringComparer.OrdinalIgnoreCase);
 
@@ -38,12 +38,12 @@ internal sealed class ProtectionPlanner
             }
         }
 
-        var headers = _headers.ToLookup(static one => one.Service, static one => one.Header, StringComparer.OrdinalIgnoreCase);
+        var all = _protected.ToLookup(static one => one.Service, static one => one.Path, StringComparer.OrdinalIgnoreCase);
         Document = document with
         {
             Services = _services.ToImmutable(),
             Refusals = _refusals,
-            Routes = [.. document.Routes.Select(route => Restrict(route, headers[route.Service]))],
+            Routes = [.. document.Routes.Select(route => Restrict(route, all[route.Service]))],
         };
     }
 
@@ -70,6 +70,10 @@ internal sealed class ProtectionPlanner
             else if (missing.Count > 0 && (paths.All(static path => path.Pending) || FindUncovered(paths.Key, missing) is not null))
             {
                 Close(paths.Key, paths, own, "a rejected version has new access rules for it. Correct the document and publish it.");
+            }
+            else
+            {
+                _protected.AddRange(missing.Select(path => (paths.Key, path)));
             }
         }
 
@@ -142,14 +146,31 @@ internal sealed class ProtectionPlanner
         {
             var policy = _services.GetValueOrDefault(service, ServicePolicy.Default);
             _services[service] = policy with { Expose = false, ProtectedPorts = [.. (policy.ProtectedPorts ?? []).Union([path.Port])] };
-            _headers.AddRange((path.Headers?.Split(',') ?? []).Select(header => (service, header)));
+            _protected.Add((service, path));
         }
     }
 
-    private RouteDeclaration Restrict(RouteDeclaration route, IEnumerable<string> headers) =>
-        _closed.Contains(route.Service) ? route.With(RouteProtection.Closed)
-        : route.Rules.Protection is { } own ? route.With(own with { IdentityHeaders = [.. own.IdentityHeaders.Union(headers)] })
-        : route;
+    private RouteDeclaration Restrict(RouteDeclaration route, IEnumerable<ProtectedPath> paths)
+    {
+        if (_closed.Contains(route.Service))
+        {
+            return route.With(RouteProtection.Closed);
+        }
+
+        if (route.Rules.Protection is not { } own || !paths.Any())
+        {
+            return route;
+        }
+
+        // Only the instances show whether two names are the same port.
+        var routes = new ServiceRoutes([.. _routes[route.Service]]);
+        var reached = paths.Where(path => !route.IsRestricted && !routes.Covers(path, alias: route.Rules.Port ?? string.Empty));
+        return route.With(own with
+        {
+            IdentityHeaders = [.. own.IdentityHeaders.Union(paths.SelectMany(static path => path.Headers?.Split(',') ?? []))],
+            ReservedPorts = [.. own.ReservedPorts.Union(reached.Select(static path => path.Port))],
+        });
+    }
 
     private void Report(string service, KnownMark mark, string reason) => _refusals.Add(
         new Refusal($"service {service}", $"the document {RegistryState.Qualify(mark.Document, mark.Registry)}", reason)

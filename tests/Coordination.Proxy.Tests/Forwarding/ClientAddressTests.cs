@@ -21,5 +21,6 @@ public sealed class ClientAddressTests
         ClientAddress.Record(context, [IPNetwork.Parse("10.0.0.0/8")]);
 
         Assert.Equal(expected, HashKey.Find("address")!.Value.Of(context));
+        Assert.Equal(forwardedFor.Contains("unknown", StringComparison.Ordinal), ClientAddress.FindKnown(context) is null);
     }
 }

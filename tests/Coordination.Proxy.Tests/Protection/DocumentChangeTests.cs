@@ -45,6 +45,51 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
             (await proxy.GetStatus("/app"), await proxy.GetStatus("/app/admin"), await proxy.GetStatus("/new"));
     }
 
+    [Theory]
+    [InlineData(""" "name": "main", "path": "/app", "access": { "networks": "10.0.0.1/8" } """, "]}")]
+    [InlineData(""" "name": "new", "path": "/app", "hosts": "x.test", "access": { "networks": "10.0.0.0/8" } """, "], \"x\": 1 }")]
+    [InlineData(""" "name": "new", "path": "/app/billing", "access": { "networks": "10.0.0.0/8" } """, "]")]
+    [InlineData(""" "name": "new", "path": "/app/billing", "access" { "networks": "10.0.0.0/8" } """, "]}")]
+    [InlineData(""" "name": "new", "path": "/app/billing", "access": { /* office */ "networks": "10.0.0.0/8" } """, "]")]
+    public async Task A_rejected_rule_for_an_open_path_closes_a_service_that_has_other_rules(string fields, string end)
+    {
+        const string Staff = $$"""{ "name": "staff", "service": "app", "path": "/app", "strip": false, "hosts": "s.test", {{Office}} }""";
+        const string Open = """{ "name": "other", "service": "open", "path": "/open" }""";
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await site.Publish(Document(Public, $"{Staff}, {Open}"), proxy);
+        Assert.Equal(200, await proxy.GetStatus("/app/billing"));
+
+        await site.Publish(
+            $$"""{ "routes": [ {{Staff}}, {{Open}}, // a comment{{'\n'}}{ "service": "app", "strip": false, {{fields}} } {{end}}""", proxy);
+
+        Assert.Equal((503, 200), (await proxy.GetStatus("/app/billing"), await proxy.GetStatus("/open")));
+    }
+
+    [Fact]
+    public async Task A_public_route_does_not_hide_a_rule_by_its_order()
+    {
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+
+        await site.Publish(
+            Document(Office, $$"""{ "name": "old", "service": "app", "path": "/app", "strip": false, "order": -1, {{Public}} }"""), proxy);
+
+        Assert.Equal(503, await proxy.GetStatus("/app"));
+    }
+
+    [Fact]
+    public void A_gray_release_after_a_restore_does_not_replace_the_lost_rule()
+    {
+        var restored = At(10, 1, 10, Public);
+        var known = restored.Apply(At(50, 2, 10, Office).Apply([]));
+
+        known = Publication.Of(restored.Found with { Revision = 60, Last = 2 }).Apply(known);
+
+        Assert.Single(known);
+        Assert.Empty(At(61, 3, 10, Public).Apply(known));
+    }
+
     [Fact]
     public async Task An_upgrade_does_not_return_to_the_weaker_rule_before_a_version_with_an_error()
     {

@@ -57,6 +57,52 @@ public sealed class OtherProxyTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Theory]
+    [InlineData("", """ "path": "/app", "hosts": "preview.test" """)]
+    [InlineData("", """ "path": "/app", "methods": "POST" """)]
+    [InlineData(""" "port": "web", """, """ "path": "/metrics", "port": "metrics" """)]
+    public async Task A_rule_for_another_host_method_or_port_does_not_replace_that_of_another_document(string open, string restricted)
+    {
+        var backend = await Backend.StartAsync("1");
+        await using var site = await CreateAsync(store, backend);
+        await site.Put(
+            "services/app/1", $$$"""{"address":"127.0.0.1","port":{{{backend.Port}}},"ports":{"web":{{{backend.Port}}},"metrics":1}}""");
+        var document = Document(open + Public, $$"""{ "name": "x", "service": "app", "strip": false, {{restricted}}, {{Office}} }""");
+        var proxy = await site.StartProxy();
+        await site.Publish(document, proxy);
+        await site.Publish(Document(Office), "edge");
+        await site.StartProxy(options => options.ConfigurationName = "edge");
+
+        await Eventually.Equal(503, () => proxy.GetStatus("/app"));
+
+        // Two documents that agree may both have the public route.
+        await site.Publish(document, "edge");
+        await Eventually.Equal(200, () => proxy.GetStatus("/app"));
+    }
+
+    [Fact]
+    public async Task A_lost_rule_outlasts_later_marks_until_one_declares_its_service()
+    {
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        const string Other = """{"service":"open","port":"","path":"","revision":5}""";
+
+        await Mark("""{"revision":9,"paths":[{"service":"app","port":"","path":"","revision":9}]}""");
+        await Mark($$"""{"revision":5,"paths":[{{Other}}]}""");
+        await Mark($$"""{"revision":12,"paths":[{{Other}}],"declared":["open"]}""");
+        Assert.Equal(404, await proxy.GetStatus("/app"));
+
+        await Mark($$"""{"revision":13,"paths":[{{Other}}],"declared":["app","open"]}""");
+        Assert.Equal(200, await proxy.GetStatus("/app"));
+
+        async Task Mark(string json)
+        {
+            var before = proxy.Plan.Snapshot.Protection.Get("", "edge").KeyRevision;
+            await site.Put("services/.protected-edge", json);
+            await proxy.Until(config => ProxyConfigSource.FindPlan(config)?.Snapshot.Protection.Get("", "edge").KeyRevision > before);
+        }
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task The_instances_of_another_registry_need_a_rule_if_that_registry_protects_them(bool isSite)
