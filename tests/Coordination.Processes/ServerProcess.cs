@@ -12,12 +12,6 @@ public sealed class ServerProcess : IAsyncDisposable
 {
     private const int OutputLinesMax = 200;
 
-    /// <summary>
-    /// 25 minutes, longer than test.sh lets a test program run. The tests of a program share servers, and those that wait through outages
-    /// would hang without them.
-    /// </summary>
-    private const string LifeMaxSeconds = "1500";
-
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _output = new();
     private readonly CancellationTokenSource _ended = new();
@@ -28,6 +22,12 @@ public sealed class ServerProcess : IAsyncDisposable
         _process = process;
         Ended = _ended.Token;
     }
+
+    /// <summary>
+    /// Gets or sets the time after which new processes are killed. The default is longer than test.sh lets a test program run. The tests of
+    /// a program share servers, and those that wait through outages would hang without them.
+    /// </summary>
+    public static TimeSpan LifeMax { get; set; } = TimeSpan.FromMinutes(25);
 
     /// <summary>Gets a token that is cancelled when the process has ended.</summary>
     public CancellationToken Ended { get; }
@@ -60,7 +60,7 @@ public sealed class ServerProcess : IAsyncDisposable
     public static ServerProcess Start(ServerCommand command, DirectoryInfo folder, IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo(
-            "timeout", ["--signal=KILL", LifeMaxSeconds, .. command.Runner, command.Executable, .. arguments])
+            "timeout", ["--signal=KILL", $"{(int)LifeMax.TotalSeconds}", .. command.Runner, command.Executable, .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -23,7 +23,10 @@ public sealed class LongRunTests
         Assert.All(steps, static step => Assert.Contains(step, StepCatalog.All.Keys));
         TestContext.Current.TestOutputHelper!.WriteLine($"SITE_SEED={seed} SITE_PLAN={string.Join(',', steps)}");
 
-        await using var site = new TestSite(seed, Build.EarlierServer ?? (seed % 10 == 0 ? Build.Ordinary : Build.Named).Server);
+        await using var site = new TestSite(seed, Build.EarlierServer ?? (seed % 10 == 0 ? Build.Ordinary : Build.Named).Server)
+        {
+            HasRelays = steps.Any(StepCatalog.NeedsRelays),
+        };
         foreach (var step in steps)
         {
             await site.Run(step);

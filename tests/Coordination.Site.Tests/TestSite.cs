@@ -13,6 +13,7 @@ internal sealed class TestSite : IAsyncDisposable
 {
     private readonly Service _proxy;
     private readonly AcmeAuthority _acme;
+    private PeerLinks? _links;
     private bool _isStarted;
     private bool _hasFailed;
 
@@ -55,9 +56,16 @@ internal sealed class TestSite : IAsyncDisposable
 
     public List<Machine> Machines => Cluster.Machines;
 
+    /// <summary>Gets a value that indicates whether the members use relays, which hide that a killed member refuses connections.</summary>
+    public bool HasRelays { get; init; }
+
+    public PeerLinks Links => _links ?? throw new InvalidOperationException("This step needs a site with relays.");
+
     private string FirstServer { get; }
 
     public Machine AnyMachine() => Machines[Random.Next(Machines.Count)];
+
+    public Machine AnyMachine(Machine except) => Machines.FindAll(machine => machine != except)[Random.Next(Machines.Count - 1)];
 
     /// <summary>Runs a step, and checks all promises after it.</summary>
     public async Task Run(string step)
@@ -96,6 +104,7 @@ internal sealed class TestSite : IAsyncDisposable
     {
         await Task.WhenAll(Workload.DisposeAsync().AsTask(), _proxy.Kill(), Backups.Worker.Kill());
         await Task.WhenAll(Machines.Select(static machine => machine.DisposeAsync().AsTask()));
+        await (_links?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _acme.DisposeAsync();
         await Resolver.DisposeAsync();
         Certificates.Dispose();
@@ -113,7 +122,7 @@ internal sealed class TestSite : IAsyncDisposable
         Journal.Note($"CHECK {name}");
         await Cluster.IsWhole();
         await Workload.Check();
-        if (Machines.TrueForAll(static machine => machine.Program != Build.EarlierServer))
+        if (Machines.TrueForAll(static machine => Build.IsCurrent(machine.Program)))
         {
             await Operator.DoctorFindsNothing();
         }
@@ -131,6 +140,7 @@ internal sealed class TestSite : IAsyncDisposable
             Machines[^1].Program = FirstServer;
         }
 
+        _links = HasRelays ? new PeerLinks(Machines) : null;
         Cluster.Configure();
         Machines.ForEach(static machine => machine.Start());
         await Cluster.IsWhole();

@@ -15,8 +15,12 @@ internal sealed class Billing(Journal journal)
     private readonly FencedResource _election = new("elections/billing", journal);
     private volatile TaskCompletionSource _stepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Dictionary<string, List<string>> _queues = [];
+    private int _losses;
 
     public IEnumerable<FencedResource> Resources => [_busy, _long, _election];
+
+    /// <summary>Gets the number of holders that have lost their lock or leadership.</summary>
+    public int Losses => Volatile.Read(ref _losses);
 
     public void Start(CoordinationClient client, Background background)
     {
@@ -87,7 +91,7 @@ internal sealed class Billing(Journal journal)
         await _stepEnded.Task.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static async Task Hold(FencedResource resource, FencingToken token, Func<bool> isLost, Func<Task> work)
+    private async Task Hold(FencedResource resource, FencingToken token, Func<bool> isLost, Func<Task> work)
     {
         resource.Enter(token.Value, isLost);
         try
@@ -101,6 +105,11 @@ internal sealed class Billing(Journal journal)
         finally
         {
             resource.Leave(token.Value);
+            if (isLost())
+            {
+                journal.Note($"the holder {token.Value} has lost {resource.Name}");
+                Interlocked.Increment(ref _losses);
+            }
         }
     }
 

@@ -23,6 +23,17 @@ internal sealed class Ledger(string prefix)
         Interlocked.Increment(ref _successes);
     }
 
+    /// <summary>Checks and deletes all keys but the newest.</summary>
+    public async Task DeleteOldKeys(CoordinationClient client)
+    {
+        var stored = await Check(client);
+        await Wait.For(() => client.KeyValues.DeleteRangeAsync(KeyRange.Between(prefix, stored[^1].Key)));
+        foreach (var one in stored.SkipLast(1))
+        {
+            _acknowledged.TryRemove($"{one.Key}", out _);
+        }
+    }
+
     /// <summary>Accepts the loss of the writes that were acknowledged after a time.</summary>
     public void MayLose(DateTime since)
     {

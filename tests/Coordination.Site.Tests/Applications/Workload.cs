@@ -67,6 +67,17 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
             : busy.Uses < uses + 2 ? $"{busy.Name} gets no new holder" : null);
     }
 
+    /// <summary>Runs a fault in which no holder may lose its lock or leadership.</summary>
+    public async Task KeepsLocksDuring(Func<Task> fault)
+    {
+        var before = _billing.Losses;
+        await fault();
+        Assert.True(_billing.Losses == before, $"{_billing.Losses - before} holders have lost their locks.");
+    }
+
+    /// <summary>Deletes what the applications have written so far.</summary>
+    public Task DeleteLedgers() => Task.WhenAll(Ledgers.Select(ledger => ledger.DeleteOldKeys(Root)));
+
     /// <summary>Checks all promises to the applications.</summary>
     public async Task Check()
     {

@@ -16,6 +16,9 @@ internal sealed record Build(string Server, string Ctl, string Proxy)
     /// <summary>Gets the server of an earlier release, with which sites begin; null for none.</summary>
     public static string? EarlierServer { get; } = Variable("SITE_EARLIER_SERVER");
 
+    /// <summary>Returns whether a server program is of this release.</summary>
+    public static bool IsCurrent(string server) => server == Ordinary.Server || server == Named.Server;
+
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
     private static string Built(string project, string program)

@@ -40,6 +40,11 @@ internal sealed class Cluster(Certificates certificates)
         return Named(leader!.MemberName);
     }
 
+    public async Task<ulong> Term(Machine? through = null) => (await Wait.For(() => Call(
+        through ?? Machines[0],
+        static (channel, options) =>
+            new KV.KVClient(channel).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("~") }, options)))).Header.RaftTerm;
+
     public Machine Named(string name) => Machines.Single(machine => machine.Name == name);
 
     /// <summary>Returns the member that a machine has, in the list of another one; null for none.</summary>

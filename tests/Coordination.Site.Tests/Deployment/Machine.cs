@@ -24,7 +24,11 @@ internal sealed class Machine : IAsyncDisposable
 
     public string ClientUrl => Ports.ClientUrl.GetLeftPart(UriPartial.Authority);
 
-    public string PeerUrl => Ports.PeerUrl.GetLeftPart(UriPartial.Authority);
+    /// <summary>Gets the URL at which the other members reach this one.</summary>
+    public string PeerUrl => $"https://127.0.0.1:{AdvertisedPeerPort ?? Ports.Peer}";
+
+    /// <summary>Gets or sets the port of a relay in front of the member; null for none.</summary>
+    public int? AdvertisedPeerPort { get; set; }
 
     public string DataFolder => Path.Combine(_disk.Folder.FullName, "data");
 
@@ -47,7 +51,8 @@ internal sealed class Machine : IAsyncDisposable
     public void Start(params string[] flags) => Process.Start(
         new ServerCommand(Program) { Runner = _resolver.Runner },
         [
-            .. Identity, $"--listen-client-urls={ClientUrl}", $"--advertise-client-urls={ClientUrl}", $"--listen-peer-urls={PeerUrl}",
+            .. Identity, $"--listen-client-urls={ClientUrl}", $"--advertise-client-urls={ClientUrl}",
+            $"--listen-peer-urls={Ports.PeerUrl.GetLeftPart(UriPartial.Authority)}",
             .. Tls("--"), .. Tls("--peer-"), $"--memory-limit-bytes={MemoryBytes}", "--registry-user=checks",
             "--check-networks=127.0.0.0/8", .. Zone is null ? Array.Empty<string>() : [$"--zone={Zone}"], .. flags,
         ]);

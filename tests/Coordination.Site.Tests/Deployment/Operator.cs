@@ -55,6 +55,12 @@ internal sealed class Operator(Cluster cluster, Certificates certificates, Journ
             ? null
             : $"the doctor does not report {string.Join(" or ", problems)}, but: {Describe(findings)}");
 
+    /// <summary>Waits until a finding of the doctor contains a text.</summary>
+    public Task DoctorSays(string text) => Wait.While(async () =>
+        Describe(await Examine()) is var report && report.Contains(text, StringComparison.Ordinal)
+            ? null
+            : $"the doctor does not say \"{text}\", but: {report}");
+
     public Task DoctorFindsNothing() => Wait.While(async () =>
         (await Examine()).FindAll(static finding => !Tolerated.Contains($"{finding["problem"]}")) is { Count: > 0 } findings
             ? $"the doctor reports: {Describe(findings)}"

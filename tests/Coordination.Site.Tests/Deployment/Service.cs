@@ -19,7 +19,10 @@ internal sealed class Service(string name, DirectoryInfo folder) : IAsyncDisposa
         _process = ServerProcess.Start(command with { Runner = [.. logged, .. command.Runner] }, folder, arguments);
     }
 
-    public void Send(int signal) => Signal.Send(_process?.FindId() ?? throw new InvalidOperationException($"{name} has ended."), signal);
+    /// <summary>Returns the process id; null if the program does not run.</summary>
+    public int? FindId() => _process?.FindId();
+
+    public void Send(int signal) => Signal.Send(FindId() ?? throw new InvalidOperationException($"{name} has ended."), signal);
 
     /// <summary>Sends SIGTERM, and waits for a clean end.</summary>
     public async Task Stop()

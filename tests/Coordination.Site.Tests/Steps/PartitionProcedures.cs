@@ -65,12 +65,16 @@ internal static class PartitionProcedures
     /// <summary>Follows the runbook for a full quota.</summary>
     public static async Task Compact(TestSite site)
     {
+        await CompactHistory(site);
+        await site.Operator.Repeat("defrag", "--cluster");
+    }
+
+    public static async Task CompactHistory(TestSite site)
+    {
         foreach (var partition in await Wait.For(() => site.Cluster.Partitions()))
         {
             await site.Operator.Repeat("partitions", "compact", Number(partition));
         }
-
-        await site.Operator.Repeat("defrag", "--cluster");
     }
 
     private static async Task Join(TestSite site, string prefix)

@@ -20,6 +20,26 @@ internal static class Restores
         await FromBackup(site, time);
     }
 
+    /// <summary>Restores two machines. The third boots later with its old directory, and must exit until it is restored too.</summary>
+    public static async Task BesideOldMember(TestSite site)
+    {
+        var time = await site.Backups.Saved();
+        string[] command = ["backup", "restore", .. site.Backups.At(time)];
+        var old = site.AnyMachine();
+        await Replace(site, site.Machines.FindAll(machine => machine != old), site.Backups.CompleteUntil(time), command);
+        await site.Workload.Continues();
+
+        var logged = old.Process.Log.Length;
+        old.Start();
+        await Wait.While(() => old.Process.HasCrashed ? null : $"{old.Name} runs with its directory from before the restore");
+        Assert.Contains("is from before a restore", old.Process.Log[logged..], StringComparison.Ordinal);
+
+        await old.Lose();
+        await site.Operator.Run([.. command, .. old.Identity]);
+        old.Start();
+        await Resume(site);
+    }
+
     public static async Task Export(TestSite site)
     {
         var time = await site.Backups.Saved();
@@ -99,21 +119,33 @@ internal static class Restores
     private static Task FromSnapshot(TestSite site, string file, DateTime time) =>
         Restore(site, time, ["snapshot", "restore", file, "--raise-revisions"]);
 
-    /// <summary>Replaces the cluster, while the applications and the proxy keep running.</summary>
     private static async Task Restore(TestSite site, DateTime time, string[] command)
+    {
+        await Replace(site, site.Machines, time, command);
+        await Resume(site);
+    }
+
+    /// <summary>Kills all members, and starts restored ones on some machines. The applications and the proxy keep running.</summary>
+    private static async Task Replace(TestSite site, List<Machine> machines, DateTime time, string[] command)
     {
         // Locks get new holders that the restored cluster does not know.
         await site.Workload.Continues();
+        var term = await site.Cluster.Term(machines[0]);
         await site.Backups.Worker.Stop();
-        await Task.WhenAll(site.Machines.Select(static machine => machine.Lose()));
+        await Task.WhenAll(site.Machines.Select(machine => machines.Contains(machine) ? machine.Lose() : machine.Process.Kill()));
         site.Cluster.Configure();
-        foreach (var machine in site.Machines)
+        foreach (var machine in machines)
         {
             await site.Operator.Run([.. command, .. machine.Identity]);
         }
 
         site.Workload.MayLose(time);
-        site.Machines.ForEach(static machine => machine.Start());
+        machines.ForEach(static machine => machine.Start());
+        Assert.InRange(await site.Cluster.Term(machines[0]), term, ulong.MaxValue);
+    }
+
+    private static async Task Resume(TestSite site)
+    {
         await site.Cluster.IsWhole();
         await site.CreatePartitions();
         site.Backups.StartWorker();

@@ -15,9 +15,17 @@ internal static class StepCatalog
         ["full-disk"] = static site => Faults.FillDisks(site, [site.AnyMachine()]),
         ["full-disks"] = static site => Faults.FillDisks(site, site.Machines),
         ["silent-resolver"] = Faults.SilenceResolver,
+        ["hung-disk-leader"] = async static site => await PartialFailures.HangDisk(site, await site.Cluster.Leader()),
+        ["hung-disk-one"] = static site => PartialFailures.HangDisk(site, site.AnyMachine()),
+        ["slow-disks"] = PartialFailures.SlowDownDisks,
+        ["cut-link"] = PartialFailures.CutLink,
+        ["slow-links"] = PartialFailures.SlowDownLinks,
+        ["crash-loop"] = PartialFailures.CrashLoop,
+        ["greedy-client"] = PartialFailures.BeGreedy,
         ["backup"] = Restores.BackUpOnce,
         ["restore"] = Restores.Newest,
         ["restore-twice"] = Restores.EarlierTwice,
+        ["restore-old-member"] = Restores.BesideOldMember,
         ["restore-export"] = Restores.Export,
         ["restore-snapshot"] = Restores.Snapshot,
         ["restore-prefix"] = Restores.Prefix,
@@ -33,6 +41,8 @@ internal static class StepCatalog
         ["join"] = PartitionProcedures.Join,
         ["compact"] = PartitionProcedures.Compact,
     };
+
+    public static bool NeedsRelays(string step) => step is "cut-link" or "slow-links";
 
     /// <summary>Returns the steps that a seed chooses.</summary>
     public static string[] Plan(int seed, int count) => new Random(seed).GetItems([.. All.Keys], count);

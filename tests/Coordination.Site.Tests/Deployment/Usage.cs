@@ -1,0 +1,22 @@
+using System.Globalization;
+
+namespace Coordination.Site.Tests.Deployment;
+
+/// <summary>The resources of a member, from its metrics.</summary>
+internal sealed record Usage(double ResidentMiB, double StateMiB, double StoreMiB, double OpenFiles)
+{
+    public static async Task<Usage> OfLargestMember(Cluster cluster, Certificates certificates)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = certificates.RootTls });
+        var pages = await Task.WhenAll(cluster.Machines.Select(machine => http.GetStringAsync(new Uri($"{machine.ClientUrl}/metrics"))));
+        return new Usage(
+            MiB("process_resident_memory_bytes"), MiB("coordination_state_memory_bytes"), MiB("coordination_store_memory_bytes"),
+            Largest("process_open_fds"));
+
+        double MiB(string metric) => Math.Round(Largest(metric) / (1 << 20), 1);
+
+        double Largest(string metric) => pages.Max(page => page.Split('\n').Select(static line => line.Split(' '))
+            .Where(sample => sample[0].Split('{')[0] == metric)
+            .Sum(static sample => double.Parse(sample[^1], CultureInfo.InvariantCulture)));
+    }
+}

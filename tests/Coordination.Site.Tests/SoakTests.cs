@@ -1,0 +1,35 @@
+using Coordination.Site.Tests.Deployment;
+using Coordination.Site.Tests.Steps;
+
+namespace Coordination.Site.Tests;
+
+/// <summary>Looks for leaks. The amount of data stays level, so the members must stop growing when their caches are full.</summary>
+[Trait("Speed", "Slow")]
+public sealed class SoakTests
+{
+    private const double GrowthMax = 1.1;
+
+    [Fact(Explicit = true)]
+    public async Task Members_stop_growing_under_a_steady_load()
+    {
+        var minutes = TestSetting.Number("SITE_SOAK_MINUTES") ?? 45;
+        ServerProcess.LifeMax += TimeSpan.FromMinutes(minutes * 2);
+        await using var site = new TestSite(seed: 1, Build.Named.Server);
+        await site.Run("compact");
+        List<Usage> history = [];
+        for (var minute = 1; minute <= minutes; minute++)
+        {
+            await Task.WhenAll(Wait.Lasting(TimeSpan.FromMinutes(1)), site.Workload.DeleteLedgers());
+            await PartitionProcedures.CompactHistory(site);
+            history.Add(await Usage.OfLargestMember(site.Cluster, site.Certificates));
+            TestContext.Current.TestOutputHelper!.WriteLine($"minute {minute}: {history[^1]}");
+        }
+
+        await site.Run("compact");
+
+        // Memory rises and falls with garbage collections and flushes, so the peaks of the last two thirds are compared.
+        var (middle, last) = (history[(minutes / 3)..(minutes * 2 / 3)], history[(minutes * 2 / 3)..]);
+        Assert.InRange(last.Max(static usage => usage.ResidentMiB), 0, middle.Max(static usage => usage.ResidentMiB) * GrowthMax);
+        Assert.InRange(last.Max(static usage => usage.OpenFiles), 0, middle.Max(static usage => usage.OpenFiles) * GrowthMax);
+    }
+}

@@ -1,0 +1,21 @@
+#!/usr/bin/env bash
+# Builds the server of the last commit in docs/releases.md, unless it is built already, and prints its path.
+# Exits with 3 if git's history lacks the commit, as in a shallow clone.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+commit=$(sed -nE 's/^\| `([0-9a-f]{7,})` \|.*/\1/p' docs/releases.md | tail -n 1)
+folder=$PWD/artifacts/releases/$commit
+if [ ! -d "$folder/server" ]; then
+    git cat-file -e "$commit^{commit}" 2> /dev/null || { echo "The commit $commit is missing. Run 'git fetch --unshallow'." >&2; exit 3; }
+    mkdir -p "$folder/source"
+    git archive "$commit" | tar --extract --directory "$folder/source"
+
+    # Trimming only makes the console smaller.
+    dotnet build "$folder/source/coordinator/Coordination.Server" --configuration Release --property:PublishTrimmed=false \
+        --nologo --verbosity quiet >&2
+    mv "$folder/source/artifacts/bin/Coordination.Server/release" "$folder/server"
+    rm -rf "$folder/source"
+fi
+
+echo "$folder/server/coordinator"
