@@ -14,6 +14,7 @@ Parts (all by default):
                        dpkg-deb, and gcc for each architecture
   windows              coordinator, coordctl and the proxy for Windows on x64, with .NET in them, as an archive
   images               container images of the coordinator, coordctl and the proxy, as files for `docker load`
+  sbom                 a software bill of materials for each program, in CycloneDX's format
 
 Options:
   --output FOLDER      the default is artifacts/release
@@ -75,6 +76,11 @@ make_programs() {
         mkdir "$work/$name"
         cp LICENSE "$work/Coordination.Server-$architecture"/{coordinator,librocksdb.so} "$work/Coordination.Ctl-$architecture/coordctl" \
             "$work/Coordination.Proxy-$architecture/coordination-proxy" "$work/$name"
+        for program in Server:coordinator Ctl:coordctl Proxy:coordination-proxy; do
+            install -D -m 644 "$work/Coordination.${program%:*}-$architecture/THIRD-PARTY-NOTICES.txt" \
+                "$work/$name/notices/${program#*:}.txt"
+        done
+
         archive "$name" programs
         deploy/packaging/debian/make.sh "$work/$name" "$version" "$output/programs"
     done
@@ -107,6 +113,16 @@ make_image() {
         --property:PublishSingleFile=false --property:ContainerArchiveOutputPath="$output/images/$2-$version-linux-$3.tar"
 }
 
+# Only --recursive finds the packages of the console, which is a private reference.
+make_sbom() {
+    for program in coordinator/Coordination.Tool:coordinator coordinator/Coordination.Ctl:coordctl \
+        proxy/Coordination.Proxy:coordination-proxy; do
+        dotnet tool exec CycloneDX@6.3.1 --yes -- "${program%:*}"/*.csproj --recursive --exclude-dev --output-format Json \
+            --set-name "${program#*:}" --set-version "$version" --no-serial-number \
+            --output "$output/sbom" --filename "${program#*:}-$version.cdx.json" &> "$work/sbom.log" || fail "$(cat "$work/sbom.log")"
+    done
+}
+
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 output=$root/artifacts/release version= is_built=false architectures=(x64 arm64) parts=()
 while [ $# -gt 0 ]; do
@@ -118,14 +134,14 @@ while [ $# -gt 0 ]; do
             architectures=("$2") && shift
             ;;
         --no-build) is_built=true ;;
-        packages | programs | windows | images) parts+=("$1") ;;
+        packages | programs | windows | images | sbom) parts+=("$1") ;;
         --help | -h) usage && exit ;;
         *) usage >&2 && exit 2 ;;
     esac
     shift
 done
 
-[ ${#parts[@]} -gt 0 ] || parts=(packages programs windows images)
+[ ${#parts[@]} -gt 0 ] || parts=(packages programs windows images sbom)
 if $is_built && [ "${parts[*]}" != packages ]; then fail "--no-build works only with the part 'packages'."; fi
 for architecture in "${architectures[@]}"; do
     if [[ ${parts[*]} == *programs* ]] && is_foreign "$architecture" && ! command -v "$(tools_of "$architecture")-gcc" > /dev/null; then
@@ -166,5 +182,5 @@ done
 cp CHANGELOG.md "$output"
 cd "$output"
 shopt -s nullglob
-sha256sum CHANGELOG.md {images,packages,programs,windows}/* > SHA256SUMS
+sha256sum CHANGELOG.md {images,packages,programs,sbom,windows}/* > SHA256SUMS
 echo "Release $version is in $output."

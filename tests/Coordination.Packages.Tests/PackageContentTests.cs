@@ -42,6 +42,35 @@ public sealed class PackageContentTests(Release release)
         });
     }
 
+    /// <summary>MudBlazor is only in the console, which is a resource, and Snappy only in RocksDB's native library.</summary>
+    [Theory]
+    [InlineData("coordinator", "Yarp.ReverseProxy", "MudBlazor", "Snappy")]
+    [InlineData("coordctl", "AWSSDK.S3", "MudBlazor", "Snappy")]
+    [InlineData("coordination-proxy", "Yarp.ReverseProxy", "Google.Protobuf")]
+    [InlineData("Coordination.Server", "MudBlazor")]
+    public void Packages_with_software_of_others_have_its_notices(string name, params string[] contained)
+    {
+        using var package = ZipFile.OpenRead(Path.Combine(release.PackageFolder, $"{name}.{release.Version}.nupkg"));
+        using var reader = new StreamReader(Assert.Single(package.Entries, static entry => entry.Name == "THIRD-PARTY-NOTICES.txt").Open());
+        var notices = reader.ReadToEnd();
+
+        Assert.All(contained, software => Assert.Matches($@"\n{software}( [\d.]+)?: (MIT|Apache-2.0|BSD-3-Clause)\. \S", notices));
+        Assert.Contains("TERMS AND CONDITIONS FOR USE, REPRODUCTION, AND DISTRIBUTION", notices, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("coordinator")]
+    [InlineData("coordctl")]
+    public void Tools_have_RocksDB_for_glibc_and_for_musl(string name)
+    {
+        using var package = ZipFile.OpenRead(Path.Combine(release.PackageFolder, $"{name}.{release.Version}.nupkg"));
+
+        Assert.Equal(
+            ["librocksdb-musl.so", "librocksdb.so"],
+            package.Entries.Where(static entry => entry.FullName.Contains("/linux-x64/native/", StringComparison.Ordinal))
+                .Select(static entry => entry.Name).Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public void Only_the_parts_of_servers_need_dotnet_10()
     {

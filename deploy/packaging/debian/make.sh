@@ -35,7 +35,14 @@ END
     dpkg-deb --root-owner-group -Zgzip --build "$root" "$output/$1_${version}_$architecture.deb" > /dev/null
 }
 
+# Copies the licence notices of programs into a package, if the folder of the programs has them.
+add_notices() {
+    [ -d "$programs/notices" ] || return 0
+    for program in "${@:2}"; do install -D -m 644 -t "$root/usr/share/doc/$1/notices" "$programs/notices/$program.txt"; done
+}
+
 root=$roots/server
+add_notices coordinator coordinator coordctl
 install -D -t "$root/usr/lib/coordinator" "$programs"/{coordinator,coordctl}
 install -m 644 "$programs/librocksdb.so" "$root/usr/lib/coordinator"
 install -d "$root/usr/bin"
@@ -49,6 +56,7 @@ pack coordinator "$here" "service discovery, locks and elections for etcd's clie
 
 [ -e "$programs/coordination-proxy" ] || exit 0
 root=$roots/proxy
+add_notices coordination-proxy coordination-proxy
 install -D -t "$root/usr/lib/coordination-proxy" "$programs/coordination-proxy" "$here/proxy/reload"
 install -d "$root/usr/bin"
 ln -s -t "$root/usr/bin" ../lib/coordination-proxy/coordination-proxy
