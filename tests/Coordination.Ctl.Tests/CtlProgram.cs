@@ -12,10 +12,8 @@ internal static class CtlProgram
     /// Gets the path of the program: the one that COORDCTL_EXECUTABLE names, or the one in the output folder of Coordination.Ctl, because
     /// only that has the native libraries.
     /// </summary>
-    public static string Path { get; } = Environment.GetEnvironmentVariable("COORDCTL_EXECUTABLE") is { Length: > 0 } named
-        ? named
-        : System.IO.Path.GetFullPath(System.IO.Path.Combine(
-            AppContext.BaseDirectory, "..", "..", "Coordination.Ctl", new DirectoryInfo(AppContext.BaseDirectory).Name, "coordctl"));
+    public static string Path { get; } =
+        BuiltProgram.FindNamed("COORDCTL_EXECUTABLE") ?? BuiltProgram.Find("Coordination.Ctl", "coordctl");
 
     public static Task<string> EtcdctlPath() =>
         DebianPackage.Require("etcd-client", command: "etcdctl", TestContext.Current.CancellationToken);

@@ -5,7 +5,6 @@ namespace Coordination.Faults.Tests;
 /// <summary>
 /// Applies every fault once. FAULT_SEED repeats the random choices of an earlier run, but not the exact timing of the processes.
 /// </summary>
-[Trait("Speed", "Slow")]
 public sealed class FaultTests(SharedCluster cluster) : IClassFixture<SharedCluster>
 {
     public static TheoryData<string> Names => new(FaultCatalog.All.Select(fault => fault.Name));

@@ -6,7 +6,6 @@ namespace Coordination.Faults.Tests;
 /// Judges the histories and watches of an Orleans client, whose gateways and grains fail with their members. FAULT_GRAINS=1 applies every
 /// fault.
 /// </summary>
-[Trait("Speed", "Slow")]
 public sealed class GrainFaultTests(GrainFaultTests.GrainCluster cluster) : IClassFixture<GrainFaultTests.GrainCluster>
 {
     public static TheoryData<string> Names => TestSetting.Number("FAULT_GRAINS") is null

@@ -4,7 +4,6 @@ using Google.Protobuf;
 namespace Coordination.Faults.Tests;
 
 /// <summary>One short log entry concerns all keys of a member whose memory for keys is nearly full.</summary>
-[Trait("Speed", "Slow")]
 public sealed class LargeEntryTests
 {
     /// <summary>The server takes this as the limit of a container, and keeps a heap of 72 MiB.</summary>

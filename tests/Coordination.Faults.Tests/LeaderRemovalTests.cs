@@ -6,7 +6,6 @@ using Google.Protobuf;
 namespace Coordination.Faults.Tests;
 
 /// <summary>Removes the leader while clients of the other members write.</summary>
-[Trait("Speed", "Slow")]
 public sealed class LeaderRemovalTests
 {
     /// <summary>So long that a wait for an election timeout cannot be missed, and a busy machine is no failure.</summary>

@@ -8,14 +8,13 @@ namespace Coordination.Faults.Tests;
 /// </summary>
 public sealed class LongRunTests
 {
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Faults_one_after_another_break_no_promise()
     {
-        var rounds = TestSetting.Number("FAULT_ROUNDS");
-        Assert.SkipWhen(rounds is null, "FAULT_ROUNDS says how many.");
+        var rounds = TestSetting.Number("FAULT_ROUNDS") ?? 300;
         var seed = TestSetting.Number("FAULT_SEED") ?? Random.Shared.Next(1_000_000);
         var report = TestContext.Current.TestOutputHelper!;
-        await new FaultRun(seed, rounds.Value, Kinds(), report.WriteLine).Run();
+        await new FaultRun(seed, rounds, Kinds(), report.WriteLine).Run();
     }
 
     private static IReadOnlyList<Fault> Kinds() => Environment.GetEnvironmentVariable("FAULT_KINDS") is { Length: > 0 } names

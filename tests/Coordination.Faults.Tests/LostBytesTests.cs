@@ -6,7 +6,6 @@ using Google.Protobuf;
 namespace Coordination.Faults.Tests;
 
 /// <summary>Connections between a leader and a follower lose bytes, and stay open.</summary>
-[Trait("Speed", "Slow")]
 public sealed class LostBytesTests
 {
     /// <summary>Then the follower reads a part of a message as the length of the next one, which is some megabytes.</summary>

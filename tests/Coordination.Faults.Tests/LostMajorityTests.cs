@@ -6,7 +6,6 @@ using Google.Protobuf;
 namespace Coordination.Faults.Tests;
 
 /// <summary>Deletes two of three members, and continues with the third one.</summary>
-[Trait("Speed", "Slow")]
 public sealed class LostMajorityTests
 {
     private const int Keys = 200;

@@ -7,7 +7,6 @@ namespace Coordination.Faults.Tests;
 /// Adds, replaces and removes members while clients work. FAULT_SEED repeats the random choices of an earlier run, but not the exact timing
 /// of the processes.
 /// </summary>
-[Trait("Speed", "Slow")]
 public sealed class MemberChangeTests
 {
     [Fact]
@@ -27,11 +26,10 @@ public sealed class MemberChangeTests
     public Task Cluster_with_a_partition_shrinks_from_three_members_to_one() => Play(
         members: 3, founders: 3, scene => new MemberTour(scene, withKills: false).ShrinkTo(1), hasPartition: true);
 
-    /// <summary>Takes minutes, so it runs only when FAULT_ROUNDS is set.</summary>
-    [Theory, InlineData(false), InlineData(true)]
+    /// <summary>Takes minutes.</summary>
+    [Theory(Explicit = true), InlineData(false), InlineData(true)]
     public async Task Cluster_grows_to_five_members_replaces_its_first_ones_and_shrinks(bool withKills)
     {
-        Assert.SkipWhen(TestSetting.Number("FAULT_ROUNDS") is null, "FAULT_ROUNDS is not set.");
         await Play(members: 5, founders: 1, async scene =>
         {
             MemberTour tour = new(scene, withKills);

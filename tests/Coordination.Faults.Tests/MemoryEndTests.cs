@@ -5,7 +5,6 @@ namespace Coordination.Faults.Tests;
 /// <summary>
 /// A server's memory ends under load. MEMORY_RUNS repeats it so many times with one and three members, and with large values.
 /// </summary>
-[Trait("Speed", "Slow")]
 public sealed class MemoryEndTests
 {
     private static readonly (int Members, int Puts, int ValueBytes)[] Kinds =
@@ -20,11 +19,10 @@ public sealed class MemoryEndTests
     [Fact]
     public Task The_end_of_a_servers_memory_damages_no_data() => Play(members: 1, puts: 100, valueBytes: 200, heapMebibytes: 24);
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task The_end_of_the_leaders_memory_damages_no_data_in_many_runs()
     {
-        var runs = TestSetting.Number("MEMORY_RUNS");
-        Assert.SkipWhen(runs is null, "MEMORY_RUNS says how many.");
+        var runs = TestSetting.Number("MEMORY_RUNS") ?? 100;
         for (var run = 0; run < runs; run++)
         {
             var (members, puts, valueBytes) = Kinds[run % Kinds.Length];

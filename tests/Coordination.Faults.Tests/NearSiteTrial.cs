@@ -9,7 +9,6 @@ namespace Coordination.Faults.Tests;
 /// Two members in each of two sites and a witness in a third one, with the default timeouts and three partitions. Each site is cut off in
 /// turn, while it has all leaders and the holder of a lock. <c>docs/members.md</c> has the command and the figures.
 /// </summary>
-[Trait("Speed", "Slow")]
 public sealed class NearSiteTrial
 {
     private const int LockClientCount = 4;

@@ -3,7 +3,6 @@ using Coordination.Faults.Tests.Rounds;
 namespace Coordination.Faults.Tests;
 
 /// <summary>Faults while a partition is dropped or joined, and another is created. They run beside <see cref="FaultTests"/>.</summary>
-[Trait("Speed", "Slow")]
 public sealed class PartitionChangeTests(SharedCluster cluster) : IClassFixture<SharedCluster>
 {
     [Theory]

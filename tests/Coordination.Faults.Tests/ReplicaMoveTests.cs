@@ -6,7 +6,6 @@ namespace Coordination.Faults.Tests;
 /// Moves replicas during a fault, one after another. The cluster has four members, so one of them has no replica at any time. FAULT_SEED
 /// repeats the random choices of an earlier run, but not the exact timing of the processes.
 /// </summary>
-[Trait("Speed", "Slow")]
 public sealed class ReplicaMoveTests(LargeCluster cluster) : IClassFixture<LargeCluster>
 {
     [Theory]

@@ -6,7 +6,6 @@ using Coordination.Faults.Tests.Rounds;
 namespace Coordination.Faults.Tests;
 
 /// <summary>Faults of one member's disk and log. Each test has its own cluster.</summary>
-[Trait("Speed", "Slow")]
 public sealed class StorageFaultTests
 {
     private const int EntriesMissed = 400;

@@ -4,7 +4,6 @@ using Coordination.Faults.Tests.Rounds;
 namespace Coordination.Faults.Tests;
 
 /// <summary>Kills each of the two members with data while clients work. The third process is a witness.</summary>
-[Trait("Speed", "Slow")]
 public sealed class WitnessTests
 {
     [Fact]

@@ -140,6 +140,7 @@ public sealed class IntegrationTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Configuration_follows_changes_and_has_the_last_values_without_the_cluster()
     {
         var file = Path.GetTempFileName();

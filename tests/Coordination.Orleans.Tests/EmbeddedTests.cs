@@ -10,6 +10,7 @@ using Orleans.Runtime;
 namespace Coordination.Orleans.Tests;
 
 /// <summary>Three processes of one program, which store their data themselves.</summary>
+[Trait("Tier", "System")]
 public sealed class EmbeddedTests(ITestOutputHelper output)
 {
     [Fact]

@@ -9,6 +9,7 @@ using Orleans.Runtime;
 namespace Coordination.Orleans.Tests;
 
 /// <summary>A real silo, and the entries of two silos whose ports refuse connections.</summary>
+[Trait("Tier", "System")]
 public sealed class EndedSiloTests(Stores stores)
 {
     private const string Questions = "orleans/ended/clusters/blue/membership/questions/";

@@ -34,6 +34,7 @@ public sealed class ReminderTests(Stores stores)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task Reminders_are_found_by_grain_and_by_range_of_hashes(ServerKind kind)
     {
         using var silo = stores.BuildSilo(kind, stores.NewName());

@@ -9,6 +9,7 @@ using Orleans.Messaging;
 namespace Coordination.Orleans.Tests;
 
 /// <summary>Seeds with TLS and client certificates, in the process of the test.</summary>
+[Trait("Tier", "System")]
 public sealed class SeededTlsTests
 {
     [Fact]

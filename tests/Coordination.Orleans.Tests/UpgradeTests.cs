@@ -5,6 +5,7 @@ using Orleans.Hosting;
 namespace Coordination.Orleans.Tests;
 
 /// <summary>Needs <c>EARLIER_SILO_HOST</c>: the program <c>Coordination.Orleans.SiloHost</c> of an earlier release.</summary>
+[Trait("Tier", "System")]
 public sealed class UpgradeTests
 {
     [Fact(Explicit = true)]

@@ -4,7 +4,7 @@ namespace Coordination.Partitioning.Tests;
 
 /// <summary>Tests that run clusters with silos: they take more of a machine than others, so one at a time.</summary>
 [CollectionDefinition(Name)]
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class ClusterCollection : ICollectionFixture<SharedCluster>
 {
     public const string Name = "Clusters";

@@ -13,6 +13,7 @@ public static class DebianPackage
     /// <exception cref="InvalidOperationException">It is missing and cannot be installed; says what to do.</exception>
     public static async Task<string> Require(string package, string command, CancellationToken cancellationToken)
     {
+        SystemTier.Demand($"the Debian package {package}");
         await OneAtATime.WaitAsync(cancellationToken);
         try
         {
@@ -34,6 +35,7 @@ public static class DebianPackage
     /// <summary>Installs <paramref name="package"/> unless <paramref name="isPresent"/> returns true.</summary>
     public static async Task Require(string package, Func<Task<bool>> isPresent, CancellationToken cancellationToken)
     {
+        SystemTier.Demand($"the Debian package {package}");
         await OneAtATime.WaitAsync(cancellationToken);
         try
         {

@@ -5,7 +5,7 @@ using Xunit.v3;
 
 namespace Coordination.Processes;
 
-/// <summary>Runs a theory with etcd and with the product.</summary>
+/// <summary>Runs a theory with the product, and in the system tier with etcd.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class EveryServerAttribute : DataAttribute
 {
@@ -15,8 +15,19 @@ public sealed class EveryServerAttribute : DataAttribute
     public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(MethodInfo testMethod, DisposalTracker disposalTracker) => new(
     [
         .. Enum.GetValues<ServerKind>().Where(kind => AndGrains || kind != ServerKind.Grains)
-            .Select(static kind => new TheoryDataRow<ServerKind>(kind)),
+            .Select(static kind => Row(kind)),
     ]);
 
     public override bool SupportsDiscoveryEnumeration() => true;
+
+    private static TheoryDataRow<ServerKind> Row(ServerKind kind)
+    {
+        var row = new TheoryDataRow<ServerKind>(kind);
+        if (kind == ServerKind.Etcd)
+        {
+            row.WithTrait("Tier", "System");
+        }
+
+        return row;
+    }
 }

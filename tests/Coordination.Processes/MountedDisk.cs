@@ -41,6 +41,7 @@ public sealed class MountedDisk : IAsyncDisposable
 
     private async Task Run(string program, params string[] arguments)
     {
+        SystemTier.Demand("root");
         if (!Environment.IsPrivilegedProcess)
         {
             Folder.Delete();

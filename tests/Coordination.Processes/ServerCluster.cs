@@ -169,9 +169,14 @@ public sealed class ServerCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>SIGTERM; returns when it has ended.</summary>
+    /// <summary>SIGTERM, or a kill on Windows; returns when it has ended.</summary>
     public Task Stop(int member, CancellationToken cancellationToken)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            return Kill(member, cancellationToken);
+        }
+
         Send(member, Signal.Terminate);
         return End(member, cancellationToken);
     }

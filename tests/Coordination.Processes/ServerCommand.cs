@@ -12,6 +12,9 @@ public sealed record ServerCommand(string Executable)
     /// <summary>A program that becomes the one that its arguments end with.</summary>
     public IReadOnlyList<string> Runner { get; init; } = [];
 
+    /// <summary>Gets additional environment variables.</summary>
+    public Dictionary<string, string> Variables { get; init; } = [];
+
     /// <summary>Returns the command of a kind of server. Installs etcd if it is missing.</summary>
     public static async Task<ServerCommand> Find(ServerKind kind, CancellationToken cancellationToken) => kind switch
     {

@@ -5,17 +5,19 @@ using System.Globalization;
 namespace Coordination.Processes;
 
 /// <summary>
-/// A running server process, killed by disposal. Its life is limited from outside, too, so that a killed test run leaves no
+/// A running server process, killed by disposal. On Linux, its life is limited from outside, too, so that a killed test run leaves no
 /// server behind for long.
 /// </summary>
 public sealed class ServerProcess : IAsyncDisposable
 {
     private const int OutputLinesMax = 200;
 
+    private static readonly string? Limiter = OperatingSystem.IsLinux() ? DebianPackage.FindOnPath("timeout") : null;
+
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _output = new();
     private readonly CancellationTokenSource _ended = new();
-    private int _limiter;
+    private int _id;
 
     private ServerProcess(Process process)
     {
@@ -24,8 +26,8 @@ public sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>
-    /// Gets or sets the time after which new processes are killed. The default is longer than test.sh lets a test program run. The tests of
-    /// a program share servers, and those that wait through outages would hang without them.
+    /// Gets or sets the time after which new processes are killed. The default is longer than a test program may run. The tests of a
+    /// program share servers, and those that wait through outages would hang without them.
     /// </summary>
     public static TimeSpan LifeMax { get; set; } = TimeSpan.FromMinutes(25);
 
@@ -59,8 +61,14 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>Starts a server in a folder with exactly these arguments.</summary>
     public static ServerProcess Start(ServerCommand command, DirectoryInfo folder, IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo(
-            "timeout", ["--signal=KILL", $"{(int)LifeMax.TotalSeconds}", .. command.Runner, command.Executable, .. arguments])
+        if (command.Runner.Count > 0)
+        {
+            SystemTier.Demand(command.Runner[0]);
+        }
+
+        string[] limit = Limiter is null ? [] : [Limiter, "--signal=KILL", $"{(int)LifeMax.TotalSeconds}"];
+        string[] words = [.. limit, .. command.Runner, command.Executable, .. arguments];
+        var start = new ProcessStartInfo(words[0], words[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -69,13 +77,18 @@ public sealed class ServerProcess : IAsyncDisposable
 
         // etcd's lowest. With the default, each password that is set or checked takes a twentieth of a second of processor time.
         start.Environment["ETCD_BCRYPT_COST"] = "4";
+        foreach (var (name, value) in command.Variables)
+        {
+            start.Environment[name] = value;
+        }
+
         var process = new Process { StartInfo = start, EnableRaisingEvents = true };
         var server = new ServerProcess(process);
         process.OutputDataReceived += server.Keep;
         process.ErrorDataReceived += server.Keep;
         process.Exited += (_, _) => server._ended.Cancel();
         process.Start();
-        server._limiter = process.Id;
+        server._id = process.Id;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
         return server;
@@ -84,12 +97,16 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>Returns the process id of the server, or null if it does not run.</summary>
     public int? FindId()
     {
+        if (_ended.IsCancellationRequested)
+        {
+            return null;
+        }
+
         try
         {
             // The server is the child of the process that limits its life.
-            return !_ended.IsCancellationRequested
-                && int.TryParse(File.ReadAllText($"/proc/{_limiter}/task/{_limiter}/children"), CultureInfo.InvariantCulture, out var id)
-                ? id
+            return Limiter is null ? _id
+                : int.TryParse(File.ReadAllText($"/proc/{_id}/task/{_id}/children"), CultureInfo.InvariantCulture, out var id) ? id
                 : null;
         }
         catch (IOException)

@@ -10,7 +10,8 @@ public abstract class ServersOfEachKind : IAsyncLifetime
 {
     private readonly Dictionary<ServerKind, ServerCluster> _servers = [];
 
-    public ServerCluster this[ServerKind kind] => _servers[kind];
+    public ServerCluster this[ServerKind kind] => _servers.GetValueOrDefault(kind)
+        ?? throw new InvalidOperationException($"{kind} does not run. Tests with etcd need the system tier, and the package etcd-server.");
 
     /// <summary>Gets the kinds of servers to start.</summary>
     protected virtual IEnumerable<ServerKind> Kinds => [ServerKind.Etcd, ServerKind.Coordinator];
@@ -18,7 +19,10 @@ public abstract class ServersOfEachKind : IAsyncLifetime
     public virtual async ValueTask InitializeAsync()
     {
         var cancelled = TestContext.Current.CancellationToken;
-        foreach (var kind in Kinds)
+
+        // Without etcd, only its own tests fail.
+        var hasEtcd = !SystemTier.IsExcluded && (Environment.IsPrivilegedProcess || DebianPackage.FindOnPath("etcd") is not null);
+        foreach (var kind in Kinds.Where(kind => hasEtcd || kind != ServerKind.Etcd))
         {
             _servers.Add(kind, new ServerCluster(await ServerCommand.Find(kind, cancelled), SizeOf(kind)));
         }

@@ -15,6 +15,12 @@ public static class Signal
 
     public static void Send(int process, int signal)
     {
+        // Only this one has a replacement on all systems.
+        if (signal != Terminate)
+        {
+            SystemTier.Demand("Linux' signals");
+        }
+
         if (Kill(process, signal) != 0)
         {
             throw new Win32Exception(Marshal.GetLastPInvokeError(), $"Process {process} cannot be sent signal {signal}.");

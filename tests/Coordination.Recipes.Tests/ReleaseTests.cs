@@ -75,7 +75,8 @@ public sealed class ReleaseTests(SharedServers servers)
         Assert.Equal(before.CreateRevision, after?.CreateRevision);
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Trait("Tier", "System")]
+    [Trait("Tier", "System")]
     public async Task A_pause_of_all_members_ends_no_lease_and_no_membership()
     {
         var timeToLive = TimeSpan.FromSeconds(9);

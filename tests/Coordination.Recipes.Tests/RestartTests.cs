@@ -4,7 +4,7 @@ using Coordination.Recipes.Tests.Servers;
 namespace Coordination.Recipes.Tests;
 
 /// <summary>Tests that recipes continue without losses when every server is killed and restarted. Locks have separate tests.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class RestartTests(BreakableClusters clusters) : IClassFixture<BreakableClusters>
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -8,6 +8,7 @@ public sealed class UserTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task Recipes_need_no_permission_outside_of_their_namespace(ServerKind kind)
     {
         using var authority = new TestCertificateAuthority();

@@ -4,7 +4,6 @@ namespace Coordination.Site.Tests;
 
 /// <summary>A minute in the life of one site. It begins with the ordinary build, and the upgrade installs the native one.</summary>
 [Collection(nameof(TestSite))]
-[Trait("Speed", "Slow")]
 public sealed class SiteTests(SiteTests.SharedSite shared) : IClassFixture<SiteTests.SharedSite>
 {
     [Theory]

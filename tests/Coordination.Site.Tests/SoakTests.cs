@@ -4,7 +4,6 @@ using Coordination.Site.Tests.Steps;
 namespace Coordination.Site.Tests;
 
 /// <summary>Looks for leaks. The amount of data stays level, so the members must stop growing when their caches are full.</summary>
-[Trait("Speed", "Slow")]
 public sealed class SoakTests
 {
     private const double GrowthMax = 1.1;

@@ -2,7 +2,6 @@ namespace Coordination.Site.Tests;
 
 /// <summary>Tests the promise that a cluster goes from one release to the next, member by member and under load.</summary>
 [Collection(nameof(TestSite))]
-[Trait("Speed", "Slow")]
 public sealed class UpgradeTests
 {
     private const int CommitIsMissing = 3;

@@ -5,7 +5,7 @@ using Coordination.Fixtures.Dns;
 
 namespace Coordination.Tool.Tests;
 
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class DevModeTests : IDisposable
 {
     private readonly HttpClient _http = new();

@@ -9,12 +9,14 @@ internal sealed class DevProgram : IAsyncDisposable
 
     public DevProgram(params string[] flags)
     {
-        var configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
+        var command = new ServerCommand(BuiltProgram.Find("Coordination.Tool", "Coordination.Tool"))
+        {
+            Variables = { ["TMPDIR"] = _folder.FullName, ["DOTNET_EnableDiagnostics"] = "0", ["ETCD_DATA_DIR"] = "production" },
+        };
         Process = ServerProcess.Start(
-            new ServerCommand("env"), _folder,
+            command, _folder,
             [
-                $"TMPDIR={_folder.FullName}", "DOTNET_EnableDiagnostics=0", "ETCD_DATA_DIR=production",
-                RepositoryFile.Find($"artifacts/bin/Coordination.Tool/{configuration}/Coordination.Tool"), "--dev",
+                "--dev",
                 "--listen-client-urls=http://127.0.0.1:0", "--proxy-listen=http://127.0.0.1:0", "--dns-listen=127.0.0.1:0", .. flags,
             ]);
     }

@@ -74,6 +74,7 @@ public sealed class PeerPortAccessTests(SecuredNode secured) : IClassFixture<Sec
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task With_tls_everything_refuses_clients_without_a_certificate_of_a_member()
     {
         using var authority = new TestCertificateAuthority();

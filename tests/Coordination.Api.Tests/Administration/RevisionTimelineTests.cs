@@ -7,6 +7,7 @@ public sealed class RevisionTimelineTests
     private static readonly DateTime Start = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     [Fact]
+    [Trait("Tier", "System")]
     public void Month_with_a_change_in_every_second_fits_and_keeps_its_precision()
     {
         const int Seconds = 30 * 86_400;

@@ -12,7 +12,7 @@ namespace Coordination.Api.Tests.Admission;
 
 /// <summary>Tests that no request kills or stalls a member with the least memory.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class WorstRequestTests
 {
     private const int LeaseSeconds = 15;

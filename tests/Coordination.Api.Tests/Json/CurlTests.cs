@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 namespace Coordination.Api.Tests.Json;
 
 /// <summary>The routes as a shell script uses them.</summary>
+[Trait("Tier", "System")]
 public sealed class CurlTests
 {
     [Fact]

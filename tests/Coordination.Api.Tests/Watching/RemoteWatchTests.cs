@@ -59,6 +59,7 @@ public sealed class RemoteWatchTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Nothing_is_lost_or_told_twice_when_the_member_on_the_way_stops()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -1,25 +1,18 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Coordination.Architecture.Tests.Repository;
 
 namespace Coordination.Architecture.Tests.Claims;
 
 /// <summary>
-/// <c>test.sh</c> installs the packages that tests require before the first test, because it would otherwise stop a test as hung that
-/// waits for a browser.
+/// <c>tests/system.sh</c> installs the packages that tests require before the first test, because it would otherwise stop a test as hung
+/// that waits for a browser.
 /// </summary>
 public sealed partial class RequiredPackagesTests
 {
     [Fact]
-    public async Task Every_package_that_a_test_requires_is_installed_before_the_tests()
+    public void Every_package_that_a_test_requires_is_installed_before_the_tests()
     {
-        var cancellationToken = TestContext.Current.CancellationToken;
-        using var script = Process.Start(new ProcessStartInfo("bash", ["test.sh", "--packages"])
-        {
-            WorkingDirectory = RepositoryTree.Root,
-            RedirectStandardOutput = true,
-        })!;
-        var installed = (await script.StandardOutput.ReadToEndAsync(cancellationToken)).Split([' ', '\n']);
+        var installed = RepositoryTree.Read("tests/system-packages.txt").Lines.Select(static line => line.Split(' ')[0]);
         string[] required =
         [
             .. RepositoryTree.Files

@@ -2,6 +2,7 @@ using Coordination.Client.Tests.Servers;
 
 namespace Coordination.Client.Tests.Caching;
 
+[Trait("Tier", "System")]
 public sealed class RealCacheTests
 {
     private static CancellationToken Cancelled => TestLimits.Token;

@@ -4,7 +4,7 @@ using Coordination.Client.Tests.Servers;
 namespace Coordination.Client.Tests.Connections;
 
 /// <summary>A member hangs: its connections stay open, the kernel accepts more, and nothing is answered.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class FrozenServerTests
 {
     /// <summary>The time until other members must serve everything: the silence, the ping, an election, and a busy machine.</summary>

@@ -6,6 +6,7 @@ using Grpc.Net.Client;
 
 namespace Coordination.Client.Tests.Connections;
 
+[Trait("Tier", "System")]
 public sealed class LeaderPreferenceTests : IAsyncLifetime
 {
     private readonly WatchedTime _time = new();

@@ -14,6 +14,7 @@ public sealed class HostedRecipesTests(SharedServers servers)
     private static CancellationToken Cancelled => TestLimits.Token;
 
     [Theory, EveryServer(AndGrains = true)]
+    [Trait("Tier", "System")]
     public async Task A_host_runs_every_leader_service_and_registers_every_instance(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -162,6 +162,7 @@ public sealed class HostingTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Replaced_files_are_used_without_a_restart()
     {
         using var files = new TlsFiles();
@@ -189,6 +190,7 @@ public sealed class HostingTests
 
     /// <summary>As etcdctl does with the same files.</summary>
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_client_sends_all_certificates_of_its_file_and_trusts_each_configured_one()
     {
         using var files = new TlsFiles();
@@ -210,6 +212,7 @@ public sealed class HostingTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_client_sends_the_certificate_of_its_settings()
     {
         using var files = new TlsFiles();
@@ -230,6 +233,7 @@ public sealed class HostingTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_host_is_healthy_while_its_cluster_responds()
     {
         await using var server = await FakeServer.Start();

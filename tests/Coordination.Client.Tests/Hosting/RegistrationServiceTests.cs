@@ -11,6 +11,7 @@ public sealed class RegistrationServiceTests
     private static CancellationToken Cancelled => TestLimits.Token;
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task An_application_is_registered_while_it_serves_as_soon_as_a_server_responds(ServerKind kind)
     {
         await using var server = await ServerCluster.Start(kind, size: 1, TestLimits.Token);

@@ -37,6 +37,7 @@ public sealed class BatchTests(SharedServers servers)
     [Theory]
     [InlineData(ServerKind.Coordinator, 2)]
     [InlineData(ServerKind.Etcd, 2 + Writes)]
+    [Trait("Tier", "System")]
     public async Task Writes_behind_calls_that_hang_are_sent_together_if_the_server_supports_it(ServerKind kind, int expectedPuts)
     {
         using var channel = servers[kind].Ports[0].OpenChannel();
@@ -84,6 +85,7 @@ public sealed class BatchTests(SharedServers servers)
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task The_server_checks_the_user_of_each_write_and_refuses_batches_that_it_cannot_run()
     {
         await using var server = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Token);

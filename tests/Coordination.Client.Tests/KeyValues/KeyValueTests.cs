@@ -195,6 +195,7 @@ public sealed class KeyValueTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_physical_compaction_waits_until_history_is_removed_from_the_disk(ServerKind kind)
     {
         await using var server = await ServerCluster.Start(kind, size: 1, TestLimits.Token);

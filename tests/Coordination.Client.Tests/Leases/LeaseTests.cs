@@ -116,6 +116,7 @@ public sealed class LeaseTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_session_survives_a_restart_of_the_server(ServerKind kind)
     {
         await using var server = await ServerCluster.Start(kind, size: 1, TestLimits.Token);

@@ -5,6 +5,7 @@ using Coordination.Client.Tests.Servers;
 namespace Coordination.Client.Tests.Tls;
 
 /// <summary>TLS with client certificates.</summary>
+[Trait("Tier", "System")]
 public sealed class TlsTests : IDisposable
 {
     private readonly TlsFiles _files = new();

@@ -3,6 +3,7 @@ using Coordination.Client.Tests.Servers;
 namespace Coordination.Client.Tests.Users;
 
 /// <summary>Tests clients with a user, connected to real servers.</summary>
+[Trait("Tier", "System")]
 public sealed class UserTests : IAsyncDisposable
 {
     private ServerCluster _server = null!;

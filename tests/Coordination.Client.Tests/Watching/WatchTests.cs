@@ -25,6 +25,7 @@ public sealed class WatchTests(SharedServers servers)
     }
 
     [Theory, EveryServer(AndGrains = true)]
+    [Trait("Tier", "System")]
     public async Task A_key_expires_with_its_lease_unless_a_session_renews_it(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -41,6 +42,7 @@ public sealed class WatchTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_watch_has_no_loss_or_duplicate_when_the_server_is_killed(ServerKind kind)
     {
         const int Writes = 300;
@@ -66,6 +68,7 @@ public sealed class WatchTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_slow_reader_has_flow_control_and_delays_no_other_watch(ServerKind kind)
     {
         const int Changes = 40;
@@ -96,6 +99,7 @@ public sealed class WatchTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_watch_of_compacted_history_throws_with_the_oldest_revision(ServerKind kind)
     {
         await using var server = await ServerCluster.Start(kind, size: 1, TestLimits.Token);

@@ -8,7 +8,6 @@ namespace Coordination.Conformance.Tests.Cluster;
 
 /// <summary>Tests Debian's etcdctl with the addresses of all members.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Speed", "Slow")]
 public sealed class ClusterEtcdctlTests(Servers servers, ServerPool pool) : IClassFixture<Servers>
 {
     [Theory, OnEveryCluster]

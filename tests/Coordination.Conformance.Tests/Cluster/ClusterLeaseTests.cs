@@ -5,7 +5,6 @@ namespace Coordination.Conformance.Tests.Cluster;
 
 /// <summary>The leader decides when leases expire. Every member can renew them and return their state.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Speed", "Slow")]
 public sealed class ClusterLeaseTests(Servers servers) : IClassFixture<Servers>
 {
     /// <summary>Long enough to renew a lease in time on a busy machine.</summary>

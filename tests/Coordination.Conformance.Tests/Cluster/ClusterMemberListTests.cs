@@ -5,7 +5,6 @@ namespace Coordination.Conformance.Tests.Cluster;
 
 /// <summary>Tests the member list that each member of a cluster returns.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Speed", "Slow")]
 public sealed class ClusterMemberListTests(Servers servers) : IClassFixture<Servers>
 {
     [Theory]

@@ -5,7 +5,6 @@ namespace Coordination.Conformance.Tests.Cluster;
 
 /// <summary>Writes through one member and reads through a different one.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Speed", "Slow")]
 public sealed class ClusterReadTests(Servers servers, ServerPool pool) : IClassFixture<Servers>
 {
     [Theory, OnEveryClusterMember]

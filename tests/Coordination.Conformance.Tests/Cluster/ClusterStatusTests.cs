@@ -4,7 +4,6 @@ using Coordination.Conformance.Tests.Targets;
 namespace Coordination.Conformance.Tests.Cluster;
 
 [Collection(ClusterCollection.Name)]
-[Trait("Speed", "Slow")]
 public sealed class ClusterStatusTests(Servers servers, ServerPool pool) : IClassFixture<Servers>
 {
     [Theory, OnEveryClusterMember]

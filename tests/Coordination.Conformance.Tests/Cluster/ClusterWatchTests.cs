@@ -5,7 +5,6 @@ namespace Coordination.Conformance.Tests.Cluster;
 
 /// <summary>Watches through one member while other members receive the writes.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Speed", "Slow")]
 public sealed class ClusterWatchTests(Servers servers, ServerPool pool) : IClassFixture<Servers>
 {
     [Theory, OnEveryClusterMember]

@@ -5,7 +5,6 @@ namespace Coordination.Conformance.Tests.Cluster;
 
 /// <summary>Tests the last running member of a cluster after all other members were killed.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Speed", "Slow")]
 public sealed class MajorityTests(ServerPool pool)
 {
     private static readonly Refusal NoLeader = new(StatusCode.Unavailable, "etcdserver: no leader");

@@ -5,7 +5,6 @@ namespace Coordination.Conformance.Tests.Cluster;
 
 /// <summary>Moves leadership on request. Each case has its own cluster, because other cases identify members by their role.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Speed", "Slow")]
 public sealed class MoveLeaderTests(ServerPool pool)
 {
     private static readonly Refusal NotLeader = new(StatusCode.FailedPrecondition, "etcdserver: not leader");

@@ -7,7 +7,6 @@ using Steeltoe.Discovery.Consul;
 namespace Coordination.Consul.Tests.Clients;
 
 /// <summary>Consul's clients do their usual work, and continue it after the leader of the cluster was killed.</summary>
-[Trait("Speed", "Slow")]
 public sealed class ClientTests(SharedCluster shared)
 {
     [Fact]

@@ -10,7 +10,6 @@ namespace Coordination.Ctl.Tests.Doctor;
 /// Breaks a cluster under load, and repairs it by what the doctor prints. <see cref="Follow"/> is the operator, who does not know the
 /// fault: it runs the commands of each finding, and does by hand what the advice says. FAULT_SEED chooses the member.
 /// </summary>
-[Trait("Speed", "Slow")]
 public sealed partial class RepairTests : IAsyncDisposable
 {
     /// <summary>A busy machine causes these, too.</summary>

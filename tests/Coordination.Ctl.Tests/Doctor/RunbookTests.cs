@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 namespace Coordination.Ctl.Tests.Doctor;
 
 /// <summary>Runs the commands of the runbooks. <see cref="RepairTests"/> has the steps of the other ones.</summary>
-[Trait("Speed", "Slow")]
 public sealed partial class RunbookTests : IAsyncDisposable
 {
     private const string Users = "coordctl user get root || coordctl user add root:lost; coordctl auth enable";

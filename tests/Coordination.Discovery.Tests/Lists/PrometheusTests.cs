@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coordination.Discovery.Tests.Lists;
 
 /// <summary>Debian's Prometheus follows the registry, with the settings in <c>docs/discovery.md</c>.</summary>
+[Trait("Tier", "System")]
 public sealed class PrometheusTests
 {
     private static readonly WaitOptions WhileStarting = WaitOptions.Despite<HttpRequestException>();

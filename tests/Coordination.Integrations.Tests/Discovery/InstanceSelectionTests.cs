@@ -3,6 +3,7 @@ using Coordination.Processes;
 namespace Coordination.Integrations.Tests.Discovery;
 
 /// <summary>Which instances get the requests, and how they are called. The coordinator itself is an instance that answers.</summary>
+[Trait("Tier", "System")]
 public sealed class InstanceSelectionTests : IAsyncLifetime
 {
     private Store _store = null!;

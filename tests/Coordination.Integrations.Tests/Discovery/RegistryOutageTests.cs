@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coordination.Integrations.Tests.Discovery;
 
 /// <summary>Sends requests and resolves names while the registry is away, or refuses to answer.</summary>
+[Trait("Tier", "System")]
 public sealed class RegistryOutageTests
 {
     private const string Payments = "Unspecified/payments.example.org:443";

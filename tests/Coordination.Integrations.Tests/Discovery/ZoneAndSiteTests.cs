@@ -7,6 +7,7 @@ using Microsoft.Extensions.Options;
 namespace Coordination.Integrations.Tests.Discovery;
 
 /// <summary>The application is in the zone a. The site west is a namespace of the same store.</summary>
+[Trait("Tier", "System")]
 public sealed class ZoneAndSiteTests : IAsyncLifetime
 {
     private const string Critical = ""","status":"critical" """;

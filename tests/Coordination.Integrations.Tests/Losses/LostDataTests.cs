@@ -10,6 +10,7 @@ namespace Coordination.Integrations.Tests.Losses;
 /// Follows keys in every way that the packages offer, while the store comes back without its data or from a backup, and soon has the same
 /// revisions again.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class LostDataTests : IAsyncLifetime
 {
     private readonly ReplaceableStore _store = new();

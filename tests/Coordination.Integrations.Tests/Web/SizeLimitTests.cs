@@ -10,6 +10,7 @@ using static Coordination.Integrations.Tests.Web.WebInstance;
 namespace Coordination.Integrations.Tests.Web;
 
 /// <summary>Visitors cannot fill the store, which here compacts only when a test does so.</summary>
+[Trait("Tier", "System")]
 public sealed class SizeLimitTests(SizeLimitTests.UncompactedStore fixture) : IClassFixture<SizeLimitTests.UncompactedStore>
 {
     private const int Limit = 256 * 1024;

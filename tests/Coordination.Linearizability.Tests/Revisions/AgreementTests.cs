@@ -11,6 +11,7 @@ namespace Coordination.Linearizability.Tests.Revisions;
 /// Compares the checker of revisions with the general checker, which uses the same store as its model. They share nothing else. Histories
 /// are short, and half of them are changed at random. Values are repeated, so that the writer of a value is unclear.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class AgreementTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using Coordination.Linearizability.Verdicts;
 
 namespace Coordination.Linearizability.Tests.Revisions;
 
+[Trait("Tier", "System")]
 public sealed class MutationTests
 {
     public static TheoryData<string> Kinds => [.. HistoryMutation.Kinds];

@@ -6,6 +6,7 @@ using Coordination.Linearizability.Verdicts;
 
 namespace Coordination.Linearizability.Tests.Revisions;
 
+[Trait("Tier", "System")]
 public sealed class RevisionCheckerTests
 {
     [Fact]

@@ -21,6 +21,7 @@ public sealed class EmbeddedGatewayTests
     private static CancellationToken Token => Stores.Token;
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Keys_of_providers_are_closed_to_clients_and_open_to_silos()
     {
         var folder = Directory.CreateTempSubdirectory("gateway-");

@@ -102,6 +102,7 @@ public sealed class GatewayTests(GatewayTests.Node shared) : IClassFixture<Gatew
         Assert.Equal(System.Net.IPAddress.Loopback, await shared.Orleans.Client.GetLocalAddressAsync(cancellationToken: Token));
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Users_and_the_audit_log_apply_over_tls()
     {
         using var authority = new TestCertificateAuthority();

@@ -3,7 +3,7 @@ using Coordination.OrleansClients;
 namespace Coordination.Orleans.Tests.Calls;
 
 /// <summary>An Orleans client of three standalone members, each of which is a gateway and has grains.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class GrainFailoverTests
 {
     private static CancellationToken Token => Stores.Token;

@@ -83,6 +83,7 @@ public sealed class ShardTests(Stores stores)
     [Theory]
     [InlineData(true, "%shard0/", "%shard1/", "%shard2/")]
     [InlineData(false, "basket/1", "basket/2")]
+    [Trait("Tier", "System")]
     public async Task Etags_stay_valid_when_partitions_are_created_under_load(bool usesShards, params string[] prefixes)
     {
         // Partitions would change the revisions that other tests see.

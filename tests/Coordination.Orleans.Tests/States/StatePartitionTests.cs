@@ -9,6 +9,7 @@ using Orleans.Hosting;
 namespace Coordination.Orleans.Tests.States;
 
 /// <summary>Silos in the process of the test that store their data themselves.</summary>
+[Trait("Tier", "System")]
 public sealed class StatePartitionTests : IAsyncLifetime
 {
     private const string Prefix = "orleans/default/states/";

@@ -8,7 +8,7 @@ namespace Coordination.Partitioning.Tests.Access;
 /// <summary>
 /// Tests users of three members and several partitions. The keys of a/ are in partition 0, and those of b/ in a partition with one replica.
 /// </summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class ClusterAccessTests : IAsyncLifetime
 {
     private const string Denied = "etcdserver: permission denied";

@@ -4,7 +4,7 @@ using Coordination.Partitioning.Members;
 namespace Coordination.Partitioning.Tests.Changes;
 
 /// <summary>Changes a cluster with partitions while one of its members does not run.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class AbsentMemberTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

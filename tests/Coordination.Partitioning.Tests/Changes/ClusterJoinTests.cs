@@ -13,7 +13,7 @@ using static Coordination.EmbeddedNodes.PartitionClient;
 namespace Coordination.Partitioning.Tests.Changes;
 
 /// <summary>Joins in clusters in which only the first partition has a replica on every member.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class ClusterJoinTests
 {
     private const string Counter = "b/c/counter";

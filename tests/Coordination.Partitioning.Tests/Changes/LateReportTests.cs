@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coordination.Partitioning.Tests.Changes;
 
 /// <summary>One of three replicas is down, and the report of another one is late. The partition has its majority.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class LateReportTests
 {
     [Theory]

@@ -9,7 +9,7 @@ using static Coordination.EmbeddedNodes.PartitionClient;
 namespace Coordination.Partitioning.Tests.Changes;
 
 /// <summary>Two of a partition's three replicas are lost, while the cluster of five members keeps its majority.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class LostPartitionTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -10,6 +10,7 @@ using static Coordination.EmbeddedNodes.PartitionClient;
 namespace Coordination.Partitioning.Tests.Changes;
 
 /// <summary>Keys that exist, that are being written, and that have leases move into a partition of their own.</summary>
+[Trait("Tier", "System")]
 public sealed class MovingKeysTests : IAsyncLifetime
 {
     private const int Keys = 5000;

@@ -5,7 +5,7 @@ using static Coordination.EmbeddedNodes.PartitionClient;
 namespace Coordination.Partitioning.Tests.Changes;
 
 /// <summary>A member of an earlier release would delete its replica of a lost partition instead of repairing it.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class RepairReleaseTests
 {
     [Fact]

@@ -8,7 +8,7 @@ using static Coordination.EmbeddedNodes.PartitionClient;
 namespace Coordination.Partitioning.Tests.Changes;
 
 /// <summary>Replicas of partitions move from member to member of a cluster of four, while clients read, write and watch.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class ReplicaMoveTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

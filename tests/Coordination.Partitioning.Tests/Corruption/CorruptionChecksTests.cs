@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coordination.Partitioning.Tests.Corruption;
 
 /// <summary>Tests the comparison of the members' data.</summary>
+[Trait("Tier", "System")]
 public sealed class CorruptionChecksTests
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);

@@ -14,6 +14,7 @@ using Partition = Coordination.Protocol.V1.Partition;
 namespace Coordination.Partitioning.Tests.Corruption;
 
 /// <summary>Tests the comparison of the members' data in partitions other than 0.</summary>
+[Trait("Tier", "System")]
 public sealed class PartitionCorruptionTests
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);

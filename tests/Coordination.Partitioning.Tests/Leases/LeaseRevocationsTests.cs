@@ -2,7 +2,7 @@ using Coordination.EmbeddedNodes;
 
 namespace Coordination.Partitioning.Tests.Leases;
 
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class LeaseRevocationsTests
 {
     [Fact]

@@ -11,6 +11,7 @@ using static Coordination.EmbeddedNodes.PartitionClient;
 namespace Coordination.Partitioning.Tests.Maps;
 
 /// <summary>Tests how the map is written, and how members continue a change that another one has left unfinished.</summary>
+[Trait("Tier", "System")]
 public sealed class PartitionMapEditorTests : IAsyncLifetime
 {
     private const ulong Nobody = 4711;

@@ -34,6 +34,7 @@ public sealed class ClusterVersionTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Upgraded_member_raises_the_version_of_the_cluster()
     {
         await using var node = await SingleNode.StartAsync();

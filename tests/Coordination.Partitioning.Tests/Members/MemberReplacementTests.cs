@@ -15,6 +15,7 @@ public sealed class MemberReplacementTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Learner_replaces_a_member_that_does_not_come_back()
     {
         await using var cluster = EmbeddedCluster.NotStarted();

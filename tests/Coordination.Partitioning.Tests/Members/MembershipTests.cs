@@ -8,6 +8,7 @@ using Grpc.Core;
 namespace Coordination.Partitioning.Tests.Members;
 
 /// <summary>Tests changes of the members of a running cluster.</summary>
+[Trait("Tier", "System")]
 public sealed class MembershipTests
 {
     private static readonly ByteString Key = ByteString.CopyFromUtf8("counter");

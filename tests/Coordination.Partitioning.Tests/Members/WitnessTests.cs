@@ -10,6 +10,7 @@ using Grpc.Core;
 namespace Coordination.Partitioning.Tests.Members;
 
 /// <summary>Tests clusters with a witness (<c>--witness</c>).</summary>
+[Trait("Tier", "System")]
 public sealed class WitnessTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

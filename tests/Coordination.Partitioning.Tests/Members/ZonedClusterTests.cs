@@ -6,7 +6,7 @@ using Coordination.Replication.Members;
 namespace Coordination.Partitioning.Tests.Members;
 
 /// <summary>Tests voters, replicas and leaders of seven members in three zones.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class ZonedClusterTests
 {
     private const string Zones = "aaabbcc";

@@ -6,7 +6,7 @@ using static Coordination.EmbeddedNodes.PartitionClient;
 namespace Coordination.Partitioning.Tests.Routing;
 
 /// <summary>Partitions of a cluster of three, whichever member clients are connected to.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class ClusterPartitionsTests
 {
     [Fact]

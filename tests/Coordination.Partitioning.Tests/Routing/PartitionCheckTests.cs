@@ -10,7 +10,7 @@ using static Coordination.EmbeddedNodes.PartitionClient;
 namespace Coordination.Partitioning.Tests.Routing;
 
 /// <summary>What a new partition would break, and compactions of clients, whichever member the clients use.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class PartitionCheckTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

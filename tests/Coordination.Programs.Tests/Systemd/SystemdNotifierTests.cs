@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.Programs.Tests.Systemd;
 
+[Trait("Tier", "System")]
 public sealed class SystemdNotifierTests
 {
     [Theory]

@@ -11,6 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coordination.Proxy.Tests.Acme;
 
 /// <summary>Tests automatic certificates with Pebble, which validates the challenges and rejects some nonces.</summary>
+[Trait("Tier", "System")]
 public sealed class AcmeTests(TestStore store, Pebble pebble) : IClassFixture<TestStore>, IClassFixture<Pebble>, IAsyncDisposable
 {
     private const string Host = "shop.test";

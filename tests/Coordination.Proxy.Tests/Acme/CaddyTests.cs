@@ -8,6 +8,7 @@ namespace Coordination.Proxy.Tests.Acme;
 /// Tests automatic certificates with Caddy's ACME server, a second implementation. It validates only on the ports 80 and 443, so the tests
 /// are explicit: they need root, and these ports of localhost.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class CaddyTests : IDisposable
 {
     private const string Host = "localhost";

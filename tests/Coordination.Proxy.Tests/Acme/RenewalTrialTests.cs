@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 namespace Coordination.Proxy.Tests.Acme;
 
 /// <summary>Three proxy processes renew a certificate for several minutes, while they and the members of the store are killed.</summary>
+[Trait("Tier", "System")]
 public sealed class RenewalTrialTests : IAsyncDisposable
 {
     private const string Host = "shop.test";

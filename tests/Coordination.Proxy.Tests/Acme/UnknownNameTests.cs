@@ -4,6 +4,7 @@ using Coordination.Proxy.Tests.EndToEnd;
 namespace Coordination.Proxy.Tests.Acme;
 
 /// <summary>Tests many handshakes that the proxy must refuse.</summary>
+[Trait("Tier", "System")]
 public sealed class UnknownNameTests
 {
     private const string Host = "shop.test";

@@ -21,6 +21,7 @@ public sealed partial class DocumentationTests(SharedProxy shared) : IClassFixtu
     private static string Document => BlocksOf("json").Single();
 
     [Fact]
+    [Trait("Tier", "System")]
     public void Every_command_line_is_valid()
     {
         using var authority = new TestAuthority();

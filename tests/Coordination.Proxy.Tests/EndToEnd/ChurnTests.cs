@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace Coordination.Proxy.Tests.EndToEnd;
 
 /// <summary>The proxy as a process under full load, while instances change. PROXY_CHURN_SECONDS makes the run longer.</summary>
+[Trait("Tier", "System")]
 public sealed class ChurnTests(TestStore store) : IClassFixture<TestStore>
 {
     private const int Clients = 64;

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 
 namespace Coordination.Proxy.Tests.EndToEnd;
 
+[Trait("Tier", "System")]
 public sealed class FailureReportTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 
 namespace Coordination.Proxy.Tests.EndToEnd;
 
+[Trait("Tier", "System")]
 public sealed class InterruptedStartTests
 {
     [Fact]

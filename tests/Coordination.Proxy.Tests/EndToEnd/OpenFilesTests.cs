@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 namespace Coordination.Proxy.Tests.EndToEnd;
 
 /// <summary>More clients than the process can open files for.</summary>
+[Trait("Tier", "System")]
 public sealed class OpenFilesTests(TestStore store) : IClassFixture<TestStore>
 {
     private const int FilesMax = 600;

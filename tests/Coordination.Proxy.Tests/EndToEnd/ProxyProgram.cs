@@ -22,9 +22,8 @@ internal sealed class ProxyProgram : IAsyncDisposable
     }
 
     /// <summary>Gets the program that PROXY_EXECUTABLE names, or the one of this build.</summary>
-    public static ServerCommand Command { get; } = new(Environment.GetEnvironmentVariable("PROXY_EXECUTABLE") is { Length: > 0 } named
-        ? named
-        : Path.Combine(AppContext.BaseDirectory, "coordination-proxy"));
+    public static ServerCommand Command { get; } =
+        new(BuiltProgram.FindNamed("PROXY_EXECUTABLE") ?? BuiltProgram.Find("Coordination.Proxy", "coordination-proxy"));
 
     /// <summary>Gets additional environment variables, as <c>NAME=VALUE</c>.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];

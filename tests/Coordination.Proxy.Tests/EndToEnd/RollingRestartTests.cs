@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace Coordination.Proxy.Tests.EndToEnd;
 
 /// <summary>Runs three coordinators and the proxy as processes, with continuous requests.</summary>
+[Trait("Tier", "System")]
 public sealed class RollingRestartTests
 {
     private const int Members = 3;

@@ -1,5 +1,6 @@
 namespace Coordination.Proxy.Tests.EndToEnd;
 
+[Trait("Tier", "System")]
 public sealed class StopLimitTests
 {
     /// <summary>The limit is the drain time and ten seconds. The rest is for a busy machine.</summary>

@@ -4,6 +4,7 @@ using System.Text;
 namespace Coordination.Proxy.Tests.EndToEnd;
 
 /// <summary>Tests the proxy as a systemd service.</summary>
+[Trait("Tier", "System")]
 public sealed class SystemdTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -6,6 +6,7 @@ using Coordination.Proxy.Tests.Tcp;
 namespace Coordination.Proxy.Tests.EndToEnd;
 
 /// <summary>Replaces a process of the proxy while clients use its ports.</summary>
+[Trait("Tier", "System")]
 public sealed class TakeoverTests(TestStore store) : IClassFixture<TestStore>, IDisposable
 {
     /// <summary>A DNS query for an address.</summary>

@@ -5,6 +5,7 @@ using Coordination.Server;
 namespace Coordination.Proxy.Tests.EtcdProxies;
 
 /// <summary>Tests <c>gateway start</c> and <c>grpc-proxy start</c> as processes, with etcdctl as the client.</summary>
+[Trait("Tier", "System")]
 public sealed class EtcdProxyProcessTests(TestStore store) : IClassFixture<TestStore>
 {
     private static readonly TimeSpan CommandMax = TimeSpan.FromSeconds(60);

@@ -29,6 +29,7 @@ public sealed class UpstreamSocketTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_receiver_that_does_not_read_for_longer_than_the_limit_gets_all_data()
     {
         var token = TestContext.Current.CancellationToken;

@@ -21,9 +21,11 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
     public Task Handovers_and_the_stop_of_a_leader_fail_no_request() => HandOverUnderLoad("orders", handovers: 3, clientsOfEachKind: 1);
 
     [Fact(Explicit = true)]
+    [Trait("Tier", "System")]
     public Task Many_handovers_fail_no_request() => HandOverUnderLoad("many", handovers: 100, clientsOfEachKind: 4);
 
     [Fact(Explicit = true)]
+    [Trait("Tier", "System")]
     public async Task Traffic_reaches_the_new_leader_within_200_ms_of_its_election_after_a_crash()
     {
         static void Configure(IServiceCollection services) => services.Configure<LeaderServiceSettings>(

@@ -6,6 +6,7 @@ using Coordination.Server;
 namespace Coordination.Proxy.Tests.Monitoring;
 
 /// <summary>Evaluates the dashboards and alerts of the repository in a real Prometheus, with the metrics of real servers.</summary>
+[Trait("Tier", "System")]
 public sealed partial class PrometheusTests
 {
     private const string Job = "servers";

@@ -7,6 +7,7 @@ namespace Coordination.Proxy.Tests.Monitoring;
 /// <summary>
 /// Tests traces with the proxy as a process, because trace listeners are process-wide and other tests run proxies in this process.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class TraceTests(TracedProxy shared) : IClassFixture<TracedProxy>
 {
     private const string Sender = "b7ad6b7169203331";

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Coordination.Proxy.Tests.Protection;
 
 /// <summary>Publishes generated documents, and compares what an instance receives through a real proxy with the model.</summary>
+[Trait("Tier", "System")]
 public sealed class AccessPropertyTests(TestStore store) : IClassFixture<TestStore>
 {
     private const int RequestsPerSeed = 60;

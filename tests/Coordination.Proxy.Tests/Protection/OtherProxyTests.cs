@@ -128,6 +128,7 @@ public sealed class OtherProxyTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_proxy_that_may_only_read_the_registry_closes_the_service_and_a_missing_permission_is_reported()
     {
         await using var node = await CoordinatorNode.StartEmbeddedAsync(options => options with { PasswordHashCost = 4 }, null, Token);

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coordination.Proxy.Tests.ProxyProtocol;
 
 /// <summary>Tests the PROXY protocol with HAProxy as the load balancer and as the instance.</summary>
+[Trait("Tier", "System")]
 public sealed class LoadBalancerTests(BalancedProxy site) : IClassFixture<BalancedProxy>
 {
     private const string Client = "127.0.0.77";

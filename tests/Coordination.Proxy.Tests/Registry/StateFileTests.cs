@@ -9,6 +9,7 @@ public sealed class StateFileTests : IDisposable
     private string FilePath => Path.Combine(_folder.FullName, "state");
 
     [Fact]
+    [Trait("Tier", "System")]
     public void A_written_state_can_be_read()
     {
         var instance = new ServiceInstance

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 namespace Coordination.Proxy.Tests.Rollouts;
 
 /// <summary>Measures the figures of docs/rollouts.md.</summary>
+[Trait("Tier", "System")]
 public sealed class RolloutFigures(TestStore store, ITestOutputHelper output) : IClassFixture<TestStore>
 {
     private const int Seeds = 1_000;

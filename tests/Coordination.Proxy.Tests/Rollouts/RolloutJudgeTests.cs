@@ -68,6 +68,7 @@ public sealed class RolloutJudgeTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void Good_versions_complete_despite_common_outages_and_a_cold_start()
     {
         Scenario[] scenarios = [new("equal", 0.05, 0.05), new("outages") { HasOutages = true }, new("cold") { ColdSeconds = 15 }];

@@ -6,6 +6,7 @@ using Coordination.Server;
 namespace Coordination.Proxy.Tests.Rollouts;
 
 /// <summary>A store with TLS and users, which have the permissions that docs/rollouts.md names.</summary>
+[Trait("Tier", "System")]
 public sealed class SecuredRolloutTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

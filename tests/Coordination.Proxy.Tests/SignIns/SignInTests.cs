@@ -120,6 +120,7 @@ public sealed class SignInTests(TestStore store) : IClassFixture<TestStore>
     [Theory]
     [InlineData("Authorization")]
     [InlineData("Proxy-Authorization")]
+    [Trait("Tier", "System")]
     public async Task A_token_that_a_route_sets_signs_in_no_shared_connection(string header)
     {
         await using var backend = await Backend.StartAsync("set-1", _instance.RespondAsync);

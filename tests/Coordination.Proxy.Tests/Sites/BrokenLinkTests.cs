@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coordination.Proxy.Tests.Sites;
 
 /// <summary>The other site has its own authority and users. The test advances the proxy's clock to shorten the timeouts.</summary>
+[Trait("Tier", "System")]
 public sealed class BrokenLinkTests(TestStore east) : IClassFixture<TestStore>
 {
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coordination.Proxy.Tests.Store;
 
 /// <summary>Tests clients of the store that only know the proxy, while servers are silent or killed.</summary>
+[Trait("Tier", "System")]
 public sealed class StoreRelayTests
 {
     private static readonly TimeSpan CommandMax = TimeSpan.FromSeconds(60);

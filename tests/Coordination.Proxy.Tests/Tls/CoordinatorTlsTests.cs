@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coordination.Proxy.Tests.Tls;
 
 /// <summary>Tests stores that require TLS, and certificates or passwords of clients.</summary>
+[Trait("Tier", "System")]
 public sealed class CoordinatorTlsTests : IDisposable
 {
     private static readonly TimeSpan CommandMax = TimeSpan.FromSeconds(60);

@@ -3,6 +3,7 @@ using CsCheck;
 
 namespace Coordination.Raft.Tests.Log;
 
+[Trait("Tier", "System")]
 public sealed class EntryBufferTests
 {
     [Fact]

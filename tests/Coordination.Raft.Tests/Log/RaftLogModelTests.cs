@@ -5,6 +5,7 @@ using CsCheck;
 namespace Coordination.Raft.Tests.Log;
 
 /// <summary>Executes random sequences of all operations on a log, and compares each step with <see cref="NaiveLog"/>.</summary>
+[Trait("Tier", "System")]
 public sealed class RaftLogModelTests
 {
     private const int StepKinds = 9;

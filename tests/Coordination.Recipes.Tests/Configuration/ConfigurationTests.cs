@@ -88,6 +88,7 @@ public sealed class ConfigurationTests(SharedServers servers)
     }
 
     [Theory, EveryServer(AndGrains = true)]
+    [Trait("Tier", "System")]
     public async Task A_read_during_many_publications_returns_a_version(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

@@ -107,6 +107,7 @@ public sealed class ElectionTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task Etcdctl_campaigns_observes_and_resigns_in_the_same_election(ServerKind kind)
     {
         await using var client = servers[kind].Connect();

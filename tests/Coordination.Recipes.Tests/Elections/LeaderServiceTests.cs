@@ -47,6 +47,7 @@ public sealed class LeaderServiceTests(SharedServers servers)
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Work_is_cancelled_before_the_lease_ends_when_the_server_does_not_respond()
     {
         await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled);

@@ -79,6 +79,7 @@ public sealed class SuccessionTests(SharedServers servers)
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Etcdctl_keeps_its_position_and_a_handover_that_it_prevents_leaves_the_leader_in_place()
     {
         var cluster = servers[ServerKind.Coordinator];

@@ -61,6 +61,7 @@ public sealed class HandoverTests(SharedServers servers)
     [InlineData(ServerKind.Coordinator, false)]
     [InlineData(ServerKind.Etcd, true)]
     [InlineData(ServerKind.Etcd, false)]
+    [Trait("Tier", "System")]
     public async Task A_waiter_that_was_removed_does_not_get_the_lock_with_the_next_one(ServerKind kind, bool isSameClient)
     {
         await using var client = servers.Connect(kind);

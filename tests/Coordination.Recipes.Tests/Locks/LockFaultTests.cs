@@ -4,7 +4,7 @@ using Coordination.Recipes.Tests.Servers;
 namespace Coordination.Recipes.Tests.Locks;
 
 /// <summary>Locks while the servers that they talk to die, come back, or fall silent.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class LockFaultTests(BreakableClusters clusters) : IClassFixture<BreakableClusters>
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -3,6 +3,7 @@ using Coordination.Recipes.Tests.Servers;
 namespace Coordination.Recipes.Tests.Locks;
 
 /// <summary>The mutex shares its queue with <c>etcdctl lock</c>.</summary>
+[Trait("Tier", "System")]
 public sealed class LockInteropTests(SharedServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

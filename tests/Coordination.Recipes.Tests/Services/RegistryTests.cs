@@ -191,6 +191,7 @@ public sealed class RegistryTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_shell_script_with_etcdctl_registers_an_instance(ServerKind kind)
     {
         await using var client = servers[kind].Connect();

@@ -5,6 +5,7 @@ using Coordination.StateMachine.Commands;
 
 namespace Coordination.Replication.Tests.Health;
 
+[Trait("Tier", "System")]
 public sealed class HungDiskTests
 {
     private const uint Idle = 7;

@@ -72,6 +72,7 @@ public sealed class NetworkedClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Member_that_was_stopped_for_long_gets_a_snapshot()
     {
         var away = _members.Values.First(member => !member.Replica.IsLeader).Id;

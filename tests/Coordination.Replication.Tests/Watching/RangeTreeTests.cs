@@ -3,6 +3,7 @@ using Coordination.StateMachine.Mvcc.Index;
 
 namespace Coordination.Replication.Tests.Watching;
 
+[Trait("Tier", "System")]
 public sealed class RangeTreeTests
 {
     private static readonly byte[][] Keys = [.. Enumerable.Range(0, 40).Select(static i => new[] { (byte)(i / 6), (byte)(i % 6) })];

@@ -9,6 +9,7 @@ namespace Coordination.Replication.Tests.Watching;
 /// Uses random writes, compactions and watchers with random options, and clients that rarely read. The limits are so low that all watchers
 /// fall behind all the time. The output of each watcher is compared with a list of all events.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class WatchModelTests
 {
     private const int CasesPerBatch = 50;

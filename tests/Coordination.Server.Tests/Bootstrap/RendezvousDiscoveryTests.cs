@@ -27,6 +27,7 @@ public sealed class RendezvousDiscoveryTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Members_find_each_other_by_the_url_of_a_directory()
     {
         await using var other = await SingleNode.StartAsync(static options => options with { HasV2 = true });

@@ -12,6 +12,7 @@ public sealed class SrvDiscoveryTests
     [Theory]
     [InlineData("", "_etcd-server._tcp.cluster.test")]
     [InlineData("blue", "_etcd-server-blue._tcp.cluster.test")]
+    [Trait("Tier", "System")]
     public async Task Members_find_each_other_by_their_records(string suffix, string record)
     {
         int[] ports = [ReservedPorts.Next(), ReservedPorts.Next()];

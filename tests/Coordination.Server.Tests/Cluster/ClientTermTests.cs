@@ -6,6 +6,7 @@ using Coordination.Protocol.Etcd;
 namespace Coordination.Server.Tests.Cluster;
 
 /// <summary>Tests that the term in responses does not decrease.</summary>
+[Trait("Tier", "System")]
 public sealed class ClientTermTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

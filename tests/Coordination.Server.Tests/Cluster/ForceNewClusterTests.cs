@@ -6,6 +6,7 @@ using Partition = Coordination.Protocol.V1.Partition;
 namespace Coordination.Server.Tests.Cluster;
 
 /// <summary>Tests <c>--force-new-cluster</c> on a member that does not have all partitions.</summary>
+[Trait("Tier", "System")]
 public sealed class ForceNewClusterTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

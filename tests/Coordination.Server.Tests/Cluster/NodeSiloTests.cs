@@ -14,6 +14,7 @@ namespace Coordination.Server.Tests.Cluster;
 
 /// <summary>The silos inside the nodes of a cluster.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class NodeSiloTests(SharedCluster shared)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

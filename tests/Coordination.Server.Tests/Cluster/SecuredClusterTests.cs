@@ -9,6 +9,7 @@ namespace Coordination.Server.Tests.Cluster;
 
 /// <summary>Members with certificates, which they require of each other.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class SecuredClusterTests : IDisposable
 {
     private readonly TestCertificateAuthority _authority = new();

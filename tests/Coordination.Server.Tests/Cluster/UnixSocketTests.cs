@@ -8,6 +8,7 @@ namespace Coordination.Server.Tests.Cluster;
 
 /// <summary>Members and clients on unix sockets.</summary>
 [Collection(ClusterCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class UnixSocketTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("unix-sockets-").FullName;

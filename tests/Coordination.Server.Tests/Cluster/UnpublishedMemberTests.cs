@@ -9,6 +9,7 @@ namespace Coordination.Server.Tests.Cluster;
 /// port is taken, and then it loses its data.
 /// </summary>
 [Collection(ClusterCollection.Name)]
+[Trait("Tier", "System")]
 public sealed class UnpublishedMemberTests : IDisposable
 {
     private readonly TcpListener _taken = new(IPAddress.Loopback, 0);

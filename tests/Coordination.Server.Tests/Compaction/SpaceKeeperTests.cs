@@ -18,6 +18,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Coordination.Server.Tests.Compaction;
 
 /// <summary>Tests that history alone does not make a member refuse writes.</summary>
+[Trait("Tier", "System")]
 public sealed class SpaceKeeperTests : IAsyncLifetime
 {
     private const int Quota = 4 << 20;
@@ -138,6 +139,27 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
         }
 
         Assert.Equal(alarmsLeft, Host.Default.GetStatus().Alarms.Count);
+    }
+
+    [Fact]
+    public async Task The_alarm_of_a_member_that_is_down_ends_when_the_others_have_space()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var down = cluster["n3"].Foundation.Store.MemberId;
+        await cluster.StopAsync("n3");
+        await cluster.UntilLeaderAsync();
+        var leader = cluster.Nodes.Select(static node => node.Foundation.Store.Default).Single(static replica => replica.IsLeader);
+        await leader.ProposeAsync(new AlarmCommand(AlarmAction.Activate, down, AlarmKind.NoSpace));
+        Assert.False(await TryPutAsync(cluster.Channel("n1"), "key"));
+
+        // The cluster's own keepers would wait five real minutes.
+        var keepers = cluster.Nodes.Select(node => new PartitionSpace(node.Foundation.Store.Default, NodeOptions.Default, _time, _logs))
+            .ToList();
+        await Eventually.Holds(async () =>
+        {
+            await Task.WhenAll(keepers.Select(PassAMinuteAsync));
+            return await TryPutAsync(cluster.Channel("n1"), "key");
+        });
     }
 
     [Theory]

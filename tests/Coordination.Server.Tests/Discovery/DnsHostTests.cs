@@ -67,6 +67,7 @@ public sealed class DnsHostTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task With_authentication_the_server_reads_what_its_user_may_read()
     {
         await using var guarded = await GuardedNode.StartAsync(options => WithDns(options) with { RegistryUser = "ada" });

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coordination.Server.Tests.Discovery;
 
 /// <summary>Members that share health checks, each with its own view of the network.</summary>
+[Trait("Tier", "System")]
 public sealed class HealthCheckerTests : IAsyncLifetime
 {
     private static readonly string[] Members = ["a", "b", "c"];

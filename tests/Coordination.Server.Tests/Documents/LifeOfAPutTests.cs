@@ -4,6 +4,7 @@ using Google.Protobuf;
 namespace Coordination.Server.Tests.Documents;
 
 /// <summary>Compares docs/life-of-a-put.md with the methods that one put runs.</summary>
+[Trait("Tier", "System")]
 public sealed class LifeOfAPutTests
 {
     /// <summary>Namespaces between the connection and the queue of the replica. Every class there that the put awaits has a row.</summary>

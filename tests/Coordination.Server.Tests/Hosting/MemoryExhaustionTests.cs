@@ -6,6 +6,7 @@ using Grpc.Net.Client;
 namespace Coordination.Server.Tests.Hosting;
 
 /// <summary>A server whose memory ends must not continue with state that the failed step left behind.</summary>
+[Trait("Tier", "System")]
 public sealed class MemoryExhaustionTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("memory-exhaustion-").FullName;

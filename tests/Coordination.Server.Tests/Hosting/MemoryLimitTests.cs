@@ -11,7 +11,7 @@ using Grpc.Net.Client;
 namespace Coordination.Server.Tests.Hosting;
 
 /// <summary>Tests that a member accepts no more than it can load again. The keys are long, so that few of them fill it.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class MemoryLimitTests
 {
     private const long MiB = 1 << 20;

@@ -8,6 +8,7 @@ using Grpc.Net.Client;
 namespace Coordination.Server.Tests.Hosting;
 
 /// <summary>The program as its users start and stop it.</summary>
+[Trait("Tier", "System")]
 public sealed class NodeProgramTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("node-program-").FullName;

@@ -4,6 +4,7 @@ using Coordination.Processes;
 
 namespace Coordination.Server.Tests.Hosting;
 
+[Trait("Tier", "System")]
 public sealed class StopLimitTests
 {
     /// <summary>The limit is 20 seconds and two election timeouts. The rest is for a busy machine.</summary>

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.Server.Tests.Hosting;
 
+[Trait("Tier", "System")]
 public sealed class SystemdStartTests
 {
     [Fact]

@@ -10,6 +10,7 @@ public sealed class UnitFileTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("unit-file-").FullName;
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task The_service_reports_that_it_is_ready_that_it_reloads_and_that_it_stops()
     {
         IReadOnlyList<KeyValuePair<string, string>> unit = ReadUnit();
@@ -48,6 +49,7 @@ public sealed class UnitFileTests : IDisposable
 
     /// <summary>A removed member answers the request first, and its exit code says that the service must not be restarted.</summary>
     [Fact]
+    [Trait("Tier", "System")]
     public async Task The_service_is_restarted_after_a_failure_but_not_after_the_removal_of_the_member()
     {
         await using var cluster = new ServerCluster(ServerCommand.Coordinator, size: 2)

@@ -10,6 +10,7 @@ namespace Coordination.Server.Tests.Identity;
 
 /// <summary>Tests that other users of the machine can read nothing that a node stores, although the umask would let them.</summary>
 [UnsupportedOSPlatform("windows")]
+[Trait("Tier", "System")]
 public sealed class DataPermissionsTests : IDisposable
 {
     private const UnixFileMode OthersCanRead =

@@ -8,6 +8,7 @@ using CsCheck;
 namespace Coordination.Server.Tests.Listening;
 
 /// <summary>The filter alone, against a model of what an HTTP/2 server makes of the same bytes.</summary>
+[Trait("Tier", "System")]
 public sealed class AuthorityFilterReaderTests
 {
     [Fact]

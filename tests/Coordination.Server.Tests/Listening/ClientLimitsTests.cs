@@ -84,6 +84,7 @@ public sealed class ClientLimitsTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_silent_client_is_pinged_and_one_that_does_not_answer_is_dropped()
     {
         var limits = new ClientLimits { KeepAliveInterval = TimeSpan.FromSeconds(1), KeepAliveTimeout = TimeSpan.FromSeconds(1) };

@@ -32,6 +32,7 @@ public sealed class AuditOutputTests
 
     /// <summary>A group is chosen on purpose, for example by logrotate. The folder is that of the operator.</summary>
     [Fact]
+    [Trait("Tier", "System")]
     public void Other_users_cannot_read_new_and_existing_files()
     {
         if (OperatingSystem.IsWindows())

@@ -3,6 +3,7 @@ using Coordination.Processes;
 
 namespace Coordination.Server.Tests.Logging;
 
+[Trait("Tier", "System")]
 public sealed class BlockedLogTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -46,6 +46,7 @@ public sealed class RotatingLogFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void New_and_compressed_files_have_the_permissions_of_the_first_one()
     {
         if (OperatingSystem.IsWindows())

@@ -8,6 +8,7 @@ using Grpc.Net.Client;
 namespace Coordination.Server.Tests.Restoring;
 
 /// <summary>Tests that a new cluster continues with a snapshot of an old one.</summary>
+[Trait("Tier", "System")]
 public sealed class ClusterRestoreTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("restore-");

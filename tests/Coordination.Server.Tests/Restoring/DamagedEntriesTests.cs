@@ -24,6 +24,7 @@ public sealed class DamagedEntriesTests
     [InlineData(1, 0)]
     [InlineData(1, 1)]
     [InlineData(3, 0)]
+    [Trait("Tier", "System")]
     public async Task Cluster_that_stops_at_an_entry_continues_when_all_members_skip_it(int members, uint partition)
     {
         await using var cluster = await EmbeddedCluster.StartAsync(members);

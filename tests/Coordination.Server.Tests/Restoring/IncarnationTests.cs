@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coordination.Server.Tests.Restoring;
 
 /// <summary>Tests that members with data from before a restore stay out of the restored cluster, which has the same ids.</summary>
+[Trait("Tier", "System")]
 public sealed class IncarnationTests
 {
     private const string Rejection = "is from before a restore";

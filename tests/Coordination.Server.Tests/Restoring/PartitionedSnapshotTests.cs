@@ -7,7 +7,7 @@ using Grpc.Net.Client;
 namespace Coordination.Server.Tests.Restoring;
 
 /// <summary>Snapshots of a cluster in which no member has a replica of each partition.</summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class PartitionedSnapshotTests : IDisposable
 {
     private const int Keys = 300;

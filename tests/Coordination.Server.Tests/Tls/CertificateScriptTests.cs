@@ -3,6 +3,7 @@ using Coordination.Processes;
 namespace Coordination.Server.Tests.Tls;
 
 /// <summary>Tests the script with which the documents create certificates.</summary>
+[Trait("Tier", "System")]
 public sealed class CertificateScriptTests : IDisposable
 {
     private static readonly TimeSpan RunMax = TimeSpan.FromMinutes(1);

@@ -6,6 +6,7 @@ using Coordination.Server.Tls;
 
 namespace Coordination.Server.Tests.Tls;
 
+[Trait("Tier", "System")]
 public sealed class GeneratedCertificateTests : IDisposable
 {
     private static readonly Uri[] Urls = [new("https://10.0.0.1:2379"), new("https://localhost:2379")];

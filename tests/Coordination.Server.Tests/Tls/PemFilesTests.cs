@@ -76,6 +76,7 @@ public sealed class PemFilesTests : IDisposable
     [Theory]
     [InlineData("ed25519", "Ed25519")]
     [InlineData("ed448", "Ed448")]
+    [Trait("Tier", "System")]
     public async Task A_key_that_cannot_be_used_is_named_with_its_kind(string algorithm, string kind)
     {
         var stop = TestContext.Current.CancellationToken;

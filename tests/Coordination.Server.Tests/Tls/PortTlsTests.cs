@@ -10,6 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.Server.Tests.Tls;
 
+[Trait("Tier", "System")]
 public sealed class PortTlsTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -4,6 +4,7 @@ using Coordination.Processes;
 namespace Coordination.Server.Tests.Tls;
 
 /// <summary>The program with TLS between the clients that people have.</summary>
+[Trait("Tier", "System")]
 public sealed class TlsProgramTests(SecuredProgram server) : IClassFixture<SecuredProgram>
 {
     private static readonly TimeSpan CommandMax = TimeSpan.FromSeconds(30);

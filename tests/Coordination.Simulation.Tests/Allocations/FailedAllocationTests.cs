@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace Coordination.Simulation.Tests.Allocations;
 
 /// <summary>Worlds in which allocations of the product's code fail at random points.</summary>
+[Trait("Tier", "System")]
 public sealed partial class FailedAllocationTests
 {
     private const int PointsMin = 100;

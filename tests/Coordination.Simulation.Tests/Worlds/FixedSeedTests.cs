@@ -6,6 +6,7 @@ using Coordination.Simulation.Worlds;
 namespace Coordination.Simulation.Tests.Worlds;
 
 /// <summary>The fixed set of worlds that every build runs: each size of cluster with each kind of faults.</summary>
+[Trait("Tier", "System")]
 public sealed class FixedSeedTests
 {
     private const int Steps = 15_000;

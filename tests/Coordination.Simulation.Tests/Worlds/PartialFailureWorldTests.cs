@@ -3,6 +3,7 @@ using Coordination.Simulation.Worlds;
 
 namespace Coordination.Simulation.Tests.Worlds;
 
+[Trait("Tier", "System")]
 public sealed class PartialFailureWorldTests
 {
     [Theory]

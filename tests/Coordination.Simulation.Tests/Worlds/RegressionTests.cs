@@ -26,6 +26,7 @@ public sealed class RegressionTests
 
     [Theory]
     [MemberData(nameof(Lines))]
+    [Trait("Tier", "System")]
     public void Worlds_that_once_violated_a_rule_violate_none(string line)
     {
         var arguments = ArgumentParser.Parse(["--seed", .. line.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);

@@ -27,6 +27,7 @@ public sealed class ReplicationWorldTests
 
     [Theory]
     [MemberData(nameof(Worlds))]
+    [Trait("Tier", "System")]
     public void No_rule_is_violated(int nodes, string profile)
     {
         for (ulong seed = 1; seed <= 2; seed++)

@@ -15,6 +15,7 @@ public sealed class SelfTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void Lease_reads_with_unreliable_clocks_are_detected()
     {
         var overrides = new WorldOverrides(3, 1, FaultProfile.Partitions, 20_000);

@@ -4,6 +4,7 @@ using Coordination.Simulation.Worlds;
 namespace Coordination.Simulation.Tests.Worlds;
 
 /// <summary>Worlds in which each partition begins with two or four full voters and a witness.</summary>
+[Trait("Tier", "System")]
 public sealed class WitnessWorldTests
 {
     public static TheoryData<string> Profiles => [.. Enum.GetNames<FaultProfile>().Where(static name => name != "Failover")];

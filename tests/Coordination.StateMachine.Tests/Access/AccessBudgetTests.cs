@@ -17,6 +17,7 @@ public sealed class AccessBudgetTests
     private static readonly TimeSpan CheckMax = TimeSpan.FromMicroseconds(10);
 
     [Fact]
+    [Trait("Tier", "System")]
     public void A_check_is_fast_and_allocates_nothing()
     {
         var store = new AccessFixture();

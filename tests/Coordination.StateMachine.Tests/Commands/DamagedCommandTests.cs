@@ -16,6 +16,7 @@ public sealed class DamagedCommandTests
     [Theory]
     [InlineData(PartitionPhase.Serving)]
     [InlineData(PartitionPhase.Receiving)]
+    [Trait("Tier", "System")]
     public void Command_with_changed_bytes_is_rejected_or_can_be_applied(PartitionPhase phase)
     {
         for (var seed = 0; seed < 100; seed++)

@@ -1,5 +1,6 @@
 namespace Coordination.StateMachine.Tests.Model;
 
+[Trait("Tier", "System")]
 public sealed class PartitionJoinsModelTests
 {
     private const int CasesPerBatch = 100;

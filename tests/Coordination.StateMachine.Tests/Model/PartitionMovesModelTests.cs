@@ -8,6 +8,7 @@ namespace Coordination.StateMachine.Tests.Model;
 /// first receives its keys. Rejections, reads, watches, copies and the stored state must match <see cref="NaiveState"/>, with commits,
 /// compaction in slices and crashes.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class PartitionMovesModelTests
 {
     private const int CasesPerBatch = 100;

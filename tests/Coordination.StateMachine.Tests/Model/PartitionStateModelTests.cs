@@ -8,6 +8,7 @@ namespace Coordination.StateMachine.Tests.Model;
 /// Runs random histories on the state machine and on <see cref="NaiveState"/>. Every result, every event and every read of uncompacted
 /// revisions must be equal, with commits, compaction in slices and crashes that lose uncommitted changes.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class PartitionStateModelTests
 {
     private const int CasesPerBatch = 150;

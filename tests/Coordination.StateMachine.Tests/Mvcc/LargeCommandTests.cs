@@ -19,6 +19,7 @@ public sealed class LargeCommandTests
     [InlineData("revocation")]
     [InlineData("delegation")]
     [InlineData("deletion")]
+    [Trait("Tier", "System")]
     public void Deleting_all_keys_at_once_takes_less_memory_than_the_keys(string kind)
     {
         var state = new PartitionState(new GeneratedStore(Keys, versions: 1, keysPerLease: Keys), cachedValueBytesMax: 0);

@@ -8,6 +8,7 @@ namespace Coordination.StateMachine.Tests.Mvcc;
 /// <summary>Tests the estimate from which a member knows whether it can load its state again. Other tests would disturb the heap.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 [Collection(Name)]
+[Trait("Tier", "System")]
 public sealed class StateMemoryTests
 {
     private const string Name = "Heap";

@@ -4,6 +4,7 @@ using Coordination.StateMachine.Store;
 
 namespace Coordination.StateMachine.Tests.Mvcc;
 
+[Trait("Tier", "System")]
 public sealed class ValueCacheTests
 {
     private const int ValueBytes = 1_000;

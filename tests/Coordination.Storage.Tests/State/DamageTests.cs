@@ -6,7 +6,7 @@ namespace Coordination.Storage.Tests.State;
 /// <summary>
 /// Damages every kind of file in a store. The store must report this when it is opened or read, or still have exactly the same content.
 /// </summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class DamageTests : IDisposable
 {
     private const int FlipsPerFile = 40;

@@ -7,6 +7,7 @@ using Coordination.Storage.State;
 namespace Coordination.Storage.Tests.State;
 
 /// <summary>Tests a store that has no disk space for the commits in memory.</summary>
+[Trait("Tier", "System")]
 public sealed class FullDiskTests
 {
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(30);

@@ -10,7 +10,7 @@ namespace Coordination.Storage.Tests.State;
 /// Repeatedly kills a process that applies, commits, compacts and flushes. It must leave exactly the state after one of its commits, not
 /// older than the last flush it reported.
 /// </summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class KilledProcessTests : IDisposable
 {
     private const int Rounds = 10;

@@ -8,6 +8,7 @@ namespace Coordination.Transport.Tests.Links;
 /// <summary>
 /// A direct connection loses bytes, and stays open. The connection for calls, whose pings find out whether the peer is alive, is healthy.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class LostBytesTests : IAsyncLifetime
 {
     /// <summary>Then a part of a message is read as the length of the next frame, which is some megabytes.</summary>

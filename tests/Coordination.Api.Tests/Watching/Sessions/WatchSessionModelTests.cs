@@ -19,6 +19,7 @@ public sealed class WatchSessionModelTests
     [InlineData(true, true, false)]
     [InlineData(true, false, true)]
     [InlineData(true, true, true)]
+    [Trait("Tier", "System")]
     public async Task Clients_receive_every_event_once_and_in_order(bool movesKeys, bool endsFeeds, bool startsLate)
     {
         // Threads of the pool have no synchronization context, so that awaited operations continue immediately.

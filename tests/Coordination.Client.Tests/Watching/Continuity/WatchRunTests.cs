@@ -6,7 +6,7 @@ namespace Coordination.Client.Tests.Watching.Continuity;
 /// Nothing lost, doubled or out of order for those who watch while members are killed and leaders change. WATCH_EVENTS says how many
 /// changes the long form has, WATCH_SEED repeats the plan of a run.
 /// </summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class WatchRunTests
 {
     private const int ShortForm = 2_000;
@@ -15,15 +15,14 @@ public sealed class WatchRunTests
     public Task Watchers_miss_nothing_while_members_are_killed_and_leaders_change() =>
         Run(ServerKind.Coordinator, seed: 1, ShortForm, TestLimits.Token);
 
-    [Theory, EveryServer]
+    [Theory(Explicit = true), EveryServer]
     public Task Watchers_miss_nothing_over_many_events(ServerKind kind)
     {
-        var events = TestSetting.Number("WATCH_EVENTS");
-        Assert.SkipWhen(events is null, "WATCH_EVENTS says how many.");
+        var events = TestSetting.Number("WATCH_EVENTS") ?? 100_000;
         return Run(
             kind,
             TestSetting.Number("WATCH_SEED") ?? Random.Shared.Next(1_000_000),
-            events.Value,
+            events,
             TestContext.Current.CancellationToken);
     }
 

@@ -12,7 +12,6 @@ namespace Coordination.Conformance.Tests.Durability.Damage;
 /// the original data. By default, some files of each kind are damaged in one way each. CRASH_DAMAGES sets the number of ways for every file
 /// ("all" for all of them), and CRASH_SEED selects them.
 /// </summary>
-[Trait("Speed", "Slow")]
 [Needs(nameof(Capabilities.GuardsItsFiles))]
 public sealed class DamageTests
 {

@@ -6,7 +6,6 @@ namespace Coordination.Conformance.Tests.Durability.Kills;
 /// Kills a server with SIGKILL at random times. CRASH_ROUNDS sets the number of rounds, and CRASH_SEED the plan of the run. The summary
 /// contains both.
 /// </summary>
-[Trait("Speed", "Slow")]
 public sealed class KillTests
 {
     private const int RoundsDefault = 6;

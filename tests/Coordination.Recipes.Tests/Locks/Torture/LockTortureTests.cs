@@ -6,7 +6,7 @@ namespace Coordination.Recipes.Tests.Locks.Torture;
 /// Checks that a lock never has two holders and that no stale write succeeds while processes are stopped and killed. LOCK_ACQUISITIONS sets
 /// the number of acquisitions of the long run, and LOCK_SEED repeats the plan of a run.
 /// </summary>
-[Trait("Speed", "Slow")]
+[Trait("Tier", "System")]
 public sealed class LockTortureTests
 {
     private const int ShortForm = 15;
@@ -14,12 +14,11 @@ public sealed class LockTortureTests
     [Fact]
     public Task No_stale_holder_writes_while_processes_are_stopped_and_members_are_killed() => Torture(seed: 1, ShortForm);
 
-    [Fact]
+    [Fact(Explicit = true)]
     public Task No_stale_holder_writes_over_many_acquisitions()
     {
-        var acquisitions = TestSetting.Number("LOCK_ACQUISITIONS");
-        Assert.SkipWhen(acquisitions is null, "LOCK_ACQUISITIONS says how many.");
-        return Torture(TestSetting.Number("LOCK_SEED") ?? Random.Shared.Next(1_000_000), acquisitions.Value);
+        var acquisitions = TestSetting.Number("LOCK_ACQUISITIONS") ?? 1_000;
+        return Torture(TestSetting.Number("LOCK_SEED") ?? Random.Shared.Next(1_000_000), acquisitions);
     }
 
     private static async Task Torture(int seed, int acquisitions)

@@ -5,6 +5,7 @@ using Coordination.StateMachine.Mvcc.Index;
 namespace Coordination.StateMachine.Tests.Mvcc.Index;
 
 /// <summary>Compares the index with a sorted list, with random changes and with snapshots that must not see later changes.</summary>
+[Trait("Tier", "System")]
 public sealed class KeyTreeTests
 {
     private readonly VersionArchive _archive = new();

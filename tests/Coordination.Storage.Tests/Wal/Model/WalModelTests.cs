@@ -5,6 +5,7 @@ using Coordination.Storage.Wal;
 namespace Coordination.Storage.Tests.Wal.Model;
 
 /// <summary>Compares random histories with the model. Every failure contains its seed, whose history never changes.</summary>
+[Trait("Tier", "System")]
 public sealed class WalModelTests
 {
     [Fact]

@@ -1,0 +1,101 @@
+using System.Globalization;
+using System.Threading.Channels;
+using Coordination.Client;
+using Coordination.Recipes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Coordination.Tool.Tests;
+
+/// <summary>The four uses of the README, on a cluster of three server processes.</summary>
+public sealed class FourUsesTests
+{
+    private readonly Channel<(string Id, long Token)> _leaders = Channel.CreateUnbounded<(string, long)>();
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Registration_routing_locks_and_elections_continue_when_a_member_and_an_instance_are_lost()
+    {
+        await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 3, Token);
+        Uri[] endpoints = [.. cluster.Urls.Select(static url => new Uri(url))];
+        await using var proxy = await StartProxyAsync(endpoints);
+        await using var first = await StartInstanceAsync("a", endpoints);
+        var before = await _leaders.Reader.ReadAsync(Token);
+        await using var second = await StartInstanceAsync("b", endpoints);
+        using var http = new HttpClient { BaseAddress = new Uri($"{proxy.Urls.Single()}/tickets/") };
+        foreach (var id in (string[])["a", "b"])
+        {
+            await Eventually.Equal(id, () => http.GetStringAsync("id", Token), options: WaitOptions.Despite<HttpRequestException>());
+        }
+
+        await SellAsync(http, firstNumber: 1);
+
+        // All clients have connected to this member first.
+        await cluster.Kill(0, Token);
+        await cluster.Serves(1, Token);
+        await cluster.Serves(2, Token);
+        await first.StopAsync(Token);
+
+        var after = await _leaders.Reader.ReadAsync(Token);
+        Assert.Equal(("a", "b"), (before.Id, after.Id));
+        Assert.True(after.Token > before.Token);
+        await SellAsync(http, firstNumber: 11);
+    }
+
+    /// <summary>Without the lock, concurrent requests would get the same number.</summary>
+    private static async Task SellAsync(HttpClient http, int firstNumber)
+    {
+        var tickets = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => http.GetStringAsync("next", Token)));
+
+        Assert.Equal(
+            Enumerable.Range(firstNumber, 10), tickets.Select(static text => int.Parse(text, CultureInfo.InvariantCulture)).Order());
+    }
+
+    private static WebApplicationBuilder CreateBuilder()
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Logging.ClearProviders();
+        return builder;
+    }
+
+    private static async Task<WebApplication> StartProxyAsync(Uri[] endpoints)
+    {
+        var builder = CreateBuilder();
+        builder.Services.AddCoordinationProxy(options => Array.ForEach(endpoints, options.Coordinators.Add));
+        var proxy = builder.Build();
+        proxy.MapCoordinationProxy();
+        await proxy.StartAsync(Token);
+        return proxy;
+    }
+
+    private async Task<WebApplication> StartInstanceAsync(string id, Uri[] endpoints)
+    {
+        var builder = CreateBuilder();
+        builder.Services.AddCoordination(settings => Array.ForEach(endpoints, settings.Endpoints.Add));
+        builder.Services.AddServiceRegistration("tickets", instance => instance.Id = id);
+        builder.Services.AddLeaderService("manager", async (_, leadership, token) =>
+        {
+            await _leaders.Writer.WriteAsync((id, leadership.Epoch.Value), token);
+            await new TaskCompletionSource().Task.WaitAsync(token);
+        });
+
+        var instance = builder.Build();
+        var client = instance.Services.GetRequiredService<CoordinationClient>();
+        instance.MapGet("/id", context => context.Response.WriteAsync(id, context.RequestAborted));
+        instance.MapGet("/next", async context =>
+        {
+            await using var handle = await new DistributedMutex(client.Root, "locks/tickets").AcquireAsync(Token);
+            var sold = await client.KeyValues.GetAsync("tickets/sold", cancellationToken: Token);
+            var number = $"{int.Parse(sold.KeyValue?.Value.ToString() ?? "0", CultureInfo.InvariantCulture) + 1}";
+            await handle.PutAsync("tickets/sold", number, Token);
+            await context.Response.WriteAsync(number, Token);
+        });
+        await instance.StartAsync(Token);
+        return instance;
+    }
+}

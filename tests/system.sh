@@ -1,0 +1,89 @@
+#!/usr/bin/env bash
+# Runs the system tier: the tests that need root, Linux, other programs or a long time. The last line is `N passed, N failed`.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_UI_LANGUAGE=en
+
+if [ $# -gt 0 ]; then
+    echo "usage: tests/system.sh"
+    echo "Builds the solution with analyzers, and runs the tests that plain 'dotnet test' leaves out. It needs root, and installs the"
+    echo "Debian packages in tests/system-packages.txt if they are missing. The results stay in artifacts/test-results."
+    [[ $1 == --help || $1 == -h ]] && exit || exit 2
+fi
+
+# Whatever fails before the tests is one failure, said in the same form.
+set -E
+trap 'echo "0 passed, 1 failed"' ERR
+[ "$(id -u)" -eq 0 ] || { echo "These tests mount disks and create network namespaces. Run them as root." >&2 && false; }
+
+results=$PWD/artifacts/test-results
+compiled=$PWD/artifacts/test-programs
+rm -rf "$results" "$compiled"
+mkdir -p "$results"
+
+# What runs only for seconds mostly compiles. So only what is called often (0x400 times, not 30) is compiled once more, and not twice.
+# Compiled code is writable, because .NET's protection of it costs a sixth of a start. The build saves a third of its processor time, too.
+export DOTNET_TieredPGO="${DOTNET_TieredPGO:-0}" DOTNET_TC_CallCountThreshold="${DOTNET_TC_CallCountThreshold:-400}"
+export DOTNET_EnableWriteXorExecute="${DOTNET_EnableWriteXorExecute:-0}"
+
+# Garbage is collected after each 64 MiB (in hexadecimal), which saves an eighth of a build, and a quarter of the tests of random histories.
+export DOTNET_GCgen0size="${DOTNET_GCgen0size:-4000000}"
+
+# Each line of the list has a package, and possibly a command that makes it unnecessary.
+install_packages() {
+    local missing=()
+    while read -r package command; do
+        if ! command -v "${command:-/}" > /dev/null && ! dpkg-query --show "$package" &> /dev/null; then missing+=("$package"); fi
+    done < tests/system-packages.txt
+    [ ${#missing[@]} -gt 0 ] || return 0
+    echo "Installing these Debian packages: ${missing[*]}"
+    { apt-get update && apt-get install --yes --no-install-recommends "${missing[@]}"; } &> "$results/packages.log" ||
+        { echo "warning: not all packages could be installed"; tail -n 3 "$results/packages.log"; }
+}
+
+install_modules() {
+    (cd "artifacts/bin/Coordination.$1.Tests/release/$2" && npm ci --ignore-scripts --no-audit --no-fund) &> "$results/modules.log" ||
+        tail -n 3 "$results/modules.log"
+}
+
+# Tests install what they miss, so that they also run alone. But a browser takes minutes, and the test would be stopped as hung.
+install_packages &
+installer=$!
+
+# The compiler's garbage collector for servers takes a quarter of its time.
+echo "Building the solution, with analyzers."
+DOTNET_gcServer=0 dotnet build Coordination.sln --configuration Release --verbosity quiet
+wait "$installer"
+install_modules Conformance Clients/Node
+install_modules Ctl Backups/Places/S3Server
+
+# The tests start the programs so often that Native AOT saves a third of the time. Its compiler often uses only one core.
+echo "Building the previous release, and the Native AOT programs."
+tests/previous-release.sh > /dev/null &
+previous=$!
+if [ -z "${COORDINATOR_EXECUTABLE:-}" ]; then
+    dotnet publish tests/CompiledPrograms --configuration Release --property:Native=true,BuildProjectReferences=false --verbosity quiet
+    export COORDINATOR_EXECUTABLE=$compiled/coordinator COORDCTL_EXECUTABLE=$compiled/coordctl PROXY_EXECUTABLE=$compiled/coordination-proxy
+fi
+
+site=(--filter-namespace Coordination.Site.Tests)
+wait "$previous" || if [ $? -eq 3 ]; then
+    echo "warning: the upgrade from the previous release is not tested."
+    site+=(--filter-not-class '*.UpgradeTests')
+fi
+trap - ERR
+
+# A program in which no test has ended for five minutes is stopped, with a memory dump and the names of the running tests.
+# Exit code 8 means that a program has no test in this tier. Tests send Ctrl+C and hang-ups, which background jobs would ignore.
+outcome=0
+run() {
+    env --default-signal=INT,HUP dotnet test --test-modules "artifacts/bin/$1.Tests/release/$1.Tests.dll" "${@:2}" \
+        --filter-trait Tier=System --fail-skips on --ignore-exit-code 8 --timeout 20m --results-directory "$results" \
+        --hangdump --hangdump-timeout 5m --hangdump-type Mini --report-xunit-ctrf | tee -a "$results/output.txt" || outcome=1
+}
+
+# Many tests wait for elections, leases and silos, so more programs run than there are cores. The test site needs all cores, and runs alone.
+run '*' --filter-not-namespace Coordination.Site.Tests --max-parallel-test-modules $(($(nproc) + 1))
+run Coordination.Site "${site[@]}"
+
+tests/summarize.sh "$outcome" "$results/output.txt"
