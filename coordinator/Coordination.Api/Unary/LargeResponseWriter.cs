@@ -86,14 +86,8 @@ internal sealed class LargeResponseWriter(PipeWriter body, CallMemory call)
         while (!bytes.IsEmpty);
     }
 
-    /// <summary>An empty message advances the writer without a buffer, which Kestrel rejects after the first flush.</summary>
-    private void WriteRest(IMessage fields)
-    {
-        if (fields.CalculateSize() > 0)
-        {
-            fields.WriteTo(body);
-        }
-    }
+    /// <summary>Protobuf advances a writer before it asks for a buffer, which Kestrel rejects directly after the first flush.</summary>
+    private void WriteRest(IMessage fields) => body.Write(fields.ToByteArray());
 
     private void WriteHead(int field, int length)
     {
