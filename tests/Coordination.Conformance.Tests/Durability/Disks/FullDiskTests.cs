@@ -82,8 +82,16 @@ public sealed class FullDiskTests
             await server.Calls.Put(new PutRequest { Key = Bytes.Of($"k{key}"), Value = ByteString.CopyFrom(value) });
         }
 
+        // The disk has no space for a second copy, but for steps. Then it has none for a single table.
+        await server.Calls.Defragment();
+        var others = Path.Combine(disk.Folder.FullName, "others");
+        await File.WriteAllBytesAsync(
+            others, new byte[new DriveInfo(disk.Folder.FullName).AvailableFreeSpace - (1 << 20)], TestContext.Current.CancellationToken);
         var refusal = await Assert.ThrowsAsync<RpcException>(server.Calls.Defragment);
         Assert.Contains("no space", refusal.Status.Detail, StringComparison.OrdinalIgnoreCase);
+        File.Delete(others);
+        var ledger = new Ledger();
+        await Eventually.Holds(() => IsAccepted(server, ledger));
 
         // More than enough writes to store the state several times.
         for (var key = 0; key < 50; key++)
