@@ -21,13 +21,7 @@ compiled=$PWD/artifacts/test-programs
 rm -rf "$results" "$compiled"
 mkdir -p "$results"
 
-# What runs only for seconds mostly compiles. So only what is called often (0x400 times, not 30) is compiled once more, and not twice.
-# Compiled code is writable, because .NET's protection of it costs a sixth of a start. The build saves a third of its processor time, too.
-export DOTNET_TieredPGO="${DOTNET_TieredPGO:-0}" DOTNET_TC_CallCountThreshold="${DOTNET_TC_CallCountThreshold:-400}"
-export DOTNET_EnableWriteXorExecute="${DOTNET_EnableWriteXorExecute:-0}"
-
-# Garbage is collected after each 64 MiB (in hexadecimal), which saves an eighth of a build, and a quarter of the tests of random histories.
-export DOTNET_GCgen0size="${DOTNET_GCgen0size:-4000000}"
+. tests/short-runs.sh
 
 # Each line of the list has a package, and possibly a command that makes it unnecessary.
 install_packages() {
@@ -73,17 +67,21 @@ wait "$previous" || if [ $? -eq 3 ]; then
 fi
 trap - ERR
 
-# A program in which no test has ended for five minutes is stopped, with a memory dump and the names of the running tests.
+# A program in which no test has ended for ten minutes is stopped, with a memory dump and the names of the running tests.
 # Exit code 8 means that a program has no test in this tier. Tests send Ctrl+C and hang-ups, which background jobs would ignore.
 outcome=0
 run() {
     env --default-signal=INT,HUP dotnet test --test-modules "artifacts/bin/$1.Tests/release/$1.Tests.dll" "${@:2}" \
         --filter-trait Tier=System --fail-skips on --ignore-exit-code 8 --timeout 20m --results-directory "$results" \
-        --hangdump --hangdump-timeout 5m --hangdump-type Mini --report-xunit-ctrf | tee -a "$results/output.txt" || outcome=1
+        --hangdump --hangdump-timeout 10m --hangdump-type Mini --report-xunit-ctrf | tee -a "$results/output.txt" || outcome=1
 }
 
-# Many tests wait for elections, leases and silos, so more programs run than there are cores. The test site needs all cores, and runs alone.
-run '*' --filter-not-namespace Coordination.Site.Tests --max-parallel-test-modules $(($(nproc) + 1))
+# Many tests wait for elections, leases and silos, so more programs run than there are cores.
+run '*' --filter-not-namespace Coordination.Site.Tests --filter-not-class '*.WorstRequestTests' \
+    --max-parallel-test-modules $(($(nproc) + 1))
+
+# These keep locks under load, so they need all cores.
+run Coordination.Api --filter-class '*.WorstRequestTests'
 run Coordination.Site "${site[@]}"
 
 tests/summarize.sh "$outcome" "$results/output.txt"

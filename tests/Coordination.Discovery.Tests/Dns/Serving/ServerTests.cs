@@ -70,6 +70,7 @@ public sealed class ServerTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Senders_that_cannot_receive_a_reply_do_not_delay_others()
     {
         using var server = new TestServer(null, Instance("orders", "10.0.0.1"));
