@@ -25,7 +25,9 @@ internal static class BackupListCommand
         {
             using var archive = ArchiveFlags.Open(invocation.Parsed);
             var files = await archive.ListAsync(CancellationToken.None);
-            foreach (var file in files.Where(static file => file.Kind == BackupFileKind.Description).Reverse())
+            var lost = BackupFile.FindWithoutSnapshot(files).ToList();
+            damages.AddRange(lost.Select(archive.DescribeMissingSnapshot));
+            foreach (var file in files.Where(static file => file.Kind == BackupFileKind.Description).Except(lost).Reverse())
             {
                 var last = files.LastOrDefault(other => other.Backup == file.Backup && other.Kind == BackupFileKind.Changes);
                 if (await TryReadAsync(() => archive.ReadDescriptionAsync(file, CancellationToken.None), damages) is { } backup)

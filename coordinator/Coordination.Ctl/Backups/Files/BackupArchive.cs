@@ -76,6 +76,9 @@ internal sealed class BackupArchive(IBackupPlace place, BackupCipher? cipher) : 
         }
     }
 
+    public string DescribeMissingSnapshot(BackupFile description) =>
+        $"{Address}/{BackupFile.Snapshot(description.Backup, IsEncrypted).Name} is missing.";
+
     public Task WriteDescriptionAsync(BackupDescription backup, CancellationToken cancellationToken) =>
         WriteAsync(BackupFile.Description(backup.Time), backup, BackupJson.Default.BackupDescription, cancellationToken);
 

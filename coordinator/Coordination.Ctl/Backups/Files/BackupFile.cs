@@ -41,6 +41,12 @@ internal sealed partial record BackupFile(string Name, BackupFileKind Kind, Date
         return new BackupFile(name, kind, backup, time);
     }
 
+    /// <summary>Returns the descriptions whose snapshot is missing. A description is written last and deleted first.</summary>
+    public static IEnumerable<BackupFile> FindWithoutSnapshot(IReadOnlyList<BackupFile> files) =>
+        files.Where(static file => file.Kind == BackupFileKind.Description).ExceptBy(
+            files.Where(static file => file.Kind == BackupFileKind.Snapshot).Select(static file => file.Backup),
+            static file => file.Backup);
+
     /// <summary>Returns the file for the changes that follow this one, up to a moment.</summary>
     public BackupFile Next(DateTime time) => new(
         $"{BackupTime.ToName(Backup)}.{BackupTime.ToName(time)}.changes{(IsEncrypted ? Encrypted : "")}",

@@ -47,7 +47,13 @@ internal sealed class RestorePoint : IDisposable
             var good = files.Where(static file => file.Kind == BackupFileKind.Description).Select(static file => file.Backup).ToHashSet();
             BackupFile[] points =
                 [.. files.Where(file => file.Kind is BackupFileKind.Snapshot or BackupFileKind.Changes && good.Contains(file.Backup))];
-            var last = points.LastOrDefault(file => file.Time <= at) ?? throw new CommandException(ExitCode.Error, points.Length == 0
+            var last = points.LastOrDefault(file => file.Time <= at);
+            if (BackupFile.FindWithoutSnapshot(files).LastOrDefault(file => file.Time <= at) is { } lost && !(last?.Time > lost.Time))
+            {
+                throw new CommandException(ExitCode.Error, $"{archive.DescribeMissingSnapshot(lost)} {Advise(last)}");
+            }
+
+            last = last ?? throw new CommandException(ExitCode.Error, points.Length == 0
                 ? $"{archive.Address} has no good backup. Check the name of the place."
                 : $"{archive.Address} has no backup that old. The oldest one is of {BackupTime.Show(points[0].Time)}.");
             return new RestorePoint(archive, points, last, at <= points[^1].Time);
@@ -141,11 +147,12 @@ internal sealed class RestorePoint : IDisposable
     {
         var older = _points.LastOrDefault(
             point => point.Time < _last.Time && (point.Backup != unusable.Backup || point.Time < unusable.Time));
-        var advice = older is null
-            ? "The place has no older state."
-            : $"For the newest state that does not need this file, repeat the command with --at={BackupTime.Show(older.Time)}";
-        return new CommandException(ExitCode.Error, $"{failure.Message} {advice}");
+        return new CommandException(ExitCode.Error, $"{failure.Message} {Advise(older)}");
     }
+
+    private static string Advise(BackupFile? older) => older is null
+        ? "The place has no older state."
+        : $"For the newest state that does not need this file, repeat the command with --at={BackupTime.Show(older.Time)}";
 
     private RestoredStore Restore(string path)
     {

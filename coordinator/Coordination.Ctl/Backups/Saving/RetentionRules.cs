@@ -18,7 +18,10 @@ internal sealed record RetentionRules(int Last, int Hourly, int Daily, TimeSpan 
     public IReadOnlyList<BackupFile> FindExpired(IReadOnlyList<BackupFile> files, DateTime now)
     {
         DateTime[] good =
-            [.. files.Where(static file => file.Kind == BackupFileKind.Description).Select(static file => file.Backup).OrderDescending()];
+        [
+            .. files.Where(static file => file.Kind == BackupFileKind.Description).Except(BackupFile.FindWithoutSnapshot(files))
+                .Select(static file => file.Backup).OrderDescending(),
+        ];
         var continued = files.Where(file => file.Kind == BackupFileKind.Changes && now - file.Time < Changes)
             .Select(static file => file.Backup).ToHashSet();
         HashSet<DateTime> kept =

@@ -140,6 +140,24 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public async Task Missing_snapshot_is_never_skipped()
+    {
+        await using var site = await BackupSite.Start();
+        await site.Run("save");
+        var older = BackupSite.TimeIn(await site.Run("list"));
+        await site.Run("save");
+        var newest = Directory.GetFiles(site.Place, "*.db").Max(StringComparer.Ordinal)!;
+        File.Delete(newest);
+
+        Assert.Contains($"{newest} is missing", await site.Fail("export", site.PathOf("state.db")));
+        Assert.Contains($"--at={older}", await site.Fail("restore", $"--data-dir={site.PathOf("data")}"));
+        Assert.Contains($"--at={older}", await site.Fail("restore-prefix", "a/"));
+        await site.Run("export", site.PathOf("state.db"), $"--at={older}");
+        var list = await CtlProgram.Try(CtlProgram.Path, site.Cluster.Url, ["backup", "list", site.Place]);
+        Assert.Equal((1, older), (list.ExitCode, BackupSite.TimeIn(list.Output)));
+    }
+
+    [Fact]
     public async Task Missing_changes_are_never_skipped()
     {
         await using var site = await BackupSite.Start();

@@ -47,6 +47,14 @@ public sealed class RetentionRulesTests
     }
 
     [Fact]
+    public void Backup_without_its_snapshot_replaces_no_backup()
+    {
+        BackupFile[] kept = [.. Backup(Now.AddDays(-3)), .. Backup(Now)];
+
+        Assert.Equal(kept, Keep(Rules with { Last = 2, Hourly = 0, Daily = 0 }, [BackupFile.Description(Now.AddDays(-2)), .. kept]));
+    }
+
+    [Fact]
     public void New_backup_stays_after_the_clock_was_set_back()
     {
         BackupFile[] files = [.. Backup(Now), .. Backup(Now.AddYears(1))];
