@@ -5,11 +5,12 @@ using Coordination.Storage.Committing;
 namespace Coordination.Replication.Hosting;
 
 /// <summary>Finds the longest wait of a host for its disks, without using them.</summary>
-internal sealed class DiskSampler(GroupCommitter committer, string directory)
+internal sealed class DiskSampler(GroupCommitter committer, FreeSpaceReader freeSpace, string directory)
 {
     /// <summary>The shortest wait that counts as a stall, however short the election timeout is.</summary>
     private static readonly TimeSpan StallMin = TimeSpan.FromSeconds(1);
 
+    private readonly string _directory = Path.GetFullPath(directory);
     private readonly string _log = Path.GetFullPath(Path.Combine(directory, DataFolders.Log));
     private readonly string _states = Path.GetFullPath(Path.Combine(directory, DataFolders.State));
 
@@ -20,6 +21,11 @@ internal sealed class DiskSampler(GroupCommitter committer, string directory)
     public DiskSample Take(IReadOnlyList<HostedPartition> hosted)
     {
         var sample = new DiskSample(committer.Waited, _log, committer.LastSyncDuration);
+        if (freeSpace.Waited is var reading && reading > sample.Waited)
+        {
+            sample = sample with { Waited = reading, Folder = _directory };
+        }
+
         for (var i = 0; i < hosted.Count; i++)
         {
             var waited = hosted[i].Loop.StoreWaited;

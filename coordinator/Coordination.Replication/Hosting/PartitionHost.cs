@@ -39,6 +39,9 @@ public sealed class PartitionHost : IAsyncDisposable
         WillWriteHere = ThreadPoolScheduler.WillWriteHere,
     };
 
+    private static readonly TimeSpan FreeSpaceTimeout = TimeSpan.FromMilliseconds(100);
+
+    private readonly FreeSpaceReader _freeSpace;
     private readonly StoreMemory _memory;
     private readonly RocksDbDirectories _stores;
     private readonly GroupCommitter _committer;
@@ -56,14 +59,14 @@ public sealed class PartitionHost : IAsyncDisposable
         WriteAheadLog log, PartitionHostOptions options, string states, IWatchEventEncoder encoder, ILogger logger, TimeProvider time)
     {
         _committer = new GroupCommitter(log, CommitterOptions, failure => _failed.TrySetResult(failure));
-        var disk = new DiskSpace(
-            () => DataFolders.ReadFreeBytes(options.DataDirectory), () => _memory!.UnflushedBytes, time, logger)
+        _freeSpace = new FreeSpaceReader(() => DataFolders.ReadFreeBytes(options.DataDirectory), FreeSpaceTimeout);
+        var disk = new DiskSpace(_freeSpace.Read, () => _memory!.UnflushedBytes, time, logger)
         {
             IsLogWaiting = () => _committer.IsWaitingForSpace,
         };
         Disks = new MemberDisks(options.MemberId, disk, options.Network, time);
         disk.Changed = Disks.Report;
-        _sampler = new DiskSampler(_committer, options.DataDirectory);
+        _sampler = new DiskSampler(_committer, _freeSpace, options.DataDirectory);
         Health = new(options.MemberId, options.Network, options.Replica.TickInterval, DiskSampler.StallTicksOf(options.Replica), logger);
         options = options with
         {
@@ -369,6 +372,9 @@ public sealed class PartitionHost : IAsyncDisposable
         return _stateMemory.RaiseAsync(replica);
     }
 
+    /// <summary>Returns the free space of the data directory or the log, whichever has less. A hung disk keeps its last value.</summary>
+    public long ReadFreeBytes() => _freeSpace.Read();
+
     /// <summary>Gets the status of the log.</summary>
     public WalStatus GetLogStatus() => _committer.GetStatus();
 
@@ -405,6 +411,7 @@ public sealed class PartitionHost : IAsyncDisposable
         }
         finally
         {
+            _freeSpace.Dispose();
             _stores.Dispose();
             _memory.Dispose();
         }

@@ -122,7 +122,7 @@ internal static class NodeServices
             options.ElectionTimeout, provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton<PeerMetrics>();
         services.AddSingleton(provider => new SpaceMetrics(
-            foundation.Meters, foundation.Store, foundation.Directory.Path, options, provider.GetRequiredService<TimeProvider>()));
+            foundation.Meters, foundation.Store, options, provider.GetRequiredService<TimeProvider>()));
     }
 
     /// <summary>Adds the way to the partitions, for this member's clients and for other members.</summary>

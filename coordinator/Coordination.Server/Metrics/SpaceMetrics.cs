@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Coordination.Replication;
-using Coordination.Replication.Directories;
 using Coordination.Replication.Hosting;
 
 namespace Coordination.Server.Metrics;
@@ -13,19 +12,19 @@ internal sealed class SpaceMetrics : IDisposable
     private readonly ITimer _timer;
 
     /// <summary>Starts to measure.</summary>
-    public SpaceMetrics(IMeterFactory meters, PartitionHost store, string dataDirectory, NodeOptions options, TimeProvider time)
+    public SpaceMetrics(IMeterFactory meters, PartitionHost store, NodeOptions options, TimeProvider time)
     {
         // History that the member compacts automatically when it is nearly full does not count as used.
         var isHistoryFreed = options.AutoCompaction.CompactsWhenFull;
         _resources =
         [
-            ("disk", () => FindFreeBytes(dataDirectory), new SpaceTrend()),
+            ("disk", () => store.ReadFreeBytes(), new SpaceTrend()),
             ("memory", FindMemoryLeft, new SpaceTrend()),
             ("quota", FindQuotaLeft, new SpaceTrend()),
         ];
         var meter = meters.Create(NodeMetrics.MeterName);
-        meter.CreateObservableGauge<long>(
-            "coordination_disk_free_bytes", () => FindFreeBytes(dataDirectory) is { } free ? [new Measurement<long>(free)] : [], null,
+        meter.CreateObservableGauge(
+            "coordination_disk_free_bytes", store.ReadFreeBytes, null,
             "Free space for the data directory, or for the log if that has less.");
         meter.CreateObservableGauge(
             "coordination_full_in_seconds", Predict, null, "Time until the space is used up, at the rate of the last day.");
@@ -69,19 +68,6 @@ internal sealed class SpaceMetrics : IDisposable
         if ((double?)store.Partitions.Max(static replica => (long?)HistorySizeOf(replica)) / quotaBytes is { } share)
         {
             yield return new Measurement<double>(share, Label("resource", "quota"));
-        }
-    }
-
-    private static long? FindFreeBytes(string dataDirectory)
-    {
-        try
-        {
-            return DataFolders.ReadFreeBytes(dataDirectory);
-        }
-        catch (IOException)
-        {
-            // The store reports a broken disk. The other metrics are needed all the more.
-            return null;
         }
     }
 

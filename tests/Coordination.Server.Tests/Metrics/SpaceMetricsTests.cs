@@ -18,7 +18,7 @@ public sealed class SpaceMetricsTests
         var meters = services.GetRequiredService<IMeterFactory>();
         var time = new FakeTimeProvider();
         var store = node.Foundation.Store;
-        using var metrics = new SpaceMetrics(meters, store, node.Foundation.Directory.Path, NodeOptions.Default, time);
+        using var metrics = new SpaceMetrics(meters, store, NodeOptions.Default, time);
 
         for (var hour = 0; hour < SpaceTrend.HoursMin; hour++)
         {

@@ -10,10 +10,10 @@ internal static class PartialFailures
     /// <summary>A stall of the test machine can cause an election, and a split vote a second one.</summary>
     private const ulong ElectionsMax = 2;
 
-    public static Task HangDisk(TestSite site, Machine machine) => site.Workload.KeepsLocksDuring(async () =>
+    public static Task HangDisk(TestSite site, Machine machine, string calls) => site.Workload.KeepsLocksDuring(async () =>
     {
         await using var delay = new SyncDelay(site.Folder);
-        await delay.Start([machine], TimeSpan.FromHours(1));
+        await delay.Start([machine], TimeSpan.FromHours(1), calls);
         await Task.WhenAll(site.Operator.DoctorSays($"The disk of {machine.Name} is stalled"), OutlastLeases(site));
     });
 

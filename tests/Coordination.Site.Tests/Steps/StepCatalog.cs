@@ -1,3 +1,5 @@
+using Coordination.Site.Tests.Deployment;
+
 namespace Coordination.Site.Tests.Steps;
 
 /// <summary>All steps by name. Each begins and ends with three members that run.</summary>
@@ -15,8 +17,10 @@ internal static class StepCatalog
         ["full-disk"] = static site => Faults.FillDisks(site, [site.AnyMachine()]),
         ["full-disks"] = static site => Faults.FillDisks(site, site.Machines),
         ["silent-resolver"] = Faults.SilenceResolver,
-        ["hung-disk-leader"] = async static site => await PartialFailures.HangDisk(site, await site.Cluster.Leader()),
-        ["hung-disk-one"] = static site => PartialFailures.HangDisk(site, site.AnyMachine()),
+        ["hung-disk-leader"] = async static site => await PartialFailures.HangDisk(site, await site.Cluster.Leader(), SyncDelay.Syncs),
+        ["hung-disk-one"] = static site => PartialFailures.HangDisk(site, site.AnyMachine(), SyncDelay.Syncs),
+        ["hung-network-disk"] = async static site =>
+            await PartialFailures.HangDisk(site, await site.Cluster.Leader(), SyncDelay.NetworkDiskCalls),
         ["slow-disks"] = PartialFailures.SlowDownDisks,
         ["cut-link"] = PartialFailures.CutLink,
         ["slow-links"] = PartialFailures.SlowDownLinks,
