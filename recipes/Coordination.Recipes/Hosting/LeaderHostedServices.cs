@@ -42,19 +42,28 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
 
     private async Task StopAsync()
     {
-        List<Exception> failures = [];
+        List<Task> steps = [];
         while (_started.TryPop(out var service))
         {
-            try
-            {
-                await service.StopAsync(CancellationToken.None).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (failure is not OperationCanceledException)
-            {
-                // The others have to stop too.
-                failures.Add(failure);
-            }
+            // No failure may leave the other services running beside the next leader.
+            steps.Add(StopAndDisposeAsync(service));
+            await steps[^1].ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
 
+        if (Task.WhenAll(steps).Exception is { } failures)
+        {
+            throw failures;
+        }
+    }
+
+    private static async Task StopAndDisposeAsync(IHostedService service)
+    {
+        try
+        {
+            await service.StopAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+        finally
+        {
             switch (service)
             {
                 case IAsyncDisposable disposable:
@@ -64,11 +73,6 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
                     disposable.Dispose();
                     break;
             }
-        }
-
-        if (failures.Count > 0)
-        {
-            throw new AggregateException(failures);
         }
     }
 }
