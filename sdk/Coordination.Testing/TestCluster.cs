@@ -71,8 +71,8 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>
     /// Ends the lease of a key, as if its process had crashed and the time to live had passed. All keys with that lease are deleted. A
-    /// process that is alive notices the loss at its next renewal, after a third of the time to live, or at
-    /// <see cref="AdvanceLeasesAsync"/>.
+    /// lock holder, leader or job notices that through a watch. Other sessions notice it at their next renewal, after a third of the time
+    /// to live, or at <see cref="AdvanceLeasesAsync"/>.
     /// </summary>
     /// <param name="key">The key, such as <c>services/orders/ID</c> of a registered instance.</param>
     /// <param name="cancellationToken">Cancels the request.</param>

@@ -22,10 +22,14 @@ public sealed class TestClusterTimeTests
         await cluster.AdvanceLeasesAsync(100 * Hour, Token);
         await cluster.ExpireHolderAsync("locks/report", Token);
         await using var second = await waiter;
-        Assert.False(first.LostToken.IsCancellationRequested);
-
-        await cluster.AdvanceLeasesAsync(100 * Hour, Token);
         await Cancellation(first.LostToken);
+
+        // A plain session has no key to watch, so it notices its loss only when time passes.
+        await using var session = await application.Leases.OpenSessionAsync(Long.TimeToLive, Token);
+        await cluster.Client.Leases.RevokeAsync(session.Id, Token);
+        Assert.False(session.LostToken.IsCancellationRequested);
+        await cluster.AdvanceLeasesAsync(100 * Hour, Token);
+        await Cancellation(session.LostToken);
         await second.PutAsync("report/state", "done", cancellationToken: Token);
     }
 

@@ -7,6 +7,19 @@ public sealed class UserTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
+    [Fact]
+    public async Task The_lock_service_needs_no_permission_outside_of_the_queue()
+    {
+        using var authority = new TestCertificateAuthority();
+        await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled, authority);
+        await using var client = await cluster.ConnectUser("locks/a/", authority, hasNamespace: false);
+        var lease = await client.Leases.GrantAsync(TimeSpan.FromMinutes(1), cancellationToken: Cancelled);
+
+        var held = await new DistributedMutex(client.Root, "locks/a").AcquireForLeaseAsync(lease.Id, Cancelled);
+
+        Assert.Equal($"locks/a/{lease.Id}", held.Key);
+    }
+
     [Theory, EveryServer]
     [Trait("Tier", "System")]
     public async Task Recipes_need_no_permission_outside_of_their_namespace(ServerKind kind)

@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using Coordination.Client;
 using Coordination.Ctl.Running.Processes;
 using Coordination.Recipes;
 
@@ -11,10 +10,10 @@ internal sealed class LeadershipWatch : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _ending = new();
-    private readonly Task _loops;
+    private readonly Task _loop;
 
-    public LeadershipWatch(CoordinationNamespace store, Leadership leadership, ProgramGroup group, TimeSpan timeToLive) =>
-        _loops = Task.WhenAll(FollowLeaseAsync(leadership, group, timeToLive), FollowKeyAsync(store, leadership, group));
+    public LeadershipWatch(Leadership leadership, ProgramGroup group, TimeSpan timeToLive) =>
+        _loop = FollowLeaseAsync(leadership, group, timeToLive);
 
     /// <summary>Gets a token that is cancelled when the program must stop without draining.</summary>
     public CancellationToken Ending => _ending.Token;
@@ -22,7 +21,7 @@ internal sealed class LeadershipWatch : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await _loops.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
         _ending.Dispose();
     }
@@ -49,14 +48,6 @@ internal sealed class LeadershipWatch : IAsyncDisposable
             _ = _ending.CancelAsync();
         }
 
-        group.Kill();
-    }
-
-    /// <summary>If the key is deleted by hand, the next candidate leads immediately.</summary>
-    private async Task FollowKeyAsync(CoordinationNamespace store, Leadership leadership, ProgramGroup group)
-    {
-        await KeyWait.UntilAsync(store, leadership.Candidate, key => key?.CreateRevision != leadership.Epoch.Value, _stop.Token);
-        _ = _ending.CancelAsync();
         group.Kill();
     }
 }

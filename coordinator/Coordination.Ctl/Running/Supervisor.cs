@@ -80,7 +80,7 @@ internal sealed class Supervisor(
 
         var program = await group.StartAsync(settings.Path, settings.Arguments, variables);
         signals.ForwardTo(program);
-        await using var watch = leadership is null ? null : new LeadershipWatch(client.Root, leadership, group, settings.TimeToLive);
+        await using var watch = leadership is null ? null : new LeadershipWatch(leadership, group, settings.TimeToLive);
         await using var instance = new ProgramInstance(client, settings, leadership, log, systemd.Ready);
         var ending = watch?.Ending ?? CancellationToken.None;
         var handover = leadership?.HandoverToken ?? CancellationToken.None;

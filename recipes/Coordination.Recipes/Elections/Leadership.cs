@@ -8,7 +8,8 @@ namespace Coordination.Recipes;
 /// <b>Guaranteed:</b> while <see cref="IsLost"/> is false, no other process is the leader. The lease is renewed in the background, and
 /// counts as lost locally before any server can let it expire. <b>Not guaranteed:</b> a process that is paused between the check and an
 /// action may act too late. Use <see cref="WriteAsync"/>, or a resource that checks <see cref="Epoch"/>, for actions that only the leader
-/// may take. Only these two notice if the leader's key was deleted by hand.
+/// may take. If the leader's key is deleted by hand or lost in a restore, the leadership is lost as soon as a server reports that, but the
+/// next leader does not wait for it.
 /// </para>
 /// </summary>
 public sealed class Leadership : IAsyncDisposable

@@ -20,9 +20,6 @@ internal sealed class LeaseLock(
     /// </summary>
     private const int LateRestartsMax = 2;
 
-    /// <summary>The timeout for removing a waiter whose caller has cancelled.</summary>
-    private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(10);
-
     /// <summary>Numbers the attempts of this process, because it reuses their leases and keys.</summary>
     private static long _attempts;
 
@@ -102,7 +99,7 @@ internal sealed class LeaseLock(
             }
 
             _ = _descriptions.AddWaiterAsync(session);
-            return await WaitOrLeaveAsync(session, waiter, status, joined, cancellationToken).ConfigureAwait(false);
+            return await WaitOrLeaveAsync(session, endsSession, waiter, status, joined, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (IsLoss(failure, session, cancellationToken))
         {
@@ -110,37 +107,11 @@ internal sealed class LeaseLock(
         }
     }
 
-    /// <summary>
-    /// Acquires the lock for a lease that another process renews. A repeated call with the same lease keeps the position in the queue, and
-    /// returns the existing key. Also returns the revision at which the waiter was at the head.
-    /// </summary>
-    /// <param name="lease">The lease.</param>
-    /// <param name="value">The value of the key, if it is created.</param>
-    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="LockLostException">The lease ended during the wait.</exception>
-    public async Task<(OwnedKey Holder, KeyValue? Existing, long Revision)> AcquireForLeaseAsync(
-        LeaseId lease, Value value, CancellationToken cancellationToken)
-    {
-        var (waiter, existing, status) = await queue.EnterAsync(
-            KeyOf(lease), value, lease, CancellationToken.None, cancellationToken).ConfigureAwait(false);
-        try
-        {
-            if (!status.IsAtHead)
-            {
-                status = await queue.WaitForHeadAsync(waiter, cancellationToken).ConfigureAwait(false);
-            }
-
-            // A caller that has cancelled would not learn that it holds the lock.
-            cancellationToken.ThrowIfCancellationRequested();
-            return (waiter, existing, status.Revision);
-        }
-        catch (Exception failure) when (existing is null && failure is not LockLostException)
-        {
-            using var limit = new CancellationTokenSource(LeaveMax, options.TimeProvider);
-            await queue.LeaveAsync(waiter, limit.Token).ConfigureAwait(false);
-            throw;
-        }
-    }
+    /// <summary>Acquires the lock for a lease that another process renews; see <see cref="ForeignLeaseWaiter"/>.</summary>
+    public Task<(OwnedKey Holder, KeyValue? Existing, long Revision)> AcquireForLeaseAsync(
+        LeaseId lease, Value value, CancellationToken cancellationToken) =>
+        new ForeignLeaseWaiter(store, queue.WithoutDelay(), options.TimeProvider)
+            .AcquireAsync(KeyOf(lease), lease, value, cancellationToken);
 
     /// <summary>Tries to acquire a lock with a lease that the client can use again afterwards.</summary>
     /// <param name="wait">Limits the wait for other holders; null for no limit.</param>
@@ -161,7 +132,8 @@ internal sealed class LeaseLock(
                 && await IsAvailableAsync(entry, waiter, status, wait, limit.Token).ConfigureAwait(false))
             {
                 entry.BeginHolding();
-                handle = await HoldAsync(session, waiter, joined, () => ReleaseWithSessionAsync(session, waiter, entry), limit.Token)
+                handle = await HoldAsync(
+                    session, endsSession: true, waiter, joined, () => ReleaseWithSessionAsync(session, waiter, entry), limit.Token)
                     .ConfigureAwait(false);
             }
 
@@ -220,13 +192,15 @@ internal sealed class LeaseLock(
     }
 
     private async Task<LockHandle> WaitOrLeaveAsync(
-        LeaseSession session, OwnedKey waiter, WaiterStatus status, DateTimeOffset joined, CancellationToken cancellationToken)
+        LeaseSession session, bool endsSession, OwnedKey waiter, WaiterStatus status, DateTimeOffset joined,
+        CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, session.LostToken);
         try
         {
             await AwaitAvailableAsync(waiter, status, limit.Token).ConfigureAwait(false);
-            return await HoldAsync(session, waiter, joined, () => ReleaseAsync(session, waiter), limit.Token).ConfigureAwait(false);
+            return await HoldAsync(session, endsSession, waiter, joined, () => ReleaseAsync(session, waiter), limit.Token)
+                .ConfigureAwait(false);
         }
         catch
         {
@@ -253,7 +227,8 @@ internal sealed class LeaseLock(
 
     /// <summary>Makes the waiter at the head the holder.</summary>
     private async Task<LockHandle> HoldAsync(
-        LeaseSession session, OwnedKey holder, DateTimeOffset joined, Func<ValueTask> release, CancellationToken cancellationToken)
+        LeaseSession session, bool endsSession, OwnedKey holder, DateTimeOffset joined, Func<ValueTask> release,
+        CancellationToken cancellationToken)
     {
         if (delay is not null)
         {
@@ -266,30 +241,31 @@ internal sealed class LeaseLock(
             throw new LockLostException("The session was lost while the lock was acquired.");
         }
 
-        var handle = new LockHandle(store, session, holder, holders.IsEmpty ? Measure(session, joined, release) : Count(session, release));
+        var ownership = new KeyOwnership(store, session, holder, endsSession);
+        var handle = new LockHandle(store, ownership, holders.IsEmpty ? Measure(ownership, joined, release) : Count(ownership, release));
         _ = _descriptions.AddHolderAsync(session, holder, handle, joined);
         store.Scope.Add(handle);
         return handle;
     }
 
     /// <summary>Records the wait for the lock, and the time until it is released.</summary>
-    private Func<ValueTask> Measure(LeaseSession session, DateTimeOffset joined, Func<ValueTask> release)
+    private Func<ValueTask> Measure(KeyOwnership ownership, DateTimeOffset joined, Func<ValueTask> release)
     {
         var acquired = options.TimeProvider.GetTimestamp();
         RecipeTelemetry.LockAcquired(_name, options.TimeProvider.GetUtcNow() - joined);
         return () =>
         {
-            RecipeTelemetry.LockReleased(_name, options.TimeProvider.GetElapsedTime(acquired), session.IsLost);
+            RecipeTelemetry.LockReleased(_name, options.TimeProvider.GetElapsedTime(acquired), ownership.IsLost);
             return release();
         };
     }
 
     /// <summary>Counts a leadership until it is lost or released.</summary>
-    private Func<ValueTask> Count(LeaseSession session, Func<ValueTask> release)
+    private Func<ValueTask> Count(KeyOwnership ownership, Func<ValueTask> release)
     {
         var isCounted = 1;
         RecipeTelemetry.LeadershipChanged(_name, 1);
-        var lost = session.LostToken.Register(End);
+        var lost = ownership.LostToken.Register(End);
         return async () =>
         {
             await lost.DisposeAsync().ConfigureAwait(false);

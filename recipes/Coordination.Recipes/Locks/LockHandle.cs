@@ -8,31 +8,29 @@ namespace Coordination.Recipes;
 /// <b>Guaranteed:</b> while <see cref="IsLost"/> is false, no other process can acquire the lock. The lease is renewed in the background,
 /// and counts as lost locally before any server can let it expire, also after a pause of this process or a broken connection. <b>Not
 /// guaranteed:</b> the process can be paused between the check and an action for longer than the lease lives. Use <see cref="WriteAsync"/>,
-/// or a resource that checks the <see cref="FencingToken"/>, for actions that must never happen twice. Only these two notice if the lock's
-/// key was deleted by hand.
+/// or a resource that checks the <see cref="FencingToken"/>, for actions that must never happen twice. If the lock's key is deleted by
+/// hand or lost in a restore, the handle is lost as soon as a server reports that, but the next holder does not wait for it.
 /// </para>
 /// </summary>
 public sealed class LockHandle : IAsyncDisposable
 {
     private readonly CoordinationNamespace _store;
-    private readonly LeaseSession _session;
-    private readonly OwnedKey _holder;
+    private readonly KeyOwnership _ownership;
     private readonly Func<ValueTask> _release;
     private int _isReleased;
 
-    internal LockHandle(CoordinationNamespace store, LeaseSession session, OwnedKey holder, Func<ValueTask> release)
+    internal LockHandle(CoordinationNamespace store, KeyOwnership ownership, Func<ValueTask> release)
     {
         _store = store;
-        _session = session;
-        _holder = holder;
+        _ownership = ownership;
         _release = release;
     }
 
     /// <summary>Gets the key of this holder.</summary>
-    public Key Key => _holder.Key;
+    public Key Key => _ownership.Holder.Key;
 
     /// <summary>Gets the fencing token. It is greater than the tokens of all earlier holders.</summary>
-    public FencingToken FencingToken => new(_holder.Revision);
+    public FencingToken FencingToken => new(_ownership.Holder.Revision);
 
     /// <summary>Gets the fencing token.</summary>
     [Obsolete("Use FencingToken.")]
@@ -43,19 +41,19 @@ public sealed class LockHandle : IAsyncDisposable
     /// Gets a token that is cancelled when the lock may be lost, before another process can acquire it; after a pause of this process, as
     /// soon as it runs again. Releasing the lock also cancels it, unless the lock uses the caller's lease.
     /// </summary>
-    public CancellationToken LostToken => _session.LostToken;
+    public CancellationToken LostToken => _ownership.LostToken;
 
     /// <summary>Gets a value that indicates whether the lock was released or may be lost. It never becomes false again.</summary>
-    public bool IsLost => Volatile.Read(ref _isReleased) != 0 || _session.IsLost;
+    public bool IsLost => Volatile.Read(ref _isReleased) != 0 || _ownership.IsLost;
 
     /// <summary>Gets the time for which the lock is held without another renewal of its lease; zero when it is lost.</summary>
-    public TimeSpan Remaining => IsLost ? TimeSpan.Zero : _session.Remaining;
+    public TimeSpan Remaining => IsLost ? TimeSpan.Zero : _ownership.Remaining;
 
     /// <summary>
     /// Gets the condition that this lock is held, for your own transactions in the lock's namespace: a transaction with it fails if the
     /// lock was lost. All its keys must be in the same partition as the lock's.
     /// </summary>
-    public Condition HeldCondition => _holder.ExistsCondition;
+    public Condition HeldCondition => _ownership.Holder.ExistsCondition;
 
     /// <summary>Gets the condition that this lock is held.</summary>
     [Obsolete("Use HeldCondition, or IsLost for a bool.")]
@@ -93,6 +91,7 @@ public sealed class LockHandle : IAsyncDisposable
     public ValueTask DisposeAsync()
     {
         _store.Scope.Remove(this);
+        _ownership.StopWatching();
         return Interlocked.Exchange(ref _isReleased, 1) == 0 ? _release() : ValueTask.CompletedTask;
     }
 }

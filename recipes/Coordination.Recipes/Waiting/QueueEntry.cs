@@ -15,8 +15,8 @@ namespace Coordination.Recipes;
 internal sealed class QueueEntry : IAsyncDisposable
 {
     /// <summary>
-    /// How long a waiter expects a direct handover from a holder in the same client. After that it watches the holder's key, because the
-    /// holder does not notice when an operator deletes the key. Measured with the system clock, because tests can stop the injected one.
+    /// How long a waiter expects a direct handover from a holder in the same client. After that it watches the holder's key, because an
+    /// operator can delete the key. Measured with the system clock, because tests can stop the injected one.
     /// </summary>
     private static readonly TimeSpan HandoverMax = TimeSpan.FromMilliseconds(100);
 

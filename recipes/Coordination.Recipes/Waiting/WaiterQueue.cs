@@ -191,6 +191,23 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         return successor is { } next && left.Succeeded ? FindHead(next, left with { Results = [.. left.Results.Skip(1)] }) : null;
     }
 
+    /// <summary>Returns the last waiter ahead; null if there is none, or if the waiter has left.</summary>
+    public async Task<OwnedKey?> FindPredecessorAsync(OwnedKey waiter, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (before, _, _) = await ReadAsync(waiter, limit: 1, cancellationToken).ConfigureAwait(false);
+            return before is [var last] ? new OwnedKey(last.Key, last.CreateRevision) : null;
+        }
+        catch (LockLostException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the same queue for waiters that ignore the lock delay, and so need no permission for its marker.</summary>
+    public WaiterQueue WithoutDelay() => new(store, ahead, permits) { CountsAllKeys = CountsAllKeys };
+
     /// <summary>Returns whether the waiters of another queue wait for the same keys as those of this one.</summary>
     public bool IsLike(WaiterQueue other) => Rules == other.Rules;
 

@@ -17,4 +17,7 @@ public enum LeaseLossCause
 
     /// <summary>The store was restored, so the lease can have outdated keys. Only the sessions of recipes end for this reason.</summary>
     StoreRestored = 4,
+
+    /// <summary>The key of a lock, a leader or a job is gone. Only the sessions of recipes end for this reason.</summary>
+    KeyRemoved = 5,
 }

@@ -117,19 +117,22 @@ public sealed class LeaseSession : IAsyncDisposable
     /// Stops the renewal and revokes the lease, which deletes its keys. Waits for that up to three seconds, and not at all if the session
     /// is lost. The revocation is repeated in the background until a server responds or the client is disposed.
     /// </summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => RevokeAsync(LeaseLossCause.Disposed);
+
+    /// <summary>Like <see cref="DisposeAsync"/>, with the cause for the log and the metrics.</summary>
+    internal async ValueTask RevokeAsync(LeaseLossCause cause)
     {
+        End(cause);
         if (_lender is not null)
         {
             if (TryEndLoan())
             {
-                await _lender.DisposeAsync().ConfigureAwait(false);
+                await _lender.RevokeAsync(cause).ConfigureAwait(false);
             }
 
             return;
         }
 
-        End(LeaseLossCause.Disposed);
         _keeper.Remove(this);
         _scope.Remove(this);
         await _timer!.DisposeAsync().ConfigureAwait(false);

@@ -15,12 +15,15 @@ public sealed class SpareLeaseTests(SharedServers servers)
         using var road = new Road();
         await using var client = servers.Connect(kind, road);
         await (await Mutex(client, "first").AcquireAsync(Cancelled)).DisposeAsync();
-        road.TakeCalls();
 
-        await (await Mutex(client).AcquireAsync(Cancelled)).DisposeAsync();
-        await (await Mutex(client).TryAcquireAsync(cancellationToken: Cancelled))!.DisposeAsync();
-
-        Assert.Equal(["Txn", "Txn", "Txn", "Txn"], road.TakeCalls());
+        // A holder that is slow, as any can be on a busy machine, also watches its key.
+        await Eventually.Equal("Txn Txn Txn Txn", async () =>
+        {
+            road.TakeCalls();
+            await (await Mutex(client).AcquireAsync(Cancelled)).DisposeAsync();
+            await (await Mutex(client).TryAcquireAsync(cancellationToken: Cancelled))!.DisposeAsync();
+            return string.Join(' ', road.TakeCalls());
+        });
     }
 
     [Theory, EveryServer(AndGrains = true)]

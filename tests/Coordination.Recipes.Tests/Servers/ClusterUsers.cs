@@ -10,8 +10,9 @@ public static class ClusterUsers
     private const string Name = "user";
     private const string Password = "a password";
 
-    /// <summary>Enables access control, and returns a client whose user can only use the keys of its namespace.</summary>
-    public static async Task<CoordinationClient> ConnectUser(this ServerCluster cluster, string prefix, TestCertificateAuthority authority)
+    /// <summary>Enables access control, and returns a client whose user can only use the keys of a prefix.</summary>
+    public static async Task<CoordinationClient> ConnectUser(
+        this ServerCluster cluster, string prefix, TestCertificateAuthority authority, bool hasNamespace = true)
     {
         var cancelled = TestContext.Current.CancellationToken;
         using var channel = GrpcChannel.ForAddress(cluster.Urls[0], new GrpcChannelOptions
@@ -36,6 +37,7 @@ public static class ClusterUsers
         await auth.RoleGrantPermissionAsync(
             new AuthRoleGrantPermissionRequest { Name = Name, Perm = permission }, cancellationToken: cancelled);
         await auth.AuthEnableAsync(new AuthEnableRequest(), cancellationToken: cancelled);
-        return cluster.ConnectWith(new CoordinationClientOptions { Namespace = prefix, UserName = Name, Password = Password });
+        return cluster.ConnectWith(
+            new CoordinationClientOptions { Namespace = hasNamespace ? prefix : "", UserName = Name, Password = Password });
     }
 }

@@ -45,6 +45,22 @@ public sealed class RunningClientTests
     }
 
     [Fact]
+    public async Task Restore_ends_only_the_leaderships_that_it_lacks_and_before_their_next_renewal()
+    {
+        await using var site = await BackupSite.Start();
+        var options = new ElectionOptions { TimeToLive = TimeSpan.FromHours(1) };
+        await using var saved = await new Election(site.Client.Root, "elections/saved", options).CampaignAsync("a", Cancelled);
+        await site.Run("save");
+        await using var later = await new Election(site.Client.Root, "elections/later", options).CampaignAsync("a", Cancelled);
+
+        await RestoreInPlace(site);
+
+        await Eventually.Holds(() => later.IsLost);
+        await saved.ProclaimAsync("b", Cancelled);
+        Assert.False(saved.IsLost);
+    }
+
+    [Fact]
     public async Task Message_whose_claim_is_restored_is_delivered_again()
     {
         await using var site = await BackupSite.Start();

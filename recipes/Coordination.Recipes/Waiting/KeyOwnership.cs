@@ -1,0 +1,74 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Coordination.Recipes;
+
+/// <summary>The right that a key gives to its holder. It is lost with the session, and when the key is removed. Thread-safe.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The sources have no timer and no handle, and their tokens outlive the ownership.")]
+internal sealed class KeyOwnership
+{
+    private readonly CancellationTokenSource _watching = new();
+    private readonly CoordinationNamespace _store;
+    private readonly LeaseSession _session;
+    private readonly CancellationTokenRegistration _sessionLoss;
+
+    /// <summary>Null if the session ends with the ownership, so that its token can be used.</summary>
+    private readonly CancellationTokenSource? _lost;
+    private volatile bool _isRemoved;
+
+    /// <summary>Begins to watch the key.</summary>
+    /// <param name="store">The namespace of the key.</param>
+    /// <param name="session">The session of the key.</param>
+    /// <param name="holder">The key.</param>
+    /// <param name="endsSession">Whether the session ends when the key is removed. A caller's session can hold other locks.</param>
+    public KeyOwnership(CoordinationNamespace store, LeaseSession session, OwnedKey holder, bool endsSession)
+    {
+        (_store, _session, Holder) = (store, session, holder);
+        _lost = endsSession ? null : new CancellationTokenSource();
+        _sessionLoss = session.LostToken.UnsafeRegister(static ownership => ((KeyOwnership)ownership!).OnSessionLost(), this);
+        _ = WatchAsync();
+    }
+
+    public OwnedKey Holder { get; }
+
+    public CancellationToken LostToken => _lost?.Token ?? _session.LostToken;
+
+    public bool IsLost => _isRemoved || _session.IsLost;
+
+    public TimeSpan Remaining => _session.Remaining;
+
+    /// <summary>Called before the holder deletes the key itself.</summary>
+    public void StopWatching()
+    {
+        _watching.Cancel();
+
+        // The callbacks of a lost session may not have run yet.
+        if (!_session.IsLost)
+        {
+            _sessionLoss.Unregister();
+        }
+    }
+
+    private void OnSessionLost()
+    {
+        _watching.Cancel();
+        _lost?.Cancel();
+    }
+
+    private async Task WatchAsync()
+    {
+        if (!await RemovalWatch.WaitAsync(_store, Holder, _watching.Token).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        _isRemoved = true;
+        if (_lost is null)
+        {
+            await _session.RevokeAsync(LeaseLossCause.KeyRemoved).ConfigureAwait(false);
+        }
+        else
+        {
+            _store.Scope.Cancel(_lost);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+namespace Coordination.Recipes;
+
+/// <summary>Notices that the key of a holder is gone while its lease lives, because it was deleted or the store was restored.</summary>
+internal static class RemovalWatch
+{
+    /// <summary>The time before the watch begins. Busy locks are released earlier, and a watch would cost more than they do.</summary>
+    private static readonly TimeSpan StartDelay = TimeSpan.FromMilliseconds(100);
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns true when the key is gone, and false when the token is cancelled or the client is disposed.</summary>
+    public static async Task<bool> WaitAsync(CoordinationNamespace store, OwnedKey holder, CancellationToken released)
+    {
+        // Use the system clock, because tests can stop the injected one.
+        await Task.Delay(StartDelay, TimeProvider.System, released).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (released.IsCancellationRequested)
+        {
+            return false;
+        }
+
+        try
+        {
+            // Each attempt reads the key first, so a user whose watches are refused still notices the removal.
+            await new Backoff(RetryDelay, TimeProvider.System).RetryAsync(
+                token => KeyWait.UntilAsync(store, holder.Key, key => key?.CreateRevision != holder.Revision, token),
+                static failure => failure is CoordinationException,
+                released).ConfigureAwait(false);
+            return !released.IsCancellationRequested;
+        }
+        catch (Exception end) when (end is CoordinationException or OperationCanceledException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+}
