@@ -185,7 +185,9 @@ internal sealed partial class ScheduledJobService : BackgroundService
         if (running is { } own)
         {
             var began = _time.GetTimestamp();
+            var ownership = new KeyOwnership(_store, session, own, endsSession: true);
             var (outcome, error) = await RunAsync(new ScheduledRun(run, own), session, stoppingToken).ConfigureAwait(false);
+            ownership.StopWatching();
             RecipeTelemetry.JobRan(_name, _time.GetElapsedTime(began), outcome);
             try
             {
@@ -207,11 +209,14 @@ internal sealed partial class ScheduledJobService : BackgroundService
         try
         {
             await _work(run, end.Token).ConfigureAwait(false);
+
+            // Work that checks the token and returns has not finished.
+            end.Token.ThrowIfCancellationRequested();
             return (JobRunDocument.Succeeded, null);
         }
         catch (Exception failure) when (end.IsCancellationRequested)
         {
-            var reason = stoppingToken.IsCancellationRequested ? "the host stops" : "its lease was lost";
+            var reason = stoppingToken.IsCancellationRequested ? "the host stops" : "its lease or key was lost";
             Log.Interrupted(_logger, run.ScheduledTime, _name, reason, run.Attempt <= _settings.RepeatsMax ? "will be" : "is not");
             return (JobRunDocument.Interrupted, failure is OperationCanceledException ? null : Describe(failure));
         }

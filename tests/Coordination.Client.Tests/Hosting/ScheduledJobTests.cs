@@ -51,7 +51,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
             await host.StartAsync(Cancelled);
             await AwaitKeyAsync(client, "jobs/report/last");
             Assert.Equal(2, (await NextAsync(runs, TimeSpan.FromHours(14), clock)).Day);
-            await host.StopAsync(Cancelled);
+            await StopAfterRunAsync(host, client);
         }
 
         clock.Jump(TimeSpan.FromDays(4));
@@ -59,7 +59,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
         {
             await host.StartAsync(Cancelled);
             Assert.Equal(6, (await NextAsync(runs, TimeSpan.Zero, clock)).Day);
-            await host.StopAsync(Cancelled);
+            await StopAfterRunAsync(host, client);
         }
 
         clock.Jump(TimeSpan.FromDays(4) + TimeSpan.FromHours(1));
@@ -68,7 +68,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
             await host.StartAsync(Cancelled);
             await AwaitKeyAsync(client, "jobs/report/runs/2026-01-10T02:00:00Z");
             Assert.Equal(11, (await NextAsync(runs, TimeSpan.FromHours(23), clock)).Day);
-            await host.StopAsync(Cancelled);
+            await StopAfterRunAsync(host, client);
         }
 
         Assert.Equal(
@@ -140,6 +140,29 @@ public sealed class ScheduledJobTests(SharedServers servers)
         await runs.Reader.ReadAsync(Cancelled);
         await Task.WhenAll(first.StopAsync(Cancelled), second.StopAsync(Cancelled));
         Assert.Equal(["2026-01-01T14:00:00.000Z", "2026-01-01T14:00:00.001Z", "2026-01-01T14:00:00Z"], (await ReadRunsAsync(client)).Keys);
+    }
+
+    [Fact]
+    public async Task A_run_is_cancelled_with_its_key_and_interrupted_if_it_returns_on_cancellation()
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        var attempts = Channel.CreateUnbounded<int>();
+        await client.KeyValues.PutAsync("jobs/report/last", "2026-01-01T12:00:00Z", cancellationToken: Cancelled);
+        var builder = BuilderWith(client, new JobClock(Noon + TimeSpan.FromHours(1)));
+        builder.Services.AddScheduledJob("report", "0 * * * *", async (_, run, token) =>
+        {
+            attempts.Writer.TryWrite(run.Attempt);
+            await Task.WhenAny(new TaskCompletionSource().Task.WaitAsync(token));
+        }).Configure(static settings => settings.RepeatsMax = 1);
+        using var host = builder.Build();
+        await host.StartAsync(Cancelled);
+        Assert.Equal(1, await attempts.Reader.ReadAsync(Cancelled));
+
+        await client.KeyValues.DeleteAsync("jobs/report/running", cancellationToken: Cancelled);
+        Assert.Equal(2, await attempts.Reader.ReadAsync(Cancelled));
+        await host.StopAsync(Cancelled);
+
+        Assert.Equal("interrupted", Assert.Single(await ReadRunsAsync(client)).Value);
     }
 
     [Theory, EveryServer]
@@ -290,6 +313,12 @@ public sealed class ScheduledJobTests(SharedServers servers)
             return false;
         });
         return await runs.Reader.ReadAsync(Cancelled);
+    }
+
+    private static async Task StopAfterRunAsync(IHost host, CoordinationClient client)
+    {
+        await Eventually.Holds(async () => !(await ReadRunsAsync(client)).ContainsValue("running"));
+        await host.StopAsync(Cancelled);
     }
 
     /// <summary>Waits until a key was written.</summary>

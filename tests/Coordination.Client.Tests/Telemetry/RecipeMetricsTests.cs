@@ -41,19 +41,18 @@ public sealed class RecipeMetricsTests(SharedServers servers)
         }
 
         var worked = new TaskCompletionSource();
-        var ran = new TaskCompletionSource();
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddSingleton(client);
         builder.Services.AddQueueConsumer("mail", (_, _, _) => Task.FromResult(worked.TrySetResult()))
             .Configure(settings => settings.Queue = name);
-        builder.Services.AddScheduledJob("report", "00:00:01", (_, _, _) => Task.FromResult(ran.TrySetResult()))
-            .Configure(job => job.Job = name);
+        builder.Services.AddScheduledJob("report", "0 0 1 1 *", static (_, _, _) => Task.CompletedTask).Configure(job => job.Job = name);
         using var host = builder.Build();
         await host.StartAsync(Cancelled);
         using var queue = new DistributedQueue(client.Root, name);
         await queue.EnqueueAsync("a", cancellationToken: Cancelled);
         await worked.Task.WaitAsync(Cancelled);
-        await ran.Task.WaitAsync(Cancelled);
+        await client.KeyValues.PutAsync($"{name}/requested", "", cancellationToken: Cancelled);
+        await Eventually.Holds(() => measured.Contains($"coordination.job.run.duration {name} succeeded"));
         await host.StopAsync(Cancelled);
 
         Assert.Equal(
