@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Headers;
 
@@ -14,6 +15,7 @@ internal sealed class GreedyClient(Uri server, string token, Load load) : IAsync
     };
 
     private readonly CancellationTokenSource _ending = new();
+    private readonly ConcurrentQueue<HttpResponseMessage> _responses = new();
     private Task<string>[] _calls = [];
 
     /// <summary>Returns the outcomes of the calls that are not waiting.</summary>
@@ -38,6 +40,13 @@ internal sealed class GreedyClient(Uri server, string token, Load load) : IAsync
     {
         await _ending.CancelAsync();
         await Task.WhenAll(_calls);
+
+        // A response must not be disposed while a call reads it.
+        foreach (var response in _responses)
+        {
+            response.Dispose();
+        }
+
         _http.Dispose();
         _ending.Dispose();
     }
@@ -60,7 +69,7 @@ internal sealed class GreedyClient(Uri server, string token, Load load) : IAsync
         try
         {
             var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, _ending.Token);
-            _ending.Token.Register(response.Dispose);
+            _responses.Enqueue(response);
             if (!response.IsSuccessStatusCode)
             {
                 return $"{response.StatusCode} {await response.Content.ReadAsStringAsync(_ending.Token)}";

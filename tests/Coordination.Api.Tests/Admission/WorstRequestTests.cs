@@ -61,7 +61,11 @@ public sealed class WorstRequestTests
             var idleBytes = await ReadReservedAsync(urls[0]);
             foreach (var load in WorstRequests.Rows)
             {
-                await SendAsync(urls[(int)load.Port], load.IsOfRoot ? rootToken : userToken, load, useLock);
+                // Until its next garbage collection, the member can still count the previous load, and tells clients to retry.
+                var outcomes = await Eventually.Returns(
+                    () => SendAsync(urls[(int)load.Port], load.IsOfRoot ? rootToken : userToken, load, useLock),
+                    all => Has(all, load.Expected) || !Has(all, WorstRequests.TooMany));
+                Assert.True(Has(outcomes, load.Expected), $"No call of {load.Path} ended with '{load.Expected}'.");
                 await Eventually.Returns(
                     async () =>
                     {
@@ -78,7 +82,9 @@ public sealed class WorstRequestTests
         }
     }
 
-    private static async Task SendAsync(Uri server, string token, Load load, Func<Task> useLock)
+    private static bool Has(string[] outcomes, string text) => outcomes.Any(outcome => outcome.Contains(text, StringComparison.Ordinal));
+
+    private static async Task<string[]> SendAsync(Uri server, string token, Load load, Func<Task> useLock)
     {
         var (output, began) = (TestContext.Current.TestOutputHelper!, Stopwatch.GetTimestamp());
         output.WriteLine($"{load.Count} x {load.Path}, {load.Manner}");
@@ -93,8 +99,8 @@ public sealed class WorstRequestTests
         var outcomes = await sending;
         var counts = outcomes.CountBy(static outcome => outcome[..Math.Min(outcome.Length, 90)]);
         output.WriteLine($"    {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s: {string.Join(' ', counts)}");
-        Assert.Contains(outcomes, outcome => outcome.Contains(load.Expected, StringComparison.Ordinal));
         Assert.DoesNotContain(outcomes, static outcome => outcome.Contains("unexpected", StringComparison.Ordinal));
+        return outcomes;
     }
 
     /// <summary>Acquires a lock. Returns a function that renews it on a new stream and writes under it, both without retries.</summary>

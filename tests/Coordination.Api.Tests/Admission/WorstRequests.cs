@@ -13,10 +13,11 @@ namespace Coordination.Api.Tests.Admission;
 /// <summary>Every RPC at its worst, and the worst requests of the other APIs. A new RPC needs a row.</summary>
 internal static class WorstRequests
 {
+    public const string TooMany = "too many requests";
+
     private const string Served = GreedyClient.Served;
     private const string TooLarge = "too large";
     private const string TooMuchWork = "examines too many keys";
-    private const string TooMany = "too many requests";
     private const string NoWatches = "no memory for more watches";
 
     private static readonly string LargeText = new('x', WorstData.Megabyte);
