@@ -191,6 +191,12 @@ public sealed class StorageFaultTests
                 lagging = (await scene.Followers())[0];
                 await cutOff(scene, lagging);
                 await scene.AwaitWrites(EntriesMissed * attempt);
+
+                // A relay would deliver the entries that it has held back, and they can reach beyond the snapshot.
+                foreach (var other in cluster.Members.Where(other => other != lagging))
+                {
+                    cluster.ResetConnections(lagging.Number, other.Number);
+                }
             });
             await Play(story, fault, number: attempt);
 
