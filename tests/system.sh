@@ -77,8 +77,11 @@ run() {
 }
 
 # Many tests wait for elections, leases and silos, so more programs run than there are cores.
-run '*' --filter-not-namespace Coordination.Site.Tests --filter-not-class '*.WorstRequestTests' \
+run '*' --filter-not-namespace Coordination.Site.Tests --filter-not-class '*.WorstRequestTests' '*.Examples.Tests.ShopTests' \
     --max-parallel-test-modules $(($(nproc) + 1))
+
+# It starts ten JIT-compiled processes within one time limit.
+run Coordination.Examples --filter-class '*.ShopTests'
 
 # These keep locks under load, so they need all cores.
 run Coordination.Api --filter-class '*.WorstRequestTests'
