@@ -63,7 +63,7 @@ internal static class Restores
     public static async Task Prefix(TestSite site)
     {
         var keys = site.Workload.Root.KeyValues;
-        var prefix = site.Random.Next(2) == 0 ? "config/" : "services/config/settings/";
+        var prefix = site.Random.Next(2) == 0 ? "config/settings/" : "services/config/settings/";
         await Wait.For(() => keys.DeleteRangeAsync(KeyRange.Prefix(prefix)));
         await Wait.For(() => keys.PutAsync($"{prefix}kept", "right"));
         var time = await site.Backups.Saved();
