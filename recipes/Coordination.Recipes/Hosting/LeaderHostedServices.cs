@@ -45,7 +45,7 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
         List<Task> steps = [];
         while (_started.TryPop(out var service))
         {
-            // No failure may leave the other services running beside the next leader.
+            // Continue after an exception, because all services must stop before the next leader starts.
             steps.Add(StopAndDisposeAsync(service));
             await steps[^1].ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

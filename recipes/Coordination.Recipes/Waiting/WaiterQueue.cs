@@ -191,7 +191,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         return successor is { } next && left.Succeeded ? FindHead(next, left with { Results = [.. left.Results.Skip(1)] }) : null;
     }
 
-    /// <summary>Returns the last waiter ahead; null if there is none, or if the waiter has left.</summary>
+    /// <summary>Returns a waiter's predecessor. Returns null if the waiter is first in the queue or its key was deleted.</summary>
     public async Task<OwnedKey?> FindPredecessorAsync(OwnedKey waiter, CancellationToken cancellationToken)
     {
         try
