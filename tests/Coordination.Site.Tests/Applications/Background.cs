@@ -5,6 +5,8 @@ namespace Coordination.Site.Tests.Applications;
 /// <summary>Runs the loops of the applications.</summary>
 internal sealed class Background(Journal journal) : IAsyncDisposable
 {
+    private static readonly int Slowdown = TestSetting.Number("SITE_SLOWDOWN") ?? 1;
+
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _loops = [];
 
@@ -21,7 +23,7 @@ internal sealed class Background(Journal journal) : IAsyncDisposable
 
     private async Task Loop(string name, TimeSpan interval, Func<CancellationToken, Task> work)
     {
-        using var timer = new PeriodicTimer(interval);
+        using var timer = new PeriodicTimer(interval * Slowdown);
         try
         {
             do
