@@ -63,7 +63,7 @@ internal sealed class ServiceTargets(
                 Search = search,
                 ProxyProtocol = policy.ProxyProtocol ?? 0,
                 FailureToken = closer.GetToken(
-                    cluster.ClusterId, destination.DestinationId, untilNextLeader: search is not null && policy.CloseFormerLeader != false,
+                    cluster.ClusterId, destination, url, untilNextLeader: search is not null && policy.CloseFormerLeader != false,
                     untilCritical: policy.CloseCritical == true),
             }
             : null;
