@@ -77,7 +77,12 @@ internal static class ConfigCommand
         {
             if (name == ProxyDocument.NameDefault)
             {
-                await ProtectionMark.UpdateAsync(invocation.Client.Root, ServiceRegistry.PrefixDefault, name, [], CancellationToken.None);
+                var mark = await ProtectionMark.UpdateAsync(
+                    invocation.Client.Root, ServiceRegistry.PrefixDefault, name, [], CancellationToken.None);
+                foreach (var paths in mark.Paths.Where(static path => path.Omitted).GroupBy(static path => path.Service))
+                {
+                    await Console.Error.WriteLineAsync($"warning: service {paths.Key}: {ProtectedPath.DescribeOmitted(paths)}");
+                }
             }
         }
         catch (CoordinationException)

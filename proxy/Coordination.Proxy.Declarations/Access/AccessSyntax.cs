@@ -9,6 +9,8 @@ namespace Coordination.Proxy;
 /// </summary>
 internal static partial class AccessSyntax
 {
+    private const StringSplitOptions WithoutBlanks = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+
     /// <summary>The fields of access rules. The inner ones identify rules that are misplaced, or whose "access" is misspelled.</summary>
     private static readonly string[] AccessFields = ["access", "networks", "deny", "jwt", "forward"];
 
@@ -17,7 +19,11 @@ internal static partial class AccessSyntax
 
     /// <summary>Returns whether a part of a document has a field of access rules, at any depth.</summary>
     public static bool HasAccess(JsonElement part, string name = "") => ChildrenOf(part).Any(child =>
-        (Is(child.Name, AccessFields) && !Is(name, Maps)) || HasAccess(child.Value, Is(name, Maps) ? string.Empty : child.Name));
+        (IsRule(child) && !Is(name, Maps)) || HasAccess(child.Value, Is(name, Maps) ? string.Empty : child.Name));
+
+    /// <summary>Returns whether the rejected settings of a service were meant to remove its default route.</summary>
+    public static bool HidesService(JsonElement settings) =>
+        ChildrenOf(settings).Any(static field => Is(field.Name, "expose") && Is(field.Value.ToString(), "false"));
 
     /// <summary>Returns the repeated fields, and the null fields of access rules. Both would remove a rule without an error.</summary>
     public static IEnumerable<string> FindAmbiguities(ParsedDocument document, JsonElement part, string name = "", bool isRule = false)
@@ -48,7 +54,7 @@ internal static partial class AccessSyntax
     public static IEnumerable<ProtectedPath> FindIntended(JsonElement part, string? service)
     {
         var fields = ChildrenOf(part).ToList();
-        if (!fields.Any(static field => Is(field.Name, AccessFields) ? !IsPublic(field.Value) : HasAccess(field.Value, field.Name)))
+        if (!fields.Any(static field => IsRule(field) ? !IsPublic(field.Value) : HasAccess(field.Value, field.Name)))
         {
             return [];
         }
@@ -62,11 +68,11 @@ internal static partial class AccessSyntax
 
         // The field "service" itself can be misspelled or missing. Then any other word in the route can be the service.
         var services = service is not null ? [service.Trim()]
-            : texts.Contains("service") ? texts["service"]
+            : texts.Contains("service") ? texts["service"].SelectMany(static text => text.Split(['[', ']', '"', ','], WithoutBlanks))
             : fields.Where(static field => field.Value.ValueKind == JsonValueKind.String && !Is(field.Name, "name", "path"))
                 .SelectMany(field => texts[field.Name]).DefaultIfEmpty(texts["name"].FirstOrDefault(string.Empty));
-        var path = texts["strip"].Any(static strip => Is(strip, "false")) ? texts["path"].FirstOrDefault()?.TrimEnd('/') : null;
-        return services.Select(name => new ProtectedPath(name, texts["port"].FirstOrDefault(string.Empty), path ?? string.Empty)
+        var path = texts["strip"].Any(static strip => Is(strip, "false")) ? texts["path"].FirstOrDefault() : null;
+        return services.Select(name => new ProtectedPath(name, texts["port"].FirstOrDefault(string.Empty), ToPrefix(path))
         {
             Route = texts["name"].FirstOrDefault(),
         });
@@ -74,17 +80,24 @@ internal static partial class AccessSyntax
 
     /// <summary>Returns what a text that is not valid JSON was meant to protect: the paths of the routes with rules.</summary>
     public static IEnumerable<ProtectedPath> FindIntended(string text) =>
-        from route in NextRoute().Split(text)
+        from route in NextRoute().Split(text.Replace('“', '"').Replace('”', '"'))
         where RuleField().IsMatch(route)
         let fields = RouteField().Matches(ForwardField().Replace(route, string.Empty))
             .ToLookup(static field => field.Groups[1].Value, static field => field.Groups[2].Value, StringComparer.OrdinalIgnoreCase)
         let paths = fields["strip"].Any(static strip => Is(strip, "false")) ? fields["path"] : []
         from service in fields["service"].Distinct()
         from path in paths.DefaultIfEmpty(string.Empty).Distinct()
-        select new ProtectedPath(service, fields["port"].FirstOrDefault(string.Empty), path.TrimEnd('/'))
+        select new ProtectedPath(service, fields["port"].FirstOrDefault(string.Empty), ToPrefix(path))
         {
             Route = fields["name"].FirstOrDefault(),
         };
+
+    /// <summary>A "forward" with a path is a misnamed redirect.</summary>
+    private static bool IsRule((string Name, JsonElement Value) field) =>
+        Is(field.Name, AccessFields) && !(Is(field.Name, "forward") && field.Value.GetRawText() is ['"', '/', ..]);
+
+    /// <summary>Returns the prefix that an invalid path such as <c>admin</c> or <c>/admin/*</c> stands for.</summary>
+    private static string ToPrefix(string? path) => $"/{path?.Trim('/', '*')}".TrimEnd('/');
 
     private static bool IsPublic(JsonElement access) =>
         ChildrenOf(access).ToList() is [var (name, value)] && Is(name, "public") && value.ValueKind == JsonValueKind.True;
@@ -112,17 +125,17 @@ internal static partial class AccessSyntax
         }
     }
 
-    [GeneratedRegex(@"\}(?:[\s,]|//[^\n]{0,500}\n|/\*[^*]*\*/)*\{")]
+    [GeneratedRegex(@"\}(?:[\s,]|//[^\n]{0,500}\n|/\*[^*]*\*/)*\{|,\s*\{(?=\s*""name"")")]
     private static partial Regex NextRoute();
 
     [GeneratedRegex("""\bforward["']?\s*:\s*\{[^{}]*""", RegexOptions.IgnoreCase)]
     private static partial Regex ForwardField();
 
-    [GeneratedRegex("""\b(service|name|path|strip|port)["']?\s*:\s*["']?([^"',\s}]+)""", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("""\b(service|name|path|strip|port)(?:["']?\s*[:=]|["'](?=\s))[\s["']*([^"',\s}]+)""", RegexOptions.IgnoreCase)]
     private static partial Regex RouteField();
 
     [GeneratedRegex(
-        """\baccess["']?\s*:[\s{"']*(networks|deny|jwt|forward)\b|(?<![\w-])(networks|deny|jwt|forward)["']?\s*:""",
+        """\baccess["']?\s*:[\s{"']*(networks|deny|jwt|forward)\b|(?<![\w-])((networks|deny)["']?\s*:(?!\s*\{)|(jwt|forward)["']?\s*:)""",
         RegexOptions.IgnoreCase)]
     private static partial Regex RuleField();
 }

@@ -9,11 +9,19 @@ namespace Coordination.Proxy;
 internal sealed class ProtectedServices(string source, List<Refusal> refusals)
 {
     private readonly List<ProtectedPath> _intended = [];
+    private readonly List<string> _hidden = [];
 
     /// <summary>Closes the services for which a rejected part of the document has access rules.</summary>
     /// <param name="part">The rejected JSON.</param>
     /// <param name="service">The service that the part configures; null to find it in the part.</param>
-    public void NoteRejected(JsonElement part, string? service = null) => _intended.AddRange(AccessSyntax.FindIntended(part, service));
+    public void NoteRejected(JsonElement part, string? service = null)
+    {
+        _intended.AddRange(AccessSyntax.FindIntended(part, service));
+        if (service is not null && AccessSyntax.HidesService(part))
+        {
+            _hidden.Add(service.Trim());
+        }
+    }
 
     /// <summary>Returns the document with the restrictions for its protected services.</summary>
     public ProxyDocument Apply(ProxyDocument document)
@@ -24,6 +32,11 @@ internal sealed class ProtectedServices(string source, List<Refusal> refusals)
             .ToDictionary(static routes => routes.Key, static routes => new ServiceRoutes([.. routes]), StringComparer.OrdinalIgnoreCase);
         ProtectedPath[] paths = [.. all.Values.SelectMany(static routes => routes.GetProtectedPaths()), .. _intended];
         var services = document.Services.ToBuilder();
+        foreach (var name in document.Rejection is null ? [] : _hidden)
+        {
+            services[name] = ServicePolicy.Default with { Expose = false };
+        }
+
         foreach (var ports in paths.GroupBy(static path => path.Service, static path => path.Port, StringComparer.OrdinalIgnoreCase))
         {
             var name = ports.Key;

@@ -43,16 +43,41 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
     public bool Covers(ProtectedPath wanted, string? alias = null)
     {
         var relevant = routes.Where(route => AreSame(PortOf(route), wanted.Port) || AreSame(PortOf(route), alias ?? wanted.Port)).ToList();
-        var owners = relevant.Where(route => AreSame(wanted.Path, route.InstancePath) || IsBelow(wanted.Path, route.InstancePath))
-            .GroupBy(static route => route.InstancePath.Length).MaxBy(static equal => equal.Key);
-        if (owners is null)
+        if (FindOwners(relevant, wanted) is not { } owners)
         {
             return _restricted.Length > 0 && relevant.All(route => route.IsRestricted || !IsBelow(route.InstancePath, wanted.Path));
         }
 
         // A public route beside a restricted one is only right if the other document has one too, or already had this restricted route.
-        return owners.All(static route => route.IsRestricted)
-            || owners.Any(route => route.IsRestricted && (wanted.Pending ? route.Name == wanted.Route : wanted.Shared));
+        return owners.All(route => Guards(route, wanted))
+            || owners.Any(route => Guards(route, wanted) && (wanted.Pending ? route.Name == wanted.Route : wanted.Shared));
+    }
+
+    /// <summary>Returns whether these routes keep a path of an earlier version protected, or make exactly that path public.</summary>
+    public bool Declares(ProtectedPath earlier)
+    {
+        if (FindOwners(routes.Where(route => AreSame(PortOf(route), earlier.Port)), earlier) is not { } owners)
+        {
+            // Without any rule, the default route and the routes of instances would return.
+            return _restricted.Length > 0;
+        }
+
+        return owners.All(route => Guards(route, earlier) || (route.Rules.Access is not null && AreSame(route.InstancePath, earlier.Path)));
+    }
+
+    /// <summary>Returns the restrictions that a route would have if the omitted paths had rules that admit no client.</summary>
+    public RouteProtection GetProtection(RouteDeclaration route, IEnumerable<ProtectedPath> omitted)
+    {
+        var all = new ServiceRoutes([.. routes, .. omitted.Select(static path => new RouteDeclaration
+        {
+            Name = path.Path,
+            Service = path.Service,
+            Source = string.Empty,
+            Path = path.Path.Length == 0 ? "/" : path.Path,
+            Order = int.MinValue,
+            Rules = new RouteRules { Port = path.Port, Access = new AccessEntry { Networks = ["::/128"] } },
+        })]);
+        return all.FindConflict(route) is null ? all.GetProtection(route) : RouteProtection.Closed;
     }
 
     /// <summary>Returns why a route would bypass the rule of another one; null if it would not.</summary>
@@ -71,7 +96,12 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
                 + "Set \"strip\": false on the route with the longer path.";
         }
 
-        return others.Find(other => Overrides(route, other)) is { } tied
+        if (others.Find(other => Hides(route, other)) is { } hidden)
+        {
+            return $"its lower order hides the rule of the route '{hidden.Name}'. Give that route the same or a lower order.";
+        }
+
+        return others.Find(other => Ties(route, other)) is { } tied
             ? $"the route '{tied.Name}' has another rule for the same requests. Remove one of them, or change its hosts or methods."
             : null;
     }
@@ -112,12 +142,31 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         && (inner.Hosts.Count == 0 || outer.Hosts.Count == 0
             || inner.Hosts.Any(left => outer.Hosts.Any(right => HostNames.Overlap(left, right))));
 
-    /// <summary>Returns whether only their names would decide between two rules, or a public route's order hides a rule.</summary>
-    private static bool Overrides(RouteDeclaration left, RouteDeclaration right) =>
-        (left.IsRestricted ? left.Order == right.Order : left.Order < right.Order)
+    /// <summary>Returns whether only their names would decide between two rules.</summary>
+    private static bool Ties(RouteDeclaration left, RouteDeclaration right) =>
+        left.IsRestricted && left.Order == right.Order
         && AreSame(left.Path, right.Path) && Share(left.Hosts, right.Hosts) && Share(left.Methods, right.Methods)
-        && left.Headers.Count == right.Headers.Count
-        && left.Headers.All(header => right.Headers.Any(other => AreSame(header.Key, other.Key) && AreSame(header.Value, other.Value)));
+        && left.Headers.Count == right.Headers.Count && HasOnlyHeadersOf(left, right);
+
+    /// <summary>Returns whether an open route takes all requests for a host and method of a rule. A narrower one is an exception.</summary>
+    private static bool Hides(RouteDeclaration open, RouteDeclaration rule) =>
+        AdmitsStrangers(open) && open.Order < rule.Order && AreSame(open.Path, rule.Path) && HasOnlyHeadersOf(open, rule)
+        && (open.Hosts.Count == 0 || open.Hosts.Any(outer => rule.Hosts.Any(inner => HostNames.Includes(outer, inner))))
+        && (open.Methods.Count == 0 || Share(open.Methods, rule.Methods));
+
+    /// <summary>A deny list for a whole site does not replace the rule for one of its parts.</summary>
+    private static bool Guards(RouteDeclaration route, ProtectedPath path) =>
+        route.IsRestricted && (!AdmitsStrangers(route) || AreSame(route.InstancePath, path.Path));
+
+    private static bool AdmitsStrangers(RouteDeclaration route) =>
+        route.Rules.Access is null or { Networks: null, Jwt: null, Forward: null };
+
+    private static IGrouping<int, RouteDeclaration>? FindOwners(IEnumerable<RouteDeclaration> candidates, ProtectedPath path) =>
+        candidates.Where(route => AreSame(path.Path, route.InstancePath) || IsBelow(path.Path, route.InstancePath))
+            .GroupBy(static route => route.InstancePath.Length).MaxBy(static equal => equal.Key);
+
+    private static bool HasOnlyHeadersOf(RouteDeclaration left, RouteDeclaration right) =>
+        left.Headers.All(header => right.Headers.Any(other => AreSame(header.Key, other.Key) && AreSame(header.Value, other.Value)));
 
     private static bool Share(IReadOnlyList<string> left, IReadOnlyList<string> right) =>
         left.Count + right.Count == 0 || left.Intersect(right).Any();

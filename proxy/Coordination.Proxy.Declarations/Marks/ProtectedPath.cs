@@ -21,4 +21,15 @@ internal sealed record ProtectedPath(
 
     /// <summary>Gets a value that indicates whether the store has lost its version. The next one must then also be in force.</summary>
     public bool Lost { get; init; }
+
+    /// <summary>Gets a value that indicates whether a later version has dropped its rule without declaring the path public.</summary>
+    public bool Omitted { get; init; }
+
+    /// <summary>Returns the message for the omitted paths of one service.</summary>
+    public static string DescribeOmitted(IEnumerable<ProtectedPath> paths) =>
+        $"the document no longer has a rule for {string.Join(" and ", paths.Select(Describe).Distinct())}, so such requests are refused. "
+        + "Check the route's \"service\", \"path\" and \"access\". To open the path, give it a route with \"strip\": false and "
+        + "\"access\": { \"public\": true }.";
+
+    private static string Describe(ProtectedPath path) => path.Port.Length == 0 ? $"{path.Path}/" : $"{path.Path}/ of the port {path.Port}";
 }

@@ -38,12 +38,13 @@ internal sealed record ProtectionMark(long? Revision, IReadOnlyList<ProtectedPat
     /// <param name="document">The name of the document.</param>
     /// <param name="known">The paths that the caller remembers, and the store may have lost.</param>
     /// <param name="cancellationToken">Cancels the update.</param>
-    public static async Task UpdateAsync(
+    /// <returns>The current mark.</returns>
+    public static async Task<ProtectionMark> UpdateAsync(
         CoordinationNamespace root, string registryPrefix, string document, IReadOnlyList<ProtectedPath> known,
         CancellationToken cancellationToken)
     {
         var key = KeyOf(registryPrefix, document);
-        for (var isCurrent = false; !isCurrent;)
+        while (true)
         {
             // The two can be in different partitions. The document is read last, so it is only older than the mark after a data loss.
             var stored = (await root.KeyValues.GetAsync(key, cancellationToken: cancellationToken)).KeyValue;
@@ -56,7 +57,10 @@ internal sealed record ProtectionMark(long? Revision, IReadOnlyList<ProtectedPat
             };
             var write = root.KeyValues.When(Condition.ModRevision(key, Comparison.Equal, stored?.ModRevision ?? 0))
                 .Then(Operation.Put(key, JsonSerializer.SerializeToUtf8Bytes(mark, ProtectionJson.Default.ProtectionMark)));
-            isCurrent = mark.Paths.ToHashSet().SetEquals(before) || (await write.CommitAsync(cancellationToken)).Succeeded;
+            if (mark.Paths.ToHashSet().SetEquals(before) || (await write.CommitAsync(cancellationToken)).Succeeded)
+            {
+                return mark;
+            }
         }
     }
 }

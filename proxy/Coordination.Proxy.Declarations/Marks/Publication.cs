@@ -5,7 +5,7 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// A state of a configuration document in the store, and its effect on protection. Only a later, accepted version that declares the access
-/// of a service changes or ends the service's protection. A deletion, a restore and a rejected version do not. Immutable.
+/// of a path changes or ends its protection. An omission, a deletion, a restore and a rejected version do not. Immutable.
 /// </summary>
 /// <param name="Found">The state.</param>
 /// <param name="Document">The parsed version, also if it is rejected; empty if there is none.</param>
@@ -39,11 +39,16 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
     public IReadOnlyList<ProtectedPath> Apply(IEnumerable<ProtectedPath> earlier)
     {
         var declared = GetDeclared();
+        var routes = Document.Routes.ToLookup(static route => route.Service, StringComparer.OrdinalIgnoreCase);
 
         // A path that is newer than the document starts again at this state, so that the next version can end it in any store.
         var kept = earlier
             .Select(path => IsOlderThan(path) ? path with { Revision = Found.Revision, Last = Found.Last + 1, Lost = true } : path)
-            .Where(path => Accepted is null || path.Revision == Found.Revision || !(path.Pending || declared.Contains(path.Service)));
+            .Select(path => Accepted is null || path.Revision == Found.Revision ? path
+                : path.Pending ? null
+                : declared.Contains(path.Service) ? FindOmitted(path, routes[path.Service])
+                : path)
+            .OfType<ProtectedPath>();
         var own = Document.ProtectedPaths.Select(path => path with
         {
             Revision = Found.Revision,
@@ -61,8 +66,16 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
     /// <summary>Returns the services whose access the version declares, as restricted or as public.</summary>
     public HashSet<string> GetDeclared() =>
         Document.Routes.Where(static route => route.Rules.Access is not null).Select(static route => route.Service)
-            .Concat(Document.Services.Where(one => one.Value.Expose == true && Document.Refusals.Count == 0).Select(static one => one.Key))
+            .Concat(Document.Services.Keys.Where(IsExposed))
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+    private bool IsExposed(string service) => Document.Services.GetValueOrDefault(service)?.Expose == true && Document.Refusals.Count == 0;
+
+    /// <summary>Returns what remains of an earlier path; null if this version declares its access.</summary>
+    private ProtectedPath? FindOmitted(ProtectedPath path, IEnumerable<RouteDeclaration> routes) =>
+        IsExposed(path.Service) || new ServiceRoutes([.. routes]).Declares(path)
+            ? null
+            : path with { Omitted = true, Hash = null, Lost = false, Revision = Found.Revision, Last = Found.Last };
 
     /// <summary>
     /// A restore can give keys new revisions. The version numbers then reveal it, unless the document was created again. A gray release

@@ -10,6 +10,7 @@ internal sealed class ProtectionPlanner
 {
     private readonly ILookup<string, RouteDeclaration> _routes;
     private readonly ImmutableDictionary<string, ServicePolicy>.Builder _services;
+    private readonly ILookup<string, ProtectedPath> _omitted;
     private readonly List<Refusal> _refusals;
     private readonly List<(string Service, ProtectedPath Path)> _protected = [];
     private readonly HashSet<string> _closed = new(StringComparer.OrdinalIgnoreCase);
@@ -20,6 +21,8 @@ internal sealed class ProtectionPlanner
         _routes = document.Routes.ToLookup(static route => route.Service, StringComparer.OrdinalIgnoreCase);
         (_services, _refusals) = (document.Services.ToBuilder(), [.. document.Refusals]);
         var own = known.Get(RegistryNames.First, name);
+        _omitted = own.Derived.Where(IsOmitted).ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);
+        KeepOmitted(own);
         CheckOwn(own, document);
         foreach (var mark in known.Marks)
         {
@@ -53,11 +56,22 @@ internal sealed class ProtectionPlanner
     /// <summary>Returns whether a service may fail over to a site.</summary>
     public bool AllowsFailover(string service, string site) => !_withheld.Contains(RegistryState.Qualify(service, site));
 
+    /// <summary>An omitted rule closes only its path, so that the rest of a public site keeps serving.</summary>
+    private void KeepOmitted(KnownMark own)
+    {
+        foreach (var paths in _omitted)
+        {
+            Protect(paths.Key, paths);
+            _services[paths.Key] = _services[paths.Key] with { MirrorAccess = null };
+            Report(paths.Key, own, ProtectedPath.DescribeOmitted(paths));
+        }
+    }
+
     /// <summary>The proxy's own document must have the same rules as its last accepted version.</summary>
     private void CheckOwn(KnownMark own, ProxyDocument document)
     {
         var inForce = document.ProtectedPaths.ToLookup(static one => one.Service, static one => one.Hash, StringComparer.OrdinalIgnoreCase);
-        foreach (var paths in ByService(own.Derived))
+        foreach (var paths in ByService(own.Derived.Where(static path => !IsOmitted(path))))
         {
             var missing = paths.Where(path => !inForce[paths.Key].Contains(path.Hash)).ToList();
             if (missing.Exists(static path => !path.Pending))
@@ -157,6 +171,11 @@ internal sealed class ProtectionPlanner
             return route.With(RouteProtection.Closed);
         }
 
+        if (_omitted.Contains(route.Service) && route.Rules.Protection is not { IsClosed: true })
+        {
+            route = route.With(new ServiceRoutes([.. _routes[route.Service]]).GetProtection(route, _omitted[route.Service]));
+        }
+
         if (route.Rules.Protection is not { } own || !paths.Any())
         {
             return route;
@@ -164,7 +183,8 @@ internal sealed class ProtectionPlanner
 
         // Only the instances show whether two names are the same port.
         var routes = new ServiceRoutes([.. _routes[route.Service]]);
-        var reached = paths.Where(path => !route.IsRestricted && !routes.Covers(path, alias: route.Rules.Port ?? string.Empty));
+        var reached = paths.Except(_omitted[route.Service])
+            .Where(path => !route.IsRestricted && !routes.Covers(path, alias: route.Rules.Port ?? string.Empty));
         return route.With(own with
         {
             IdentityHeaders = [.. own.IdentityHeaders.Union(paths.SelectMany(static path => path.Headers?.Split(',') ?? []))],
@@ -177,6 +197,8 @@ internal sealed class ProtectionPlanner
         {
             Service = service,
         });
+
+    private static bool IsOmitted(ProtectedPath path) => path is { Omitted: true, Lost: false };
 
     private static IEnumerable<IGrouping<string, ProtectedPath>> ByService(IEnumerable<ProtectedPath> paths) =>
         paths.GroupBy(static path => path.Service, StringComparer.OrdinalIgnoreCase);

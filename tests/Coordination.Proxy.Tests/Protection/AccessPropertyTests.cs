@@ -46,7 +46,10 @@ public sealed class AccessPropertyTests(TestStore store) : IClassFixture<TestSto
             var random = new Random(seed);
             var routes = CreateRoutes(random);
             var (model, document) = (new AccessModel(routes), Write(routes, random));
+            await site.Publish("""{ "services": { "app": { "expose": true } } }""", proxy);
+            await Eventually.Holds(() => proxy.Plan.Snapshot.Protection.Get("", "proxy").Stored.Paths.Count == 0);
             await site.Publish(document, proxy);
+            await Eventually.Holds(() => proxy.Plan.Snapshot.Protection.Get("", "proxy").IsStored());
             if (random.Next(4) == 0 && Pick(random, Mistakes) is var (right, wrong))
             {
                 await site.Publish(document.Replace(right, wrong, StringComparison.Ordinal), proxy);

@@ -1,4 +1,6 @@
+using System.Net;
 using Coordination.Proxy.Tests.EndToEnd;
+using Microsoft.Extensions.DependencyInjection;
 using static Coordination.Proxy.Tests.Protection.ProtectedSite;
 
 namespace Coordination.Proxy.Tests.Protection;
@@ -76,6 +78,66 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
             Document(Office, $$"""{ "name": "old", "service": "app", "path": "/app", "strip": false, "order": -1, {{Public}} }"""), proxy);
 
         Assert.Equal(503, await proxy.GetStatus("/app"));
+    }
+
+    [Theory]
+    [InlineData("'hosts': '*.a.test'", "'hosts': 'admin.a.test'", true)]
+    [InlineData("", "'hosts': 'admin.a.test'", true)]
+    [InlineData("", "'methods': 'POST'", true)]
+    [InlineData("", "'headers': { 'x-admin': '1' }", true)]
+    [InlineData("'hosts': 'a.test'", "'hosts': 'a.test:8443'", true)]
+    [InlineData("'hosts': 'a.test:8080'", "'hosts': 'a.test:8443'", false)]
+    [InlineData("'hosts': 'www.a.test'", "'hosts': '*.a.test'", false)]
+    [InlineData("'methods': 'GET'", "", false)]
+    public void Only_a_narrower_public_route_may_have_a_lower_order(string open, string restricted, bool isClosed)
+    {
+        var text = Document(
+            $"{Public}, 'order': -1, {open}",
+            $"{{ 'name': 'r', 'service': 'app', 'path': '/app', 'strip': false, {Office}, {restricted} }}");
+
+        var document = ProxyDocument.Read(new StoredDocument(1, text.Replace('\'', '"')));
+
+        Assert.Equal([isClosed, false], document.Routes.Select(static route => route.Rules.Protection!.IsClosed));
+    }
+
+    [Theory]
+    [InlineData("{'routes':[{'name':'r','service':'app','path':'admin/*','strip':false,RULE}]}", "app/admin")]
+    [InlineData("{'routes':[{'name':'r','service':['app'],RULE}]}", "app")]
+    [InlineData("{'routes':[{'name':'r','service' 'app',RULE}]}", "app")]
+    [InlineData("{'routes':[{'name':'r','service':“app”,RULE}]}", "app")]
+    [InlineData("{'routes':[{'name':'s','service':'open', {'name':'r','service':'app',RULE}]}", "app")]
+    [InlineData("{'routes':[{'name':'s','service':'open'}],'services':{'networks':{'retries':1}}", "")]
+    [InlineData("{'routes':[{'name':'s','service':'open','forward':'/new'}]}", "")]
+    public void A_broken_version_protects_what_it_was_meant_to(string text, string expected)
+    {
+        var version = new ConfigurationVersion(1, text.Replace('\'', '"').Replace("RULE", Office, StringComparison.Ordinal));
+
+        var paths = Publication.Of(new NamedVersion("config/proxy", version)).Apply([]);
+
+        Assert.Equal(expected, string.Join(' ', paths.Select(static path => path.Service + path.Path)));
+    }
+
+    [Fact]
+    public void A_typo_in_the_settings_of_a_hidden_service_does_not_expose_it()
+    {
+        var text = Document(Office)[..^1] + """, "services": { "open": { "expose": false, "timout": "1s" } } }""";
+
+        Assert.False(ProxyDocument.Read(new StoredDocument(1, text)).Services["open"].Expose);
+    }
+
+    [Fact]
+    public async Task A_new_rule_resets_the_TCP_connections_to_its_port()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy(static options => options.TcpRoutes.Add(new TcpRoute(new(IPAddress.Loopback, 0), "app")));
+        var url = new Uri($"http://{proxy.Services.GetRequiredService<TcpRelays>().All.Single().EndPoint}/app");
+        using var keptAlive = new HttpClient();
+        await keptAlive.GetStringAsync(url, token);
+
+        await site.Publish(Document(Office), proxy);
+
+        await Eventually.Holds(async () => await Record.ExceptionAsync(() => keptAlive.GetStringAsync(url, token)) is HttpRequestException);
     }
 
     [Fact]
