@@ -23,7 +23,7 @@ internal static class RunCommand
         Flag.Text("version", "the version of the program"),
         Flag.Number("weight", "the share of the traffic in relation to other instances", 100),
         Flag.Duration("drain-time", "how long the instance is marked as draining, for callers that use no proxy", "1s"),
-        Flag.Duration("drain-timeout", "the longest further wait until the proxies have no more requests for the instance", "15s"),
+        Flag.Duration("drain-timeout", "the longest further wait for the proxies' requests; with --leader, the default is 2s", "15s"),
     ];
 
     public static readonly Command Command = new("run", "Runs a program as an instance of a service, or while it leads", RunAsync)

@@ -44,7 +44,11 @@ internal sealed class RunSettings
         Check = Instance is null ? null : ReadCheck(parsed);
         TimeToLive = ReadDuration(parsed, "ttl", TimeSpan.FromSeconds(2));
         DrainTime = ReadDuration(parsed, "drain-time", TimeSpan.Zero);
-        DrainTimeout = ReadDuration(parsed, "drain-timeout", TimeSpan.Zero);
+
+        // A service has no leader during this wait, and an open stream would use all of it.
+        DrainTimeout = Election is not null && !parsed.Has("drain-timeout")
+            ? new LeaderServiceSettings().HandoverTimeout
+            : ReadDuration(parsed, "drain-timeout", TimeSpan.Zero);
         StopTimeout = ReadDuration(parsed, "stop-timeout", TimeSpan.Zero);
         Arguments = parsed.Arguments;
 

@@ -35,6 +35,13 @@ public sealed class RunSettingsTests
     }
 
     [Theory]
+    [InlineData("--service a", 15)]
+    [InlineData("--service a --leader a", 2)]
+    [InlineData("--service a --leader a --drain-timeout 15s", 15)]
+    public void A_leader_drains_within_the_time_that_proxies_hold_requests(string flags, int seconds) =>
+        Assert.Equal(TimeSpan.FromSeconds(seconds), Read($"{flags} --port 1 -- sh").DrainTimeout);
+
+    [Theory]
     [InlineData("orders", "elections/orders")]
     [InlineData("team/orders", "team/orders")]
     public void A_short_name_is_the_election_of_hosts_with_that_name(string name, string election) =>
