@@ -12,6 +12,15 @@ internal static class ExecutedProgram
     /// <exception cref="CommandException">The program does not exist.</exception>
     public static async Task<int> RunAsync(IReadOnlyList<string> command, IReadOnlyDictionary<string, string> variables)
     {
+        using var process = Start(command, variables);
+        await process.WaitForExitAsync();
+        return process.ExitCode;
+    }
+
+    /// <summary>Starts a program.</summary>
+    /// <inheritdoc cref="RunAsync"/>
+    public static Process Start(IReadOnlyList<string> command, IReadOnlyDictionary<string, string> variables)
+    {
         var start = new ProcessStartInfo(command[0], command.Skip(1));
         foreach ((var name, var value) in variables)
         {
@@ -20,9 +29,7 @@ internal static class ExecutedProgram
 
         try
         {
-            using var process = Process.Start(start)!;
-            await process.WaitForExitAsync();
-            return process.ExitCode;
+            return Process.Start(start)!;
         }
         catch (Win32Exception)
         {

@@ -26,7 +26,7 @@ internal static class LockCommand
                 .AcquireAsync(signals.Stopping);
             return parsed.Count == 1
                 ? await HoldAsync(invocation, handle, signals.Stopping)
-                : await ExecuteAsync([.. parsed.Arguments.Skip(1)], handle);
+                : await LockedProgram.RunAsync([.. parsed.Arguments.Skip(1)], handle, signals.Stopping);
         }
         catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
         {
@@ -50,15 +50,5 @@ internal static class LockCommand
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, handle.LostToken);
         await Task.Delay(Timeout.Infinite, end.Token).ContinueWith(static _ => { }, TaskScheduler.Default);
         return stop.IsCancellationRequested ? ExitCode.Success : throw new CommandException(ExitCode.Error, "session expired");
-    }
-
-    private static async Task<int> ExecuteAsync(IReadOnlyList<string> program, LockHandle handle)
-    {
-        var exitCode = await ExecutedProgram.RunAsync(program, new Dictionary<string, string>
-        {
-            ["ETCD_LOCK_KEY"] = handle.Key.ToString(),
-            ["ETCD_LOCK_REV"] = $"{handle.FencingToken.Value}",
-        });
-        return exitCode == 0 ? ExitCode.Success : throw new CommandException(ExitCode.Error, $"exit status {exitCode}");
     }
 }

@@ -58,6 +58,29 @@ public sealed class LeaderRunTests(SharedServer server) : IClassFixture<SharedSe
         await ProgramRun.Expect("flock", [_lockFile, "true"], TimeSpan.FromMinutes(1), Token);
     }
 
+    [Theory]
+    [InlineData("timeout 600", Signal.Terminate)]
+    [InlineData("setsid --fork", Signal.Terminate)]
+    [InlineData("timeout 600", Signal.Killed)]
+    [InlineData("setsid --fork", Signal.Killed)]
+    public async Task A_descendant_in_another_group_ends_with_coordctl(string launcher, int signal)
+    {
+        var worker = $"exec 9>{_lockFile}; flock 9; echo guard $0; {Script.Idle}";
+        await using var run = Script.Run(
+            server, $"--leader {Guid.NewGuid()}", $"{launcher} sh -c '{worker}' $(cut -d' ' -f5 /proc/$$/stat); {Script.Idle}");
+        var guard = (await run.PrintsNumbers("guard "))[0];
+        if (signal == Signal.Killed)
+        {
+            // The guard has a pipe with O_ASYNC for its own group, for the program, and for the worker.
+            await Eventually.Holds(() => Directory.GetFiles($"/proc/{guard}/fdinfo")
+                .Count(static file => File.ReadAllText(file).Contains("flags:\t020001", StringComparison.Ordinal)) == 3);
+        }
+
+        run.Send(signal);
+
+        await ProgramRun.Expect("flock", [_lockFile, "true"], TimeSpan.FromMinutes(1), Token);
+    }
+
     [Fact]
     public async Task The_announced_leader_changes_with_a_handover_a_failed_check_and_a_deleted_key()
     {

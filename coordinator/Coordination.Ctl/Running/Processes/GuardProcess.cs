@@ -30,7 +30,8 @@ internal static class GuardProcess
             return ExitCode.BadArguments;
         }
 
-        KillAtExit(Environment.ProcessId);
+        List<(int Group, int[] Pipe)> guarded = [];
+        Check(TryKillAtExit(Environment.ProcessId, guarded) ? 0 : -1);
 
         // A struct sigevent: a value of 8 bytes, the signal, and zeros for SIGEV_SIGNAL.
         Check(timer_create(CLOCK_BOOTTIME, [0, 0, SIGKILL, .. new int[OpaqueLength]], out var timer));
@@ -49,7 +50,8 @@ internal static class GuardProcess
 
                 if (order[1] != 0)
                 {
-                    KillAtExit((int)order[1]);
+                    // Fails at the limit of open files. coordctl still kills that group when it stops the program.
+                    _ = TryKillAtExit((int)order[1], guarded);
                 }
 
                 output.WriteByte(0);
@@ -67,10 +69,15 @@ internal static class GuardProcess
     /// When one end of a pipe is closed, the kernel sends the signal for asynchronous I/O to the owner of the other end. This process holds
     /// both ends, and they are closed in any order when it ends.
     /// </summary>
-    private static void KillAtExit(int group)
+    private static bool TryKillAtExit(int group, List<(int Group, int[] Pipe)> guarded)
     {
-        Span<int> ends = stackalloc int[2];
-        Check(pipe(ends));
+        guarded.RemoveAll(TryRelease);
+        var ends = new int[2];
+        if (pipe(ends) != 0)
+        {
+            return false;
+        }
+
         foreach (var end in ends)
         {
             // Fails only if the program has ended already.
@@ -78,6 +85,22 @@ internal static class GuardProcess
             _ = fcntl(end, F_SETSIG, SIGKILL);
             _ = fcntl(end, F_SETFL, O_ASYNC);
         }
+
+        guarded.Add((group, ends));
+        return true;
+    }
+
+    /// <summary>Closes the pipe of a group that has ended. The program's own group may not exist yet.</summary>
+    private static bool TryRelease((int Group, int[] Pipe) guarded)
+    {
+        if (kill(-guarded.Group, 0) == 0 || kill(guarded.Group, 0) == 0)
+        {
+            return false;
+        }
+
+        Array.ForEach(guarded.Pipe, static end => _ = fcntl(end, F_SETFL, 0));
+        Array.ForEach(guarded.Pipe, static end => _ = close(end));
+        return true;
     }
 
     private static void Check(int result)

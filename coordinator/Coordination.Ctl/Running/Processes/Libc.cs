@@ -69,6 +69,9 @@ internal static partial class Libc
     public static partial int pipe(Span<int> ends);
 
     [LibraryImport("libc")]
+    public static partial int close(int file);
+
+    [LibraryImport("libc")]
     public static partial int fcntl(int file, int command, nint argument);
 
     [LibraryImport("librt.so.1", SetLastError = true)]

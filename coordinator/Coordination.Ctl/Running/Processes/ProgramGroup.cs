@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
@@ -10,7 +9,7 @@ namespace Coordination.Ctl.Running.Processes;
 
 /// <summary>
 /// The process group for one run of a program. Its <see cref="GuardProcess"/> starts first, so the program is always guarded. Disposing
-/// kills the group. Not thread-safe.
+/// kills the group, and those that the program's descendants have moved to. Not thread-safe.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class ProgramGroup : IAsyncDisposable
@@ -18,13 +17,16 @@ internal sealed class ProgramGroup : IAsyncDisposable
     /// <summary>Signals that a service manager or the program can send to all processes. The guard must outlive them.</summary>
     private static readonly int[] GuardBlocked = [SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGTERM, SIGTSTP, SIGTTIN, SIGTTOU];
 
-    /// <summary>The wait for killed processes is limited, because they can hang in the kernel.</summary>
-    private static readonly TimeSpan KillMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ScanInterval = TimeSpan.FromMilliseconds(500);
 
+    private readonly ProcessTree _tree = new();
+    private readonly SemaphoreSlim _ordering = new(1);
+    private readonly PeriodicTimer _scans = new(ScanInterval);
     private readonly ChildProcesses _children;
     private readonly Socket _channel;
     private readonly ChildProcess _guard;
     private ChildProcess? _program;
+    private Task _scanning = Task.CompletedTask;
     private long _deadline = long.MaxValue;
 
     /// <summary>Starts the guard.</summary>
@@ -86,27 +88,49 @@ internal sealed class ProgramGroup : IAsyncDisposable
             Kill();
         }
 
+        _scanning = GuardNewGroupsAsync();
         return program;
     }
 
     /// <summary>Kills the program, its children and the guard. Returns whether any of them still existed. Any thread.</summary>
-    public bool Kill() => (kill(-_guard.Id, SIGKILL) == 0) | (_program is { } program && kill(-program.Id, SIGKILL) == 0);
+    public bool Kill()
+    {
+        var exists = (kill(-_guard.Id, SIGKILL) == 0) | (_program is { } program && kill(-program.Id, SIGKILL) == 0);
+        return ReadGroups().Aggregate(exists, static (found, group) => (kill(-group, SIGKILL) == 0) | found);
+    }
 
     /// <summary>Kills all processes, and waits until they are gone and their ports are free.</summary>
     public async ValueTask DisposeAsync()
     {
-        var began = Stopwatch.GetTimestamp();
-        var pauses = new Backoff(TimeSpan.FromMilliseconds(2), TimeSpan.FromMilliseconds(50), TimeProvider.System);
-        while (Kill() && Stopwatch.GetElapsedTime(began) < KillMax)
-        {
-            await pauses.WaitAsync(CancellationToken.None);
-        }
-
+        _scans.Dispose();
+        await ProcessTree.KillAsync(Kill);
+        await _scanning;
         _channel.Dispose();
+        _ordering.Dispose();
+    }
+
+    /// <summary>A group outside of the PID namespace reads as 0. For <c>kill</c>, 0 is the caller's group, and -1 all processes.</summary>
+    private HashSet<int> ReadGroups() =>
+        [.. _tree.Read().Select(static process => process.Group).Where(static group => group > 1 && group != getpgrp())];
+
+    private async Task GuardNewGroupsAsync()
+    {
+        HashSet<int> guarded = [_guard.Id];
+        while (await _scans.WaitForNextTickAsync())
+        {
+            var groups = ReadGroups();
+            foreach (var group in groups.Except(guarded))
+            {
+                await TryOrderAsync(0, group);
+            }
+
+            guarded = groups;
+        }
     }
 
     private async Task<bool> TryOrderAsync(long deadline, long group)
     {
+        await _ordering.WaitAsync();
         try
         {
             await _channel.SendAsync(MemoryMarshal.AsBytes<long>([deadline, group]).ToArray());
@@ -115,6 +139,10 @@ internal sealed class ProgramGroup : IAsyncDisposable
         catch (SocketException)
         {
             return false;
+        }
+        finally
+        {
+            _ordering.Release();
         }
     }
 }
