@@ -30,6 +30,9 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>Set before <see cref="ReplacedToken"/> is cancelled, which can wait for the scheduler of a grain.</summary>
     private volatile bool _isReplaced;
 
+    /// <summary>1 if the key must be written although its value and lease are unchanged.</summary>
+    private int _isMissing;
+
     // Used only by the loop once it runs: the session of the key, and the last known revision of the key.
     private LeaseSession? _session;
     private long _revision;
@@ -39,6 +42,9 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
 
     /// <summary>Gets a token that is cancelled when another owner has written the key.</summary>
     public CancellationToken ReplacedToken => _replaced.Token;
+
+    /// <summary>Gets a function that decides whether a deleted key is written again immediately, and not with its next change.</summary>
+    public Func<bool>? IsRequired { get; init; }
 
     /// <summary>Writes the key, replacing an existing one, and starts to keep it.</summary>
     public async Task StartAsync(Value first, CancellationToken cancellationToken)
@@ -110,13 +116,25 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     {
         try
         {
-            await KeyWait.UntilAsync(store, key, IsReplaced, _stop.Token, writtenAt).ConfigureAwait(false);
+            await KeyWait.UntilAsync(store, key, OnKeyChanged, _stop.Token, writtenAt).ConfigureAwait(false);
             CancelReplacedToken();
         }
         catch (CoordinationException)
         {
             // The user may write the key but not read it. The next write notices it, too.
         }
+    }
+
+    /// <summary>Returns whether the watch can end.</summary>
+    private bool OnKeyChanged(KeyValue? present)
+    {
+        if (present is null && IsRequired?.Invoke() == true)
+        {
+            Volatile.Write(ref _isMissing, 1);
+            _changed.Release();
+        }
+
+        return IsReplaced(present);
     }
 
     private void CancelReplacedToken()
@@ -184,6 +202,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
 
             _stop.Token.ThrowIfCancellationRequested();
             var (value, waiting) = TakeChange();
+            written = Interlocked.Exchange(ref _isMissing, 0) == 0 ? written : default;
             try
             {
                 // The previous write may already have written this value.

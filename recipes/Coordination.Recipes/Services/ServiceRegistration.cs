@@ -34,7 +34,8 @@ public sealed partial class ServiceRegistration : IAsyncDisposable
             options = options with { DeregisterCriticalAfter = null };
         }
 
-        _key = new KeptKey(store, key, options.TimeToLive);
+        // A deregistered leader would keep the election, and leave its service without a leader.
+        _key = new KeptKey(store, key, options.TimeToLive) { IsRequired = () => Instance.LeaderToken is not null };
         _proxies = new ProxyDrain(store, prefix.ToString(), instance.Service, instance.Id, options.TimeProvider);
         _scope = store.Scope;
         _options = options;

@@ -8,6 +8,24 @@ public sealed class KeptKeyTests(SharedServers servers)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, EveryServer]
+    public async Task A_deregistered_leader_registers_again(ServerKind kind)
+    {
+        await using var client = servers.Connect(kind);
+        var registry = new ServiceRegistry(client.Root);
+        await using var registration = await registry.RegisterAsync(
+            new ServiceInstance { Service = "pay", Id = "a", Address = "a" }, cancellationToken: Cancelled);
+        await using var leadership = await new Election(client.Root, "elections/pay").CampaignAsync("a", Cancelled);
+        await registration.AnnounceLeadershipAsync(leadership, Cancelled);
+
+        for (var round = 0; round < 2; round++)
+        {
+            Assert.True(await registry.DeregisterAsync("pay", "a", Cancelled));
+
+            await Eventually.Holds(async () => (await registry.FindLeaderAsync("pay", Cancelled))?.LeaderToken == leadership.Epoch);
+        }
+    }
+
+    [Theory, EveryServer]
     public async Task A_write_that_arrives_late_does_not_undo_the_next(ServerKind kind)
     {
         using var road = new Road();
