@@ -79,7 +79,7 @@ internal static class ConfigCommand
             {
                 var mark = await ProtectionMark.UpdateAsync(
                     invocation.Client.Root, ServiceRegistry.PrefixDefault, name, [], CancellationToken.None);
-                foreach (var paths in mark.Paths.Where(static path => path.Omitted).GroupBy(static path => path.Service))
+                foreach (var paths in mark.Paths.Where(static path => path.Refused).GroupBy(static path => path.Service))
                 {
                     await Console.Error.WriteLineAsync($"warning: service {paths.Key}: {ProtectedPath.DescribeOmitted(paths)}");
                 }

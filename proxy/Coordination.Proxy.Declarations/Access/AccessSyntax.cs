@@ -68,36 +68,38 @@ internal static partial class AccessSyntax
 
         // The field "service" itself can be misspelled or missing. Then any other word in the route can be the service.
         var services = service is not null ? [service.Trim()]
-            : texts.Contains("service") ? texts["service"].SelectMany(static text => text.Split(['[', ']', '"', ','], WithoutBlanks))
+            : texts.Contains("service") ? texts["service"].SelectMany(SplitList)
             : fields.Where(static field => field.Value.ValueKind == JsonValueKind.String && !Is(field.Name, "name", "path"))
                 .SelectMany(field => texts[field.Name]).DefaultIfEmpty(texts["name"].FirstOrDefault(string.Empty));
-        var path = texts["strip"].Any(static strip => Is(strip, "false")) ? texts["path"].FirstOrDefault() : null;
-        return services.Select(name => new ProtectedPath(name, texts["port"].FirstOrDefault(string.Empty), ToPrefix(path))
-        {
-            Route = texts["name"].FirstOrDefault(),
-        });
+        return Combine(services, texts);
     }
 
     /// <summary>Returns what a text that is not valid JSON was meant to protect: the paths of the routes with rules.</summary>
     public static IEnumerable<ProtectedPath> FindIntended(string text) =>
-        from route in NextRoute().Split(text.Replace('“', '"').Replace('”', '"'))
+        from route in NextPart().Split(Comment().Replace(text.Replace('“', '"').Replace('”', '"'), string.Empty))
         where RuleField().IsMatch(route)
-        let fields = RouteField().Matches(ForwardField().Replace(route, string.Empty))
-            .ToLookup(static field => field.Groups[1].Value, static field => field.Groups[2].Value, StringComparer.OrdinalIgnoreCase)
+        let fields = RouteField().Matches(ForwardField().Replace(route, string.Empty)).ToLookup(
+            static field => field.Groups[1].Value, static field => field.Groups[2].Value.Trim('"', '\''), StringComparer.OrdinalIgnoreCase)
+        from path in Combine(fields["service"].SelectMany(SplitList), fields)
+        select path;
+
+    private static IEnumerable<ProtectedPath> Combine(IEnumerable<string> services, ILookup<string, string> fields) =>
+        from service in services.Distinct()
         let paths = fields["strip"].Any(static strip => Is(strip, "false")) ? fields["path"] : []
-        from service in fields["service"].Distinct()
-        from path in paths.DefaultIfEmpty(string.Empty).Distinct()
+        from path in paths.Concat(fields["grpc"].SelectMany(SplitList)).DefaultIfEmpty(string.Empty).Distinct()
         select new ProtectedPath(service, fields["port"].FirstOrDefault(string.Empty), ToPrefix(path))
         {
             Route = fields["name"].FirstOrDefault(),
         };
+
+    private static string[] SplitList(string text) => text.Split(['[', ']', '"', '\'', ','], WithoutBlanks);
 
     /// <summary>A "forward" with a path is a misnamed redirect.</summary>
     private static bool IsRule((string Name, JsonElement Value) field) =>
         Is(field.Name, AccessFields) && !(Is(field.Name, "forward") && field.Value.GetRawText() is ['"', '/', ..]);
 
     /// <summary>Returns the prefix that an invalid path such as <c>admin</c> or <c>/admin/*</c> stands for.</summary>
-    private static string ToPrefix(string? path) => $"/{path?.Trim('/', '*')}".TrimEnd('/');
+    private static string ToPrefix(string path) => $"/{path.Trim('/', '*')}".TrimEnd('/');
 
     private static bool IsPublic(JsonElement access) =>
         ChildrenOf(access).ToList() is [var (name, value)] && Is(name, "public") && value.ValueKind == JsonValueKind.True;
@@ -125,13 +127,18 @@ internal static partial class AccessSyntax
         }
     }
 
-    [GeneratedRegex(@"\}(?:[\s,]|//[^\n]{0,500}\n|/\*[^*]*\*/)*\{|,\s*\{(?=\s*""name"")")]
-    private static partial Regex NextRoute();
+    [GeneratedRegex(@"(?<=^|[\s,{}\[\]])(?://[^\n]*|/\*[^*]*\*/)")]
+    private static partial Regex Comment();
+
+    [GeneratedRegex("""\}[\s,]*\{|,\s*\{(?=\s*"name")|"(?:routes|services|https|certificates)"\s*:""")]
+    private static partial Regex NextPart();
 
     [GeneratedRegex("""\bforward["']?\s*:\s*\{[^{}]*""", RegexOptions.IgnoreCase)]
     private static partial Regex ForwardField();
 
-    [GeneratedRegex("""\b(service|name|path|strip|port)(?:["']?\s*[:=]|["'](?=\s))[\s["']*([^"',\s}]+)""", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        """\b(service|name|path|strip|port|grpc)(?:["']?\s*[:=]|["'](?=\s))\s*("[^",\n]*"|\[[^\]:]*\]|["']?[^"',\s}]+)""",
+        RegexOptions.IgnoreCase)]
     private static partial Regex RouteField();
 
     [GeneratedRegex(

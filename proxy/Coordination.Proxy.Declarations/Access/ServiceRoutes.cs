@@ -53,22 +53,29 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
             || owners.Any(route => Guards(route, wanted) && (wanted.Pending ? route.Name == wanted.Route : wanted.Shared));
     }
 
-    /// <summary>Returns whether these routes keep a path of an earlier version protected, or make exactly that path public.</summary>
+    /// <summary>Returns whether a route for exactly a path of an earlier version has a rule, or opens it for all requests.</summary>
     public bool Declares(ProtectedPath earlier)
     {
-        if (FindOwners(routes.Where(route => AreSame(PortOf(route), earlier.Port)), earlier) is not { } owners)
-        {
-            // Without any rule, the default route and the routes of instances would return.
-            return _restricted.Length > 0;
-        }
+        var ofPort = routes.Where(route => AreSame(PortOf(route), earlier.Port)).ToList();
 
-        return owners.All(route => Guards(route, earlier) || (route.Rules.Access is not null && AreSame(route.InstancePath, earlier.Path)));
+        // A port that no route uses any more may have been renamed. But a public "/" says nothing about another port.
+        ofPort = ofPort.Count > 0 ? ofPort : [.. routes.Where(route => route.IsRestricted || earlier.Path.Length > 0)];
+        var exact = ofPort.FindAll(route => AreSame(route.InstancePath, earlier.Path));
+        var outer = ofPort.Where(route => AdmitsStrangers(route) && IsBelow(earlier.Path, route.InstancePath));
+        return exact.Count > 0 && exact.TrueForAll(static route => route.Rules.Access is not null)
+            && (exact.Exists(static route => route.IsRestricted) || outer.All(wide => exact.Exists(open => IsAsWide(open, wide))));
     }
 
-    /// <summary>Returns the restrictions that a route would have if the omitted paths had rules that admit no client.</summary>
+    /// <summary>Returns whether the service has rules, and no route for exactly a path.</summary>
+    public bool Omits(ProtectedPath path) => _restricted.Length > 0 && !routes.Any(route => AreSame(route.InstancePath, path.Path));
+
+    /// <summary>Returns whether an omitted path makes a difference, because it would otherwise be open.</summary>
+    public bool WouldOpen(ProtectedPath omitted) => FindOwners(routes, omitted)?.Any(AdmitsStrangers) ?? _restricted.Length == 0;
+
+    /// <summary>Returns the restrictions of a route. For an open one, the omitted paths have rules that admit no client.</summary>
     public RouteProtection GetProtection(RouteDeclaration route, IEnumerable<ProtectedPath> omitted)
     {
-        var all = new ServiceRoutes([.. routes, .. omitted.Select(static path => new RouteDeclaration
+        var all = new ServiceRoutes([.. routes, .. omitted.Where(_ => AdmitsStrangers(route)).Select(static path => new RouteDeclaration
         {
             Name = path.Path,
             Service = path.Service,
@@ -135,7 +142,9 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
     /// </summary>
     private static bool Bypasses(RouteDeclaration route, RouteDeclaration other) =>
         route.InstancePath.Length == 0 && other.InstancePath.Length == 0
-        && (route.IsRestricted ? IsNested(route, other) : !AreSame(route.Path, other.Path));
+        && (route.IsRestricted && (!AdmitsStrangers(route) || AdmitsStrangers(other))
+            ? IsNested(route, other)
+            : !AreSame(route.Path, other.Path));
 
     private static bool IsNested(RouteDeclaration inner, RouteDeclaration outer) =>
         IsBelow(inner.Path.TrimEnd('/'), outer.Path.TrimEnd('/'))
@@ -153,6 +162,12 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         AdmitsStrangers(open) && open.Order < rule.Order && AreSame(open.Path, rule.Path) && HasOnlyHeadersOf(open, rule)
         && (open.Hosts.Count == 0 || open.Hosts.Any(outer => rule.Hosts.Any(inner => HostNames.Includes(outer, inner))))
         && (open.Methods.Count == 0 || Share(open.Methods, rule.Methods));
+
+    /// <summary>Returns whether a route matches all hosts, methods and headers that another one does.</summary>
+    private static bool IsAsWide(RouteDeclaration route, RouteDeclaration other) => HasOnlyHeadersOf(route, other)
+        && (route.Methods.Count == 0 || (other.Methods.Count > 0 && !other.Methods.Except(route.Methods).Any()))
+        && (route.Hosts.Count == 0
+            || (other.Hosts.Count > 0 && other.Hosts.All(inner => route.Hosts.Any(outer => HostNames.Includes(outer, inner)))));
 
     /// <summary>A deny list for a whole site does not replace the rule for one of its parts.</summary>
     private static bool Guards(RouteDeclaration route, ProtectedPath path) =>

@@ -25,6 +25,9 @@ internal sealed record ProtectedPath(
     /// <summary>Gets a value that indicates whether a later version has dropped its rule without declaring the path public.</summary>
     public bool Omitted { get; init; }
 
+    /// <summary>Gets a value that indicates whether it is omitted, and requests are refused only for that reason.</summary>
+    public bool Refused { get; init; }
+
     /// <summary>Returns the message for the omitted paths of one service.</summary>
     public static string DescribeOmitted(IEnumerable<ProtectedPath> paths) =>
         $"the document no longer has a rule for {string.Join(" and ", paths.Select(Describe).Distinct())}, so such requests are refused. "

@@ -72,10 +72,12 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
     private bool IsExposed(string service) => Document.Services.GetValueOrDefault(service)?.Expose == true && Document.Refusals.Count == 0;
 
     /// <summary>Returns what remains of an earlier path; null if this version declares its access.</summary>
-    private ProtectedPath? FindOmitted(ProtectedPath path, IEnumerable<RouteDeclaration> routes) =>
-        IsExposed(path.Service) || new ServiceRoutes([.. routes]).Declares(path)
-            ? null
-            : path with { Omitted = true, Hash = null, Lost = false, Revision = Found.Revision, Last = Found.Last };
+    private ProtectedPath? FindOmitted(ProtectedPath path, IEnumerable<RouteDeclaration> routes)
+    {
+        var all = new ServiceRoutes([.. routes]);
+        var omitted = path with { Omitted = true, Hash = null, Lost = false, Revision = Found.Revision, Last = Found.Last };
+        return IsExposed(path.Service) || all.Declares(path) ? null : omitted with { Refused = all.WouldOpen(path) };
+    }
 
     /// <summary>
     /// A restore can give keys new revisions. The version numbers then reveal it, unless the document was created again. A gray release

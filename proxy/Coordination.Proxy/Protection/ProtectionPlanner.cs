@@ -10,7 +10,7 @@ internal sealed class ProtectionPlanner
 {
     private readonly ILookup<string, RouteDeclaration> _routes;
     private readonly ImmutableDictionary<string, ServicePolicy>.Builder _services;
-    private readonly ILookup<string, ProtectedPath> _omitted;
+    private readonly Dictionary<string, List<ProtectedPath>> _omitted = new(StringComparer.OrdinalIgnoreCase);
     private readonly List<Refusal> _refusals;
     private readonly List<(string Service, ProtectedPath Path)> _protected = [];
     private readonly HashSet<string> _closed = new(StringComparer.OrdinalIgnoreCase);
@@ -21,8 +21,15 @@ internal sealed class ProtectionPlanner
         _routes = document.Routes.ToLookup(static route => route.Service, StringComparer.OrdinalIgnoreCase);
         (_services, _refusals) = (document.Services.ToBuilder(), [.. document.Refusals]);
         var own = known.Get(RegistryNames.First, name);
-        _omitted = own.Derived.Where(IsOmitted).ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);
-        KeepOmitted(own);
+        foreach (var paths in ByService(own.Derived.Where(IsOmitted)))
+        {
+            KeepOmitted(paths.Key, paths);
+            if (paths.Where(static path => path.Refused).ToList() is [_, ..] refused)
+            {
+                Report(paths.Key, own, ProtectedPath.DescribeOmitted(refused));
+            }
+        }
+
         CheckOwn(own, document);
         foreach (var mark in known.Marks)
         {
@@ -57,14 +64,19 @@ internal sealed class ProtectionPlanner
     public bool AllowsFailover(string service, string site) => !_withheld.Contains(RegistryState.Qualify(service, site));
 
     /// <summary>An omitted rule closes only its path, so that the rest of a public site keeps serving.</summary>
-    private void KeepOmitted(KnownMark own)
+    private void KeepOmitted(string service, IEnumerable<ProtectedPath> paths)
     {
-        foreach (var paths in _omitted)
-        {
-            Protect(paths.Key, paths);
-            _services[paths.Key] = _services[paths.Key] with { MirrorAccess = null };
-            Report(paths.Key, own, ProtectedPath.DescribeOmitted(paths));
-        }
+        Protect(service, paths);
+        _omitted[service] = [.. _omitted.GetValueOrDefault(service, []), .. paths];
+    }
+
+    /// <summary>Keeps the paths that both documents omit, and returns those that need a rule in this one.</summary>
+    private IEnumerable<ProtectedPath> TakeOmitted(string service, IEnumerable<ProtectedPath> paths)
+    {
+        var routes = new ServiceRoutes([.. _routes[service]]);
+        var areOmitted = paths.ToLookup(path => IsOmitted(path) && routes.Omits(path));
+        KeepOmitted(service, areOmitted[true]);
+        return areOmitted[false];
     }
 
     /// <summary>The proxy's own document must have the same rules as its last accepted version.</summary>
@@ -112,7 +124,7 @@ internal sealed class ProtectionPlanner
             return;
         }
 
-        if (FindUncovered(paths.Key, paths) is { } reason)
+        if (FindUncovered(paths.Key, TakeOmitted(paths.Key, paths)) is { } reason)
         {
             _withheld.Add(qualified);
             Report(paths.Key, mark, $"its instances in the site {mark.Registry} get no requests, because {reason}");
@@ -125,7 +137,7 @@ internal sealed class ProtectionPlanner
 
     private void Require(string service, IEnumerable<ProtectedPath> paths, KnownMark mark, bool isReported)
     {
-        if (FindUncovered(service, paths) is { } reason)
+        if (FindUncovered(service, TakeOmitted(service, paths)) is { } reason)
         {
             Close(service, paths, mark, isReported || _routes.Contains(service) ? reason : null);
         }
@@ -171,9 +183,10 @@ internal sealed class ProtectionPlanner
             return route.With(RouteProtection.Closed);
         }
 
-        if (_omitted.Contains(route.Service) && route.Rules.Protection is not { IsClosed: true })
+        var omitted = _omitted.GetValueOrDefault(route.Service, []);
+        if (omitted.Count > 0 && route.Rules.Protection is not { IsClosed: true })
         {
-            route = route.With(new ServiceRoutes([.. _routes[route.Service]]).GetProtection(route, _omitted[route.Service]));
+            route = route.With(new ServiceRoutes([.. _routes[route.Service]]).GetProtection(route, omitted));
         }
 
         if (route.Rules.Protection is not { } own || !paths.Any())
@@ -183,7 +196,7 @@ internal sealed class ProtectionPlanner
 
         // Only the instances show whether two names are the same port.
         var routes = new ServiceRoutes([.. _routes[route.Service]]);
-        var reached = paths.Except(_omitted[route.Service])
+        var reached = paths.Except(omitted)
             .Where(path => !route.IsRestricted && !routes.Covers(path, alias: route.Rules.Port ?? string.Empty));
         return route.With(own with
         {

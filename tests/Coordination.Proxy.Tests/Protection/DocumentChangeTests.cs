@@ -108,6 +108,10 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
     [InlineData("{'routes':[{'name':'s','service':'open', {'name':'r','service':'app',RULE}]}", "app")]
     [InlineData("{'routes':[{'name':'s','service':'open'}],'services':{'networks':{'retries':1}}", "")]
     [InlineData("{'routes':[{'name':'s','service':'open','forward':'/new'}]}", "")]
+    [InlineData("{'routes':[{'service':'app','path':'/a','strip':false,RULE}],'services':{'app':{'health':{'path':'/h'}}}", "app/a")]
+    [InlineData("{'routes':[{'name':'r','service':'app','grpc':['a.B','a.C'],RULE}]", "app/a.B app/a.C")]
+    [InlineData("{'routes':[{'name':'r','service':'app','grpc':['a.B'],'bodyMx':1,RULE}]}", "app/a.B")]
+    [InlineData("{'routes':[{'name':'s','service':'open', // RULE\n}]", "")]
     public void A_broken_version_protects_what_it_was_meant_to(string text, string expected)
     {
         var version = new ConfigurationVersion(1, text.Replace('\'', '"').Replace("RULE", Office, StringComparison.Ordinal));
@@ -115,6 +119,17 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         var paths = Publication.Of(new NamedVersion("config/proxy", version)).Apply([]);
 
         Assert.Equal(expected, string.Join(' ', paths.Select(static path => path.Service + path.Path)));
+    }
+
+    [Fact]
+    public void A_deny_list_is_no_alternative_to_a_rule()
+    {
+        const string Text = $$"""
+            { "routes": [ { "name": "a", "service": "app", "hosts": "a.test", {{Office}} },
+                          { "name": "b", "service": "app", "hosts": "b.test", "path": "/hook", "access": { "deny": "192.0.2.1" } } ] }
+            """;
+
+        Assert.Equal("route b", Assert.Single(ProxyDocument.Read(new StoredDocument(1, Text)).Refusals).Subject);
     }
 
     [Fact]

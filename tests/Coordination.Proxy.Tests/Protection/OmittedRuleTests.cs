@@ -54,15 +54,45 @@ public sealed class OmittedRuleTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
-    public async Task A_rule_for_a_shorter_path_replaces_an_omitted_one()
+    public async Task No_version_in_between_makes_the_proxy_forget_a_path()
     {
         await using var site = await CreateAsync(store);
         var proxy = await site.StartProxy();
-        await site.Publish(Document(Public, Route("/app/admin", Office)), proxy);
+        (string Text, int Status, int Warnings)[] versions =
+        [
+            (Document(Local), 200, 0),
+            ($$"""{ "routes": [ {{Route("/app/api", Office)}} ] }""", 404, 0),
+            (Document(Public, Route("/app/admin", $""" "methods": "OPTIONS", {Public}""")), 403, 1),
+            (Document(Public, Route("/app/admin", $""" "hosts": "intranet.test", {Public}""")), 403, 1),
+            (Document($""" "port": "web", {Public}""", Route("/app/admn", $""" "port": "web", {Office}""")), 403, 1),
+        ];
+        foreach (var (text, status, warnings) in versions)
+        {
+            await site.Publish(Document(Public, Route("/app/admin", Office)), proxy);
 
-        await site.Publish(Document(Local), proxy);
+            await site.Publish(text, proxy);
 
-        Assert.Equal(200, await proxy.GetStatus("/app/admin"));
+            Assert.Equal((text, status), (text, await proxy.GetStatus("/app/admin")));
+            Assert.Equal(warnings, proxy.Plan.Refusals.Count(static one => one.Reason.Contains("no longer has", StringComparison.Ordinal)));
+            await site.Publish(Document(Public), proxy);
+            Assert.Equal((text, 200, 403), (text, await proxy.GetStatus("/app"), await proxy.GetStatus("/app/admin")));
+        }
+    }
+
+    [Fact]
+    public async Task A_corrected_typo_closes_only_its_path_on_the_proxies_of_another_document()
+    {
+        var right = Document(Public, Route("/app/admin", Local));
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await site.Publish(right, "inner");
+        await site.Publish(Document(Public, Route("/app/admn", Local)), proxy);
+        await site.Publish(right, proxy);
+        await Eventually.Holds(() => proxy.Plan.Snapshot.Protection.Get("", "proxy").IsStored());
+
+        var inner = await site.StartProxy(static options => options.ConfigurationName = "inner");
+
+        Assert.Equal((200, 403), (await inner.GetStatus("/app"), await inner.GetStatus("/app/admn")));
     }
 
     private static string Route(string path, string access, string service = "app") =>
