@@ -14,7 +14,8 @@ internal sealed class FanOut(IWatchEventEncoder encoder, SlowStreams slow, Watch
     /// <summary>The number of encoded events whose buffers are kept between writes.</summary>
     private const int EncodingsKept = 256;
 
-    private readonly List<WatchedRange> _touched = [];
+    private readonly SortedEvents _sorted = new();
+    private readonly List<TouchedRange> _touched = [];
     private readonly List<Watcher> _stopped = [];
     private readonly List<byte[]> _chosen = [];
     private readonly List<WatchNotice> _notices = [];
@@ -48,28 +49,28 @@ internal sealed class FanOut(IWatchEventEncoder encoder, SlowStreams slow, Watch
     /// <param name="view">The state for reading previous values.</param>
     public void SendEvents(WatcherIndex index, ReadOnlySpan<KeyEvent> events, long currentRevision, StoreView view)
     {
-        for (var i = 0; i < events.Length; i++)
+        index.Touch(_sorted.Sort(events), _touched);
+        if (_touched.Count > 0)
         {
-            index.Touch(events[i].Current.Key, i, _touched);
+            PrepareEncodings(events.Length);
         }
 
-        if (_touched.Count == 0)
-        {
-            return;
-        }
-
-        PrepareEncodings(events.Length);
         foreach (var range in _touched)
         {
-            foreach (var group in range.Groups)
+            foreach (var group in range.Watched.Groups)
             {
-                SendEvents(group, range.Touched, events, currentRevision, view);
+                SendEvents(group, range, events, currentRevision, view);
             }
-
-            range.Touched.Clear();
         }
 
+        // Each partition would otherwise retain the encodings of its last write.
+        Array.Clear(_plain, 0, _encodings);
+        Array.Clear(_withPrevious, 0, _encodings);
+        _encodings = 0;
+        _chosen.Clear();
+        _notices.Clear();
         _touched.Clear();
+        _sorted.Clear();
     }
 
     /// <summary>Sends the notices with the events of a revision to a watcher, unless its stream is full.</summary>
@@ -110,7 +111,7 @@ internal sealed class FanOut(IWatchEventEncoder encoder, SlowStreams slow, Watch
     }
 
     private void SendEvents(
-        WatcherGroup group, List<int> places, ReadOnlySpan<KeyEvent> events, long currentRevision, StoreView view)
+        WatcherGroup group, TouchedRange range, ReadOnlySpan<KeyEvent> events, long currentRevision, StoreView view)
     {
         var revision = events[0].Current.ModRevision;
         _notices.Clear();
@@ -122,7 +123,14 @@ internal sealed class FanOut(IWatchEventEncoder encoder, SlowStreams slow, Watch
                 continue;
             }
 
-            if (_notices.Count == 0 && !TryMakeNotices(group.Traits, places, events, currentRevision, view))
+            // Do not copy the events for a stream that cannot take them.
+            if (_notices.Count == 0 && range.End - range.Start > 1 && watcher.Stream.Queue.IsFull)
+            {
+                Stop(watcher, revision);
+                continue;
+            }
+
+            if (_notices.Count == 0 && !TryMakeNotices(group.Traits, _sorted.PlacesOf(range), events, currentRevision, view))
             {
                 if (!IsLarge)
                 {
@@ -182,7 +190,7 @@ internal sealed class FanOut(IWatchEventEncoder encoder, SlowStreams slow, Watch
 
     /// <summary>Creates the notices for the events that a group wants. Returns false if it wants none, or the write is large.</summary>
     private bool TryMakeNotices(
-        WatcherTraits traits, List<int> places, ReadOnlySpan<KeyEvent> events, long currentRevision, StoreView view)
+        WatcherTraits traits, ReadOnlySpan<int> places, ReadOnlySpan<KeyEvent> events, long currentRevision, StoreView view)
     {
         _chosen.Clear();
         foreach (var place in places)
@@ -278,11 +286,6 @@ internal sealed class FanOut(IWatchEventEncoder encoder, SlowStreams slow, Watch
         {
             _plain = new byte[]?[Math.Max(count, EncodingsKept)];
             _withPrevious = new byte[]?[_plain.Length];
-        }
-        else
-        {
-            Array.Clear(_plain, 0, _encodings);
-            Array.Clear(_withPrevious, 0, _encodings);
         }
 
         _encodings = count;

@@ -12,7 +12,10 @@ internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder enco
 {
     /// <summary>The responses so far; null for a group that gets none.</summary>
     private readonly Dictionary<WatcherGroup, LargeResponse?> _responses = [];
-    private readonly List<WatchedRange> _touched = [];
+    private readonly List<TouchedRange> _touched = [];
+
+    /// <summary>Watchers without a response leave the index until the end, so that they cost nothing for the remaining events.</summary>
+    private readonly List<Watcher> _skipped = [];
     private HashSet<Watcher> _refused = [];
     private long _memoryBytes;
 
@@ -22,6 +25,8 @@ internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder enco
     {
         (_refused, _memoryBytes) = ([], 0);
         var isComplete = view.ReadRevision(revision, index.Watches, happened => Add(index, happened, view));
+        _skipped.ForEach(index.Add);
+        _skipped.Clear();
         foreach (var response in isComplete ? _responses.Values.OfType<LargeResponse>() : [])
         {
             if (response.Finish(revision, view.Revision) is { Count: > 0 } notices)
@@ -44,13 +49,17 @@ internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder enco
     private void Add(WatcherIndex index, KeyEvent happened, StoreView view)
     {
         byte[]? plain = null, withPrevious = null;
-        index.Touch(happened.Current.Key, 0, _touched);
+        var skipped = _skipped.Count;
+        index.Touch([happened.Current.Key], _touched);
         foreach (var range in _touched)
         {
-            range.Touched.Clear();
-            foreach (var group in range.Groups)
+            foreach (var group in range.Watched.Groups)
             {
-                if (FanOut.Wants(group.Traits, happened) && FindOrAdd(group, happened.Current.ModRevision) is { } response)
+                if (FindOrAdd(group, happened.Current.ModRevision) is not { } response)
+                {
+                    _skipped.AddRange(group.Watchers);
+                }
+                else if (FanOut.Wants(group.Traits, happened))
                 {
                     _memoryBytes -= response.MemoryBytes;
                     response.Add(group.Traits.HasFlag(WatcherTraits.WithPrevious)
@@ -63,6 +72,10 @@ internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder enco
         }
 
         _touched.Clear();
+        for (; skipped < _skipped.Count; skipped++)
+        {
+            index.Remove(_skipped[skipped]);
+        }
     }
 
     private LargeResponse? FindOrAdd(WatcherGroup group, long revision)

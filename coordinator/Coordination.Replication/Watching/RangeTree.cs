@@ -38,7 +38,7 @@ internal sealed class RangeTree
     public bool Covers(ReadOnlySpan<byte> key) => Covers(_root, key);
 
     /// <inheritdoc cref="WatcherIndex.Touch"/>
-    public void Touch(ReadOnlySpan<byte> key, int happened, List<WatchedRange> touched) => Touch(_root, key, happened, touched);
+    public void Touch(ReadOnlySpan<byte[]> keys, List<TouchedRange> touched) => Touch(_root, keys, 0, touched);
 
     private static bool Covers(Node? node, ReadOnlySpan<byte> key)
     {
@@ -65,28 +65,34 @@ internal sealed class RangeTree
         return false;
     }
 
-    private static void Touch(Node? node, ReadOnlySpan<byte> key, int happened, List<WatchedRange> touched)
+    /// <summary>Visits each node at most once. The keys before <paramref name="start"/> are before all ranges of the subtree.</summary>
+    private static void Touch(Node? node, ReadOnlySpan<byte[]> keys, int start, List<TouchedRange> touched)
     {
-        while (node is not null && node.ReachesBeyond(key))
+        while (node is not null && start < keys.Length && node.ReachesBeyond(keys[start]))
         {
-            Touch(node.Left, key, happened, touched);
-            if (key.SequenceCompareTo(node.Watched.Range.Start) < 0)
+            Touch(node.Left, keys, start, touched);
+            var range = node.Watched.Range;
+            start = SkipWhile(keys, start, range, static (range, key) => key.AsSpan().SequenceCompareTo(range.Start) < 0);
+            var end = SkipWhile(keys, start, range, static (range, key) => range.Contains(key));
+            if (end > start)
             {
-                return;
-            }
-
-            if (node.Watched.Range.Contains(key))
-            {
-                if (node.Watched.Touched.Count == 0)
-                {
-                    touched.Add(node.Watched);
-                }
-
-                node.Watched.Touched.Add(happened);
+                touched.Add(new TouchedRange(node.Watched, start, end));
             }
 
             node = node.Right;
         }
+    }
+
+    /// <summary>Returns the position of the first key that does not meet a condition, by binary search.</summary>
+    private static int SkipWhile(ReadOnlySpan<byte[]> keys, int start, KeyRange range, Func<KeyRange, byte[], bool> condition)
+    {
+        for (var end = keys.Length; start < end;)
+        {
+            var middle = (start + end) / 2;
+            (start, end) = condition(range, keys[middle]) ? (middle + 1, end) : (start, middle);
+        }
+
+        return start;
     }
 
     private static Node Insert(Node? node, Node added)

@@ -7,7 +7,7 @@ namespace Coordination.Replication.Watching;
 /// enough streams whose clients do not read would take all memory. Those that have waited longest are dropped. Only the hub's turn uses it.
 /// </summary>
 /// <remarks>Streams share events. Counting references would slow each delivery, so the events are measured from time to time.</remarks>
-internal sealed partial class SlowStreams(HashSet<WatchStream> streams, WatchHubOptions options, ILogger logger)
+internal sealed partial class SlowStreams(HashSet<WatchStream> streams, QueueBudget budget, WatchHubOptions options, ILogger logger)
 {
     /// <summary>The events are measured whenever this part of the limit was encoded.</summary>
     private const int MeasuredPart = 4;
@@ -20,19 +20,21 @@ internal sealed partial class SlowStreams(HashSet<WatchStream> streams, WatchHub
     /// <summary>Called after new events were added to streams.</summary>
     public void OnEncoded(long bytes)
     {
+        // A partition gets what the others leave, and at least an equal share.
+        var bytesMax = Math.Max(options.RetainedBytesMax - budget.OtherBytes, options.RetainedBytesMax / options.CountPartitions());
         _encodedBytes += bytes;
-        if (_encodedBytes >= options.RetainedBytesMax / MeasuredPart)
+        if (_encodedBytes >= bytesMax / MeasuredPart)
         {
             _encodedBytes = 0;
-            DropSlowest();
+            DropSlowest(bytesMax);
         }
     }
 
-    private void DropSlowest()
+    private void DropSlowest(long bytesMax)
     {
         var waiting = streams.Where(static stream => stream.Queue.Bytes >= HarmlessBytes)
             .Select(static stream => (Stream: stream, Age: stream.Queue.CountWait(), stream.Queue.Bytes)).ToList();
-        if (waiting.Sum(static each => each.Bytes) <= options.RetainedBytesMax)
+        if (waiting.Sum(static each => each.Bytes) <= bytesMax)
         {
             return;
         }
@@ -44,7 +46,7 @@ internal sealed partial class SlowStreams(HashSet<WatchStream> streams, WatchHub
         {
             added.Clear();
             var bytes = stream.Queue.Measure(kept, added);
-            if (total == 0 || bytes < HarmlessBytes || total + bytes <= options.RetainedBytesMax)
+            if (total == 0 || bytes < HarmlessBytes || total + bytes <= bytesMax)
             {
                 total += bytes;
                 continue;
@@ -58,7 +60,7 @@ internal sealed partial class SlowStreams(HashSet<WatchStream> streams, WatchHub
 
         if (dropped > 0)
         {
-            LogDropped(logger, dropped, options.RetainedBytesMax);
+            LogDropped(logger, dropped, bytesMax);
         }
     }
 

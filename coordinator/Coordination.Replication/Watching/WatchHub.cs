@@ -48,10 +48,10 @@ public sealed class WatchHub : IThreadPoolWorkItem
     {
         ArgumentNullException.ThrowIfNull(view);
         ArgumentNullException.ThrowIfNull(options);
-        _table = new WatchTable(view, _adoptions, encoder, options, time, logger);
+        _budget = new QueueBudget(options.QueuedBytesMax, options.SharedBudget);
+        _table = new WatchTable(view, _adoptions, encoder, _budget, options, time, logger);
         _options = options;
         _logger = logger;
-        _budget = new QueueBudget(options.QueuedBytesMax);
     }
 
     /// <summary>Gets the number of open streams.</summary>

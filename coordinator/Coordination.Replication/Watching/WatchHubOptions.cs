@@ -78,6 +78,12 @@ public sealed record WatchHubOptions
     /// </summary>
     public long RevisionBytesMax { get; init; } = 1L << 30;
 
+    /// <summary>Gets the unsent events of all partitions of the host, which share the limits for them; null for a single hub.</summary>
+    internal QueueBudget? SharedBudget { get; init; }
+
+    /// <summary>Gets a function that returns the number of those partitions.</summary>
+    internal Func<int> CountPartitions { get; init; } = static () => 1;
+
     /// <summary>Gets the scheduler of the hub's work.</summary>
     internal IReplicaScheduler Scheduler { get; init; } = ThreadPoolScheduler.Instance;
 }

@@ -26,12 +26,13 @@ internal sealed class WatchTable
     private bool _isOver;
 
     public WatchTable(
-        Func<StoreView> view, Adoptions adoptions, IWatchEventEncoder encoder, WatchHubOptions options, TimeProvider time, ILogger logger)
+        Func<StoreView> view, Adoptions adoptions, IWatchEventEncoder encoder, QueueBudget budget, WatchHubOptions options,
+        TimeProvider time, ILogger logger)
     {
         _view = view;
         _options = options;
         _time = time;
-        _fanOut = new FanOut(encoder, new SlowStreams(_streams, options, logger), options);
+        _fanOut = new FanOut(encoder, new SlowStreams(_streams, budget, options, logger), options);
         _catchUp = new CatchUp(_fanOut, new LargeRevisionSender(_fanOut, encoder, options, logger), adoptions, options);
         _progress = new ProgressTable(_fanOut);
         _processed = view().Revision;

@@ -12,9 +12,6 @@ internal sealed class WatchedRange(KeyRange range)
 
     public ReadOnlySpan<WatcherGroup> Groups => CollectionsMarshal.AsSpan(_groups);
 
-    /// <summary>Gets the indexes of the events in the current write that are in the range.</summary>
-    public List<int> Touched { get; } = [];
-
     public bool IsEmpty => _groups.Count == 0;
 
     public void Add(Watcher watcher)

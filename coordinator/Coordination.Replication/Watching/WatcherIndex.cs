@@ -55,21 +55,23 @@ internal sealed class WatcherIndex
     /// <summary>Returns whether the key has a watcher.</summary>
     public bool Watches(ReadOnlySpan<byte> key) => _keysBySpan.ContainsKey(key) || _ranges.Covers(key);
 
-    /// <summary>
-    /// Adds an event to all watched ranges of its key. Ranges that had no event yet are added to <paramref name="touched"/>.
-    /// </summary>
-    public void Touch(ReadOnlySpan<byte> key, int happened, List<WatchedRange> touched)
+    /// <summary>Adds each watched range that contains any of the sorted keys to <paramref name="touched"/>, once.</summary>
+    public void Touch(ReadOnlySpan<byte[]> keys, List<TouchedRange> touched)
     {
-        if (_keysBySpan.TryGetValue(key, out var watched))
+        for (var i = 0; i < keys.Length; i++)
         {
-            if (watched.Touched.Count == 0)
+            if (_keys.TryGetValue(keys[i], out var watched))
             {
-                touched.Add(watched);
-            }
+                var start = i;
+                while (i + 1 < keys.Length && watched.Range.Contains(keys[i + 1]))
+                {
+                    i++;
+                }
 
-            watched.Touched.Add(happened);
+                touched.Add(new TouchedRange(watched, start, i + 1));
+            }
         }
 
-        _ranges.Touch(key, happened, touched);
+        _ranges.Touch(keys, touched);
     }
 }

@@ -36,7 +36,7 @@ public sealed class RangeTreeTests
                 }
             }
 
-            Compare(tree, ranges, Keys[random.Next(Keys.Length)]);
+            Compare(tree, ranges, random.GetItems(Keys, random.Next(1, 5)));
         }
     }
 
@@ -60,23 +60,23 @@ public sealed class RangeTreeTests
             tree.FindOrAdd(KeyRange.Between(start, [.. start, 9]));
         }
 
-        var touched = new List<WatchedRange>();
-        tree.Touch([1, 2, 3, 4], 0, touched);
+        var touched = new List<TouchedRange>();
+        tree.Touch([[1, 2, 3, 4]], touched);
 
-        Assert.Equal([1, 2, 3], Assert.Single(touched).Range.Start);
+        Assert.Equal([1, 2, 3], Assert.Single(touched).Watched.Range.Start);
     }
 
-    private static void Compare(RangeTree tree, List<KeyRange> ranges, byte[] key)
+    private static void Compare(RangeTree tree, List<KeyRange> ranges, byte[][] keys)
     {
-        var touched = new List<WatchedRange>();
-        tree.Touch(key, 7, touched);
-        var expected = ranges.Where(range => range.Contains(key)).Select(Text).Order(StringComparer.Ordinal);
-        Assert.Equal(expected, touched.Select(static found => Text(found.Range)).Order(StringComparer.Ordinal));
-        Assert.Equal(touched.Count > 0, tree.Covers(key));
-        foreach (var found in touched)
+        Array.Sort(keys, static (left, right) => left.AsSpan().SequenceCompareTo(right));
+        var touched = new List<TouchedRange>();
+        tree.Touch(keys, touched);
+        var expected = ranges.Where(range => keys.Any(key => range.Contains(key))).Select(Text).Order(StringComparer.Ordinal);
+        Assert.Equal(expected, touched.Select(static found => Text(found.Watched.Range)).Order(StringComparer.Ordinal));
+        Assert.Equal(touched.Count > 0, keys.Any(key => tree.Covers(key)));
+        foreach (var (watched, start, end) in touched)
         {
-            Assert.Equal([7], found.Touched);
-            found.Touched.Clear();
+            Assert.True(keys.Where(key => watched.Range.Contains(key)).SequenceEqual(keys[start..end]));
         }
     }
 

@@ -39,11 +39,16 @@ public sealed class SlowClientTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Streams_that_have_stalled_longest_are_dropped_unless_they_share_their_events(bool isShared)
+    [InlineData(false, 0, 7)]
+    [InlineData(false, 40_000, 8)]
+    [InlineData(false, 500_000, 9)]
+    [InlineData(true, 0, 0)]
+    public async Task Streams_that_have_stalled_longest_are_dropped_unless_they_share_their_events(
+        bool isShared, int bytesOfOtherPartition, int dropped)
     {
-        var fixture = new WatchFixture(Small with { RetainedBytesMax = 110_000 });
+        var all = new QueueBudget(long.MaxValue);
+        all.Add(bytesOfOtherPartition);
+        var fixture = new WatchFixture(Small with { RetainedBytesMax = 110_000, SharedBudget = all, CountPartitions = static () => 2 });
         var streams = Enumerable.Range(0, 10).Select(_ => fixture.Hub.OpenStream()).ToList();
         var clients = streams.ConvertAll(static stream => new WatchClient(stream));
         using var quick = fixture.Open();
@@ -60,7 +65,7 @@ public sealed class SlowClientTests
             Assert.Equal([revision], await quick.RevisionsAsync(1));
         }
 
-        Assert.Equal(streams[..(isShared ? 0 : 7)], streams.Where(static stream => stream.End == WatchStreamEnd.Dropped));
+        Assert.Equal(streams[..dropped], streams.Where(static stream => stream.End == WatchStreamEnd.Dropped));
         clients.ForEach(static client => client.Dispose());
     }
 
