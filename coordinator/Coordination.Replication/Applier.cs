@@ -27,8 +27,12 @@ internal sealed class Applier(
     /// <summary>The number of changed keys at which a batch is committed in parts. A few short entries can delete all keys.</summary>
     private const int UncommittedChangesMax = 10_000;
 
+    /// <summary>The same limit for keys and values. A short put that keeps its value stores that value again.</summary>
+    private const long UncommittedBytesMax = 4L << 20;
+
     private readonly List<(PendingProposal Proposal, ApplyResult Result)> _answers = [];
     private List<AppliedWrite> _writes = [];
+    private long _uncommittedBytes;
     private ulong _publishedIndex = initial.AppliedIndex;
     private Ownership _publishedOwnership = initial.View.Ownership;
     private long _revision = initial.View.Revision;
@@ -79,7 +83,7 @@ internal sealed class Applier(
         _state.ResultBytesMax = options.ResultBytesMax;
         foreach (var entry in entries)
         {
-            if (_state.UncommittedChanges >= UncommittedChangesMax)
+            if (_state.UncommittedChanges >= UncommittedChangesMax || _uncommittedBytes >= UncommittedBytesMax)
             {
                 Commit();
             }
@@ -183,6 +187,7 @@ internal sealed class Applier(
         CommitWait.Begin();
         _state.Commit();
         CommitWait.End();
+        _uncommittedBytes = 0;
     }
 
     private bool TryDecode(Entry entry, out Command? command, out UnreadableEntryException? unreadable)
@@ -264,6 +269,10 @@ internal sealed class Applier(
         else if (_state.LastEvents.Count > 0)
         {
             _writes.Add(new AppliedWrite(result.Revision, [.. _state.LastEvents]));
+            foreach (var happened in _writes[^1].Events)
+            {
+                _uncommittedBytes += happened.Current.Key.Length + happened.Current.Value.Length;
+            }
         }
         else if (result.Revision != _revision || result.Delegated is not null)
         {
