@@ -32,6 +32,9 @@ internal sealed partial class ScheduledJobService : BackgroundService
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
 
+    /// <summary>A process stores its schedule only once, because processes with two schedules run during a deployment.</summary>
+    private bool _isScheduleStored;
+
     public ScheduledJobService(
         CoordinationNamespace store,
         string name,
@@ -90,9 +93,12 @@ internal sealed partial class ScheduledJobService : BackgroundService
     {
         var state = await _runs.ReadAsync(stoppingToken).ConfigureAwait(false);
         var now = _time.GetUtcNow();
-        if (state.Last is null)
+        var schedule = $"{_settings.Schedule.Trim()}\n{_settings.TimeZone}";
+        _isScheduleStored |= state.Schedule == schedule;
+        if (state.Last is null || !_isScheduleStored)
         {
-            await _runs.BeginAsync(state, now, stoppingToken).ConfigureAwait(false);
+            _isScheduleStored = await _runs.TryBeginAsync(state, schedule, state.GetStartOfNewSchedule(now), stoppingToken)
+                .ConfigureAwait(false);
         }
         else if (FindPending(state, now) is not { } run)
         {

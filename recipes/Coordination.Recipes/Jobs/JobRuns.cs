@@ -19,13 +19,14 @@ internal sealed class JobRuns(CoordinationNamespace store, Key name, TimeProvide
     private readonly Key _paused = name.Append(StoredJob.Paused);
     private readonly Key _requested = name.Append(StoredJob.Requested);
     private readonly Key _unfinished = name.Append("/unfinished");
+    private readonly Key _schedule = name.Append("/schedule");
     private readonly Key _running = name.Append(JobRun.Running);
     private readonly Key _runs = name.Append(JobRun.Runs);
 
     /// <summary>Reads the state of the job.</summary>
     public async Task<JobState> ReadAsync(CancellationToken cancellationToken)
     {
-        Key[] keys = [_last, _running, _paused, _requested, _unfinished];
+        Key[] keys = [_last, _running, _paused, _requested, _unfinished, _schedule];
         var read = store.KeyValues.When().Then([
             .. keys.Select(static key => Operation.Get(key)),
             Operation.GetRange(KeyRange.Prefix(_runs), new RangeOptions { Read = new ReadOptions { KeysOnly = true } })]);
@@ -33,6 +34,7 @@ internal sealed class JobRuns(CoordinationNamespace store, Key name, TimeProvide
         return new JobState(answer.Revision, [.. ((RangeResult)answer.Results[^1]).KeyValues.Select(run => run.Key)])
         {
             Last = ReadTime(Find(_last)?.Value.ToString()),
+            Schedule = Find(_schedule)?.Value.ToString(),
             IsRunning = Find(_running) is not null,
             IsPaused = Find(_paused) is not null,
             IsRequested = Find(_requested) is not null,
@@ -47,9 +49,12 @@ internal sealed class JobRuns(CoordinationNamespace store, Key name, TimeProvide
         KeyValue? Find(Key key) => ((GetResult)answer.Results[Array.IndexOf(keys, key)]).KeyValue;
     }
 
-    /// <summary>Remembers that the job exists since now, so that earlier times do not count as missed.</summary>
-    public Task BeginAsync(JobState state, DateTimeOffset now, CancellationToken cancellationToken) => Retry.UntilAnsweredAsync(
-        WhenUnchanged(state).Then(Operation.Put(_last, StoredTime.Write(now))).CommitAsync, cancellationToken);
+    /// <summary>Stores a new schedule, unless the state has changed. Times up to <paramref name="last"/> do not count as missed.</summary>
+    public async Task<bool> TryBeginAsync(JobState state, string schedule, DateTimeOffset last, CancellationToken cancellationToken)
+    {
+        var beginning = WhenUnchanged(state).Then(Operation.Put(_last, StoredTime.Write(last)), Operation.Put(_schedule, schedule));
+        return (await Retry.UntilAnsweredAsync(beginning.CommitAsync, cancellationToken).ConfigureAwait(false)).Succeeded;
+    }
 
     /// <summary>Skips a run.</summary>
     public async Task<bool> TrySkipAsync(JobState state, DateTimeOffset due, CancellationToken cancellationToken)

@@ -8,6 +8,9 @@ internal sealed record JobState(long Revision, IReadOnlyList<Key> Runs)
     /// <summary>Gets the time of the latest scheduled run; null if the job is new.</summary>
     public DateTimeOffset? Last { get; init; }
 
+    /// <summary>Gets the schedule and the time zone of the process that started last, in two lines; null if they are unknown.</summary>
+    public string? Schedule { get; init; }
+
     public bool IsRunning { get; init; }
 
     public bool IsPaused { get; init; }
@@ -22,4 +25,11 @@ internal sealed record JobState(long Revision, IReadOnlyList<Key> Runs)
     /// resumed.
     /// </summary>
     public IReadOnlyList<Condition> Unchanged { get; init; } = [];
+
+    /// <summary>Returns the time from which a new schedule applies. A run that the stored schedule has missed stays due.</summary>
+    public DateTimeOffset GetStartOfNewSchedule(DateTimeOffset now)
+    {
+        var stored = Schedule?.Split('\n') is [var text, var zone] ? JobSchedule.Read(text, zone).Schedule : null;
+        return Last is { } last && (last > now || stored is null || stored.FindLatest(now) > last) ? last : now;
+    }
 }

@@ -79,6 +79,36 @@ public sealed class ScheduledJobTests(SharedServers servers)
             (await ReadRunsAsync(client)).Select(run => $"{run.Key} {run.Value}"));
     }
 
+    [Theory]
+    [InlineData(10, "2026-01-02T02:00:00Z 2026-01-03T03:00:00Z")]
+    [InlineData(34, "2026-01-02T02:00:00Z 2026-01-03T03:00:00Z 2026-01-04T03:00:00Z")]
+    public async Task A_job_that_moves_to_a_past_time_catches_up_only_if_it_has_missed_a_run(int stoppedHours, string expected)
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        var runs = Channel.CreateUnbounded<DateTimeOffset>();
+        var clock = new JobClock(Noon);
+        using var old = Build(client, clock, "0 2 * * *", runs);
+        await old.StartAsync(Cancelled);
+        await AwaitKeyAsync(client, "jobs/report/last");
+        await NextAsync(runs, TimeSpan.FromHours(14), clock);
+        await StopAfterRunAsync(old, client);
+        clock.Jump(TimeSpan.FromHours(stoppedHours));
+
+        using var moved = Build(client, clock, "0 3 * * *", runs);
+        await moved.StartAsync(Cancelled);
+
+        await Eventually.Holds(async () =>
+            (await client.KeyValues.GetAsync("jobs/report/last", cancellationToken: Cancelled)).KeyValue!.Value != "2026-01-02T02:00:00Z");
+        if (stoppedHours > 24)
+        {
+            await NextAsync(runs, TimeSpan.Zero, clock);
+        }
+
+        await NextAsync(runs, TimeSpan.FromHours(15), clock);
+        await StopAfterRunAsync(moved, client);
+        Assert.Equal(expected.Split(' '), (await ReadRunsAsync(client)).Keys);
+    }
+
     [Theory, EveryServer]
     public async Task A_run_that_was_lost_or_failed_is_not_started_again(ServerKind kind)
     {
