@@ -27,8 +27,14 @@ internal class ClientScope
     {
     }
 
-    /// <summary>Cancels a token that is visible to the application. Its callbacks do not run on the calling thread.</summary>
-    public virtual void Cancel(CancellationTokenSource source) => _ = source.CancelAsync();
+    /// <summary>Cancels a token that is visible to the application. Only an expiry thread runs the callbacks itself.</summary>
+    public virtual void Cancel(CancellationTokenSource source)
+    {
+        if (!ExpiryThread.TryCancel(source))
+        {
+            _ = source.CancelAsync();
+        }
+    }
 
     /// <summary>Runs a callback of the program. The end of the scope waits for it, so link its token to <see cref="Ending"/>.</summary>
     public virtual Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> callback, CancellationToken cancellationToken) =>

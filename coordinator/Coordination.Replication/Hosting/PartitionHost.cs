@@ -451,7 +451,7 @@ public sealed class PartitionHost : IAsyncDisposable
         }
 
         _committer.WaitsForSpace = true;
-        _ticker = Ticker.Start(_options.TickTime, _options.Replica.TickInterval, Tick, _logger);
+        _ticker = Ticker.Start(_options.TickTime, _options.Replica.TickInterval, Tick);
     }
 
     private void Open(PartitionId partition, RecoveredPartition recovered, WalRecovery recovery)

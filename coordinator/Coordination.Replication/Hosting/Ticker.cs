@@ -1,18 +1,15 @@
 using System.Diagnostics;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coordination.Replication.Hosting;
 
 /// <summary>
 /// Calls an action at a fixed interval, on a thread of its own. A timer of .NET changes between threads several times for each call, which
-/// took half of the processor time of a node at rest. The thread also guards the thread pool, which runs the work after a tick.
+/// took half of the processor time of a node at rest.
 /// </summary>
 internal sealed class Ticker : IAsyncDisposable
 {
     private readonly TimeSpan _interval;
     private readonly Action _tick;
-    private readonly ThreadPoolGuard _guard;
     private readonly object _gate = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isStopping;
@@ -20,18 +17,16 @@ internal sealed class Ticker : IAsyncDisposable
     /// <summary>Starts the calls. The first one is after the interval.</summary>
     /// <param name="interval">The interval.</param>
     /// <param name="tick">The action.</param>
-    /// <param name="logger">The logger for a blocked thread pool.</param>
-    public Ticker(TimeSpan interval, Action tick, ILogger? logger = null)
+    public Ticker(TimeSpan interval, Action tick)
     {
-        _guard = new ThreadPoolGuard(logger ?? NullLogger.Instance);
         _interval = interval;
         _tick = tick;
         new Thread(Run) { IsBackground = true, Name = "ticker" }.Start();
     }
 
     /// <summary>Starts the calls on a clock. Only the system's clock needs the thread: any other one makes them with its timer.</summary>
-    public static IAsyncDisposable Start(TimeProvider time, TimeSpan interval, Action tick, ILogger logger) =>
-        time == TimeProvider.System ? new Ticker(interval, tick, logger) : time.CreateTimer(_ => tick(), null, interval, interval);
+    public static IAsyncDisposable Start(TimeProvider time, TimeSpan interval, Action tick) =>
+        time == TimeProvider.System ? new Ticker(interval, tick) : time.CreateTimer(_ => tick(), null, interval, interval);
 
     /// <summary>Ends the calls, and waits for a running one.</summary>
     public async ValueTask DisposeAsync()
@@ -51,9 +46,7 @@ internal sealed class Ticker : IAsyncDisposable
         var pause = _interval;
         while (!IsStoppingWithin(pause))
         {
-            var hadBacklog = ThreadPool.PendingWorkItemCount > 0;
             _tick();
-            _guard.Check(hadBacklog);
 
             // Keep the rate if a call was late, but do not repeat the calls of a long pause.
             due += (long)(_interval.TotalSeconds * Stopwatch.Frequency);
@@ -65,7 +58,6 @@ internal sealed class Ticker : IAsyncDisposable
             }
         }
 
-        ThreadPoolGuard.Restore();
         _stopped.SetResult();
     }
 

@@ -17,6 +17,7 @@ namespace Coordination.Server.Hosting;
 internal sealed class LocalMember : IAsyncDisposable
 {
     private readonly ServiceProvider _services;
+    private readonly Client.ThreadPoolWatchdog _watchdog;
 
     private LocalMember(
         NodeOptions options, NodeLogging logging, ServiceProvider services, DataDirectory directory, NodeTls tls, MemberListReader reader)
@@ -31,6 +32,7 @@ internal sealed class LocalMember : IAsyncDisposable
         Incarnation = new LocalIncarnation(directory, reader, options.TimeProvider, logging.Loggers.CreateLogger<LocalIncarnation>());
         Members = new ClusterMembers(
             directory.Identity, directory.IsNew, options.TimeProvider, logging.Loggers.CreateLogger<ClusterMembers>());
+        _watchdog = new(tolerance: TimeSpan.Zero, logging.Loggers.CreateLogger("Coordination.Replication"));
     }
 
     /// <summary>Gets the configuration, with the initial members that discovery has found.</summary>
@@ -107,7 +109,11 @@ internal sealed class LocalMember : IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => CloseAsync(Logging, _services, Directory, Tls);
+    public ValueTask DisposeAsync()
+    {
+        _watchdog.Dispose();
+        return CloseAsync(Logging, _services, Directory, Tls);
+    }
 
     private static ServiceProvider BuildServices()
     {

@@ -9,8 +9,17 @@ internal static class Blocking
         "The call runs on the thread pool, without the caller's synchronization context, so it cannot wait for the caller.";
 
     [SuppressMessage("Usage", "VSTHRD002:Avoid problematic synchronous waits", Justification = Reason)]
-    public static T Wait<T>(Func<Task<T>> call) => Task.Run(call).GetAwaiter().GetResult();
+    public static T Wait<T>(Func<Task<T>> call)
+    {
+        // Many synchronous callers can occupy the threads that their calls need.
+        using var watchdog = new ThreadPoolWatchdog(ThreadPoolWatchdog.ClientTolerance);
+        return Task.Run(call).GetAwaiter().GetResult();
+    }
 
     [SuppressMessage("Usage", "VSTHRD002:Avoid problematic synchronous waits", Justification = Reason)]
-    public static void Wait(Func<Task> call) => Task.Run(call).GetAwaiter().GetResult();
+    public static void Wait(Func<Task> call)
+    {
+        using var watchdog = new ThreadPoolWatchdog(ThreadPoolWatchdog.ClientTolerance);
+        Task.Run(call).GetAwaiter().GetResult();
+    }
 }

@@ -182,7 +182,7 @@ public sealed class LeaseClient
     }
 
     /// <summary>Presents a stream with one renewal as a unary call.</summary>
-    private static AsyncUnaryCall<Etcd.LeaseKeepAliveResponse> RenewOnce(Endpoint endpoint, LeaseId id, CallOptions call)
+    internal static AsyncUnaryCall<Etcd.LeaseKeepAliveResponse> RenewOnce(Endpoint endpoint, LeaseId id, CallOptions call)
     {
         var stream = endpoint.Leases.LeaseKeepAlive(call);
         return new AsyncUnaryCall<Etcd.LeaseKeepAliveResponse>(

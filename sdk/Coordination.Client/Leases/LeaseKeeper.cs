@@ -10,6 +10,8 @@ namespace Coordination.Client;
 /// </summary>
 internal sealed class LeaseKeeper : IAsyncDisposable
 {
+    private const int SeparateStreamsMax = 32;
+
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A server that refused will most likely refuse again, and checking a password is expensive for it.</summary>
@@ -18,6 +20,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     private readonly EndpointPool _endpoints;
     private readonly ZoneLocator? _zones;
     private readonly Authenticator _authenticator;
+    private readonly TimeSpan _attemptTimeout;
     private readonly RenewalSchedule _schedule;
     private readonly ConcurrentDictionary<LeaseId, KeptLease> _leases = new();
 
@@ -27,6 +30,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     private readonly SemaphoreSlim _changed = new(0);
     private readonly Lock _lock = new();
     private Task _loop = Task.CompletedTask;
+    private ThreadPoolWatchdog? _watchdog;
     private bool _isStopped;
 
     public LeaseKeeper(
@@ -38,6 +42,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         _zones = zones;
         _authenticator = authenticator;
         Time = SuspendAwareTime.For(options.TimeProvider);
+        _attemptTimeout = options.AttemptTimeout;
         _schedule = new RenewalSchedule(Time, options.AttemptTimeout);
     }
 
@@ -57,6 +62,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isStopped, typeof(CoordinationClient));
+            _watchdog ??= new ThreadPoolWatchdog(
+                ThreadPoolWatchdog.ClientTolerance, Telemetry.Logger, Time is SuspendAwareTime ? EndExpiredSessions : null);
             var lease = new KeptLease(session, _schedule.FirstDue(session.TimeToLive));
             lease.UpdateStore(grant);
             _leases[session.Id] = lease;
@@ -92,9 +99,12 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             lease.Session.End(LeaseLossCause.Disposed);
         }
 
+        _watchdog?.Dispose();
         _stop.Dispose();
         _changed.Dispose();
     }
+
+    private void EndExpiredSessions() => ExpiryThread.StartFor(_leases.Select(static lease => lease.Value.Session));
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -119,6 +129,11 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                 headers is not null && CallFailure.IsTokenRejected(error.Status) && _authenticator.Forget(headers))
             {
                 // The next stream uses a new token.
+            }
+            catch (RpcException error) when (headers is not null && error.StatusCode == StatusCode.PermissionDenied)
+            {
+                delay = await RenewSeparatelyAsync(endpoint, headers, cancellationToken).ConfigureAwait(false) ? delay : RefusedDelay;
+                _endpoints.ReportFailure(endpoint, CallFailure.ReasonOf(error));
             }
             catch (Exception broken) when (
                 !cancellationToken.IsCancellationRequested
@@ -192,6 +207,36 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
 
         return _schedule.GetWait();
+    }
+
+    /// <summary>
+    /// Repeats each pending renewal on its own stream, because a denial ends the shared stream without naming the lease. Denied leases are
+    /// retried later, since the permission can return. Returns whether there were any.
+    /// </summary>
+    private async Task<bool> RenewSeparatelyAsync(Endpoint endpoint, CallHeaders headers, CancellationToken cancellationToken)
+    {
+        var isFound = false;
+        using var limit = new Deadline(_attemptTimeout, Time, cancellationToken);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = SeparateStreamsMax, CancellationToken = limit.Token };
+        var renewals = Parallel.ForEachAsync(_leases.Values.Where(static lease => lease.SentAt is not null), options, RenewAsync);
+
+        // After any other failure, the next shared stream repeats the remaining renewals.
+        await renewals.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return isFound;
+
+        async ValueTask RenewAsync(KeptLease lease, CancellationToken token)
+        {
+            try
+            {
+                using var call = LeaseClient.RenewOnce(endpoint, lease.Session.Id, new(headers.LeaderRequired, cancellationToken: token));
+                Accept(await call.ConfigureAwait(false));
+            }
+            catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
+            {
+                _schedule.Postpone(lease, RefusedDelay);
+                isFound = true;
+            }
+        }
     }
 
     private void TakeArrivals()

@@ -43,7 +43,7 @@ public sealed class LeaseSession : IAsyncDisposable
         Id = grant.Id;
         TimeToLive = grant.TimeToLive;
         LostToken = _lost.Token;
-        _timer = keeper.Time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = keeper.Time.CreateTimer(_ => CheckExpiry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Renewed(sentAt, grant.TimeToLive);
     }
 
@@ -70,7 +70,7 @@ public sealed class LeaseSession : IAsyncDisposable
 
     /// <summary>
     /// Gets a token that is cancelled when the session is lost or disposed. Its callbacks run on the thread pool, or on the scheduler of
-    /// the Orleans grain that the client belongs to.
+    /// the Orleans grain that the client belongs to. Outside of grains, a dedicated thread takes over if the pool delays an expiry.
     /// </summary>
     public CancellationToken LostToken { get; }
 
@@ -109,6 +109,18 @@ public sealed class LeaseSession : IAsyncDisposable
     /// store is restored. Otherwise, renewals would keep the outdated keys from the backup alive.
     /// </summary>
     internal bool HasChangingKeys { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Gets a value that indicates whether the time is up, but the timer has not fired.</summary>
+    internal bool IsEndOverdue
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _cause == LeaseLossCause.None && RemainingLocked() <= TimeSpan.Zero;
+            }
+        }
+    }
 
     /// <summary>Gets a token that is cancelled when the client is disposed.</summary>
     internal CancellationToken ClientStopping => _keeper.Stopping;
@@ -212,6 +224,30 @@ public sealed class LeaseSession : IAsyncDisposable
         return true;
     }
 
+    /// <summary>Ends the session if its time is up.</summary>
+    internal void CheckExpiry()
+    {
+        lock (_lock)
+        {
+            if (_cause != LeaseLossCause.None)
+            {
+                return;
+            }
+
+            // The lease was renewed in between, or outlives the longest timer.
+            if (RemainingLocked() is var remaining && remaining > TimeSpan.Zero)
+            {
+                _timer!.Change(Durations.TimerDue(remaining), Timeout.InfiniteTimeSpan);
+                return;
+            }
+        }
+
+        if (End(LeaseLossCause.NotRenewedInTime))
+        {
+            _keeper.Remove(this);
+        }
+    }
+
     /// <summary>Ends a borrowed session. Returns true only once: that caller decides what happens to the lease.</summary>
     private bool TryEndLoan()
     {
@@ -238,29 +274,6 @@ public sealed class LeaseSession : IAsyncDisposable
         }
 
         await lender.DisposeAsync().ConfigureAwait(false);
-    }
-
-    private void OnTimer()
-    {
-        lock (_lock)
-        {
-            if (_cause != LeaseLossCause.None)
-            {
-                return;
-            }
-
-            // The lease was renewed in between, or outlives the longest timer.
-            if (RemainingLocked() is var remaining && remaining > TimeSpan.Zero)
-            {
-                _timer!.Change(Durations.TimerDue(remaining), Timeout.InfiniteTimeSpan);
-                return;
-            }
-        }
-
-        if (End(LeaseLossCause.NotRenewedInTime))
-        {
-            _keeper.Remove(this);
-        }
     }
 
     private LeaseLossCause CauseLocked() =>

@@ -50,6 +50,9 @@ internal sealed class RenewalSchedule(TimeProvider time, TimeSpan answerMax)
         }
     }
 
+    /// <summary>Abandons a pending renewal between two streams, and sets the time of the next one. Any thread.</summary>
+    public void Postpone(KeptLease lease, TimeSpan delay) => (lease.SentAt, lease.DueAt) = (null, After(time.GetTimestamp(), delay));
+
     /// <summary>Takes the next lease to renew, and marks its renewal as sent.</summary>
     public bool TryTakeDue([NotNullWhen(true)] out KeptLease? lease)
     {

@@ -11,6 +11,8 @@ internal sealed partial class Telemetry(CoordinationClientOptions options)
 
     private readonly ILogger _logger = (options.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger(ClientTelemetry.Name);
 
+    public ILogger Logger => _logger;
+
     public Instruments Instruments { get; } = new(options.MeterFactory);
 
     public TimeProvider Time { get; } = options.TimeProvider;

@@ -1,4 +1,4 @@
-namespace Coordination.Replication.Hosting;
+namespace Coordination.Client;
 
 /// <summary>Reads the states of the pool's threads from the system.</summary>
 internal static class PoolThreads

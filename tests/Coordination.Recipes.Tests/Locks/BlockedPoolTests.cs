@@ -1,0 +1,66 @@
+using Coordination.Recipes.Tests.Servers;
+
+namespace Coordination.Recipes.Tests.Locks;
+
+[CollectionDefinition(nameof(BlockedPoolTests), DisableParallelization = true)]
+[Collection(nameof(BlockedPoolTests))]
+public sealed class BlockedPoolTests(SingleServers servers)
+{
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_lease_is_renewed_behind_400_blocked_work_items()
+    {
+        var clock = new ClientClock();
+        await using var client = servers[ServerKind.Coordinator].ConnectWith(new CoordinationClientOptions { TimeProvider = clock });
+        await using var session = await client.Leases.OpenSessionAsync(ClientClock.TimeToLive, Cancelled);
+
+        Assert.True(await BlockedPool.RunAsync(blockers: 400, () => BlockedPool.Succeeds(Task.Run(async () =>
+        {
+            await clock.RenewLeases(client);
+            await Eventually.Holds(() => session.Remaining > ClientClock.TimeToLive / 2);
+        }))));
+    }
+
+    [Fact]
+    public async Task Synchronous_callers_on_the_pool_get_their_locks()
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        var mutex = new DistributedMutex(client.Root, "lock");
+
+        var tokens = await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => Task.Run(() =>
+        {
+            var handle = Blocking.Wait(() => mutex.AcquireAsync(Cancelled));
+            Blocking.Wait(() => handle.DisposeAsync().AsTask());
+            return handle.FencingToken;
+        })));
+
+        Assert.Distinct(tokens);
+    }
+
+    [Fact]
+    public async Task Holders_are_notified_without_the_pool_even_if_their_callbacks_block_or_throw()
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        var timeToLive = TimeSpan.FromSeconds(4);
+        await using var handle = await new DistributedMutex(client.Root, "lock", new() { TimeToLive = timeToLive }).AcquireAsync(Cancelled);
+        await using var leadership = await new Election(client.Root, "election", new() { TimeToLive = timeToLive })
+            .CampaignAsync("a", Cancelled);
+        using var notified = new CountdownEvent(2);
+
+        // More than the watchdog adds threads for, so no renewal and no timer runs.
+        Assert.True(await BlockedPool.RunAsync(blockers: 2000, () =>
+        {
+            using var first = handle.LostToken.Register(OnLoss);
+            using var second = leadership.LostToken.Register(OnLoss);
+            return notified.Wait(BlockedPool.Patience);
+        }));
+
+        void OnLoss()
+        {
+            notified.Signal();
+            notified.Wait(BlockedPool.Patience);
+            throw new InvalidOperationException("The callback fails.");
+        }
+    }
+}
