@@ -8,7 +8,7 @@ public sealed class UserTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_lock_service_needs_no_permission_outside_of_the_queue()
+    public async Task A_lock_without_a_delay_needs_no_permission_outside_of_the_queue()
     {
         using var authority = new TestCertificateAuthority();
         await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled, authority);
@@ -18,6 +18,38 @@ public sealed class UserTests
         var held = await new DistributedMutex(client.Root, "locks/a").AcquireForLeaseAsync(lease.Id, Cancelled);
 
         Assert.Equal($"locks/a/{lease.Id}", held.Key);
+        Assert.Null(await new DistributedMutex(client.Root, "locks/a").TryAcquireAsync(cancellationToken: Cancelled));
+        var waiting = new DistributedMutex(client.Root, "locks/a").AcquireAsync(Cancelled);
+        await client.Leases.RevokeAsync(lease.Id, Cancelled);
+        await using var next = await waiting;
+        var delayed = new DistributedMutex(client.Root, "locks/a", new LockOptions { LockDelay = TimeSpan.FromSeconds(5) });
+        await Assert.ThrowsAsync<RequestRefusedException>(() => delayed.AcquireAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task Leases_that_the_user_may_not_renew_do_not_affect_the_others()
+    {
+        using var authority = new TestCertificateAuthority();
+        await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled, authority);
+        var clock = new ClientClock();
+        await using var client = await cluster.ConnectUser("b/", authority, hasNamespace: false, clock);
+        await using var root = cluster.ConnectRoot();
+        List<LeaseSession> denied = [], allowed = [];
+        for (var number = 0; number < 40; number++)
+        {
+            var (sessions, prefix) = number % 2 == 0 ? (denied, "a/") : (allowed, "b/");
+            sessions.Add(await client.Leases.OpenSessionAsync(ClientClock.TimeToLive, Cancelled));
+            await root.KeyValues.PutAsync($"{prefix}{number}", "", new PutOptions { Lease = sessions[^1].Id }, Cancelled);
+        }
+
+        await clock.RenewLeases(client);
+
+        await Eventually.Holds(() => allowed.TrueForAll(IsRenewed));
+        Assert.DoesNotContain(denied, IsRenewed);
+        await root.KeyValues.DeleteRangeAsync(KeyRange.Prefix("a/"), cancellationToken: Cancelled);
+        await Eventually.Holds(() => denied.TrueForAll(IsRenewed));
+
+        static bool IsRenewed(LeaseSession session) => session.Remaining > ClientClock.TimeToLive / 2;
     }
 
     [Theory, EveryServer]

@@ -13,9 +13,9 @@ namespace Coordination.Recipes;
 /// </code></example>
 public sealed class DistributedMutex
 {
-    private readonly LeaseLock _lock;
     private readonly SelfWaitCheck _selfWait;
     private readonly TimeProvider _time;
+    private volatile LeaseLock _lock;
 
     /// <summary>Initializes a lock. Sends no request.</summary>
     /// <param name="store">The namespace of the lock.</param>
@@ -48,7 +48,7 @@ public sealed class DistributedMutex
     /// </exception>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.TrackAsync(_lock.AcquireAsync(cancellationToken));
+        _selfWait.TrackAsync(AcquireAsPermittedAsync(one => one.AcquireAsync(cancellationToken)));
 
     /// <summary>Acquires the lock if it becomes available in time.</summary>
     /// <param name="timeout">
@@ -59,7 +59,8 @@ public sealed class DistributedMutex
     /// <returns>The lock, or null if another holder has it when the time is up.</returns>
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether the lock is available.</exception>
     public Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        _selfWait.TrackAsync(_lock.TryAcquireAsync(timeout, cancellationToken), canWait: timeout != TimeSpan.Zero);
+        _selfWait.TrackAsync(
+            AcquireAsPermittedAsync(one => one.TryAcquireAsync(timeout, cancellationToken)), canWait: timeout != TimeSpan.Zero);
 
     /// <summary>
     /// Waits for the lock and acquires it with an existing session. That saves renewals if many locks are held, but all locks of the
@@ -70,8 +71,8 @@ public sealed class DistributedMutex
     /// <exception cref="LockLostException">The session was lost during the wait.</exception>
     /// <exception cref="InvalidOperationException">The session already holds this lock or waits for it.</exception>
     public Task<LockHandle> AcquireInSessionAsync(LeaseSession session, CancellationToken cancellationToken = default) =>
-        _selfWait.TrackAsync(
-            _lock.AcquireInSessionAsync(session, HolderDocument.Describe(_time, Guid.NewGuid().ToString("n")), cancellationToken));
+        _selfWait.TrackAsync(AcquireAsPermittedAsync(
+            one => one.AcquireInSessionAsync(session, HolderDocument.Describe(_time, Guid.NewGuid().ToString("n")), cancellationToken)));
 
     /// <summary>
     /// Waits for the lock and acquires it for a lease that another process renews. Servers use this for their clients. A repeated call with
@@ -94,5 +95,22 @@ public sealed class DistributedMutex
     {
         var (holder, _, revision) = await _lock.AcquireForLeaseAsync(lease, default, cancellationToken).ConfigureAwait(false);
         return (holder, revision);
+    }
+
+    /// <summary>Acquires the lock without the delay marker if the user may use only the queue, which is enough in etcd.</summary>
+    private async Task<T> AcquireAsPermittedAsync<T>(Func<LeaseLock, Task<T>> acquire)
+    {
+        var current = _lock;
+        try
+        {
+            return await acquire(current).ConfigureAwait(false);
+        }
+        catch (RequestRefusedException refusal) when (
+            refusal.Error == CoordinationError.PermissionDenied && current.TryWithoutDelay() is { } plain)
+        {
+            var result = await acquire(plain).ConfigureAwait(false);
+            _lock = plain;
+            return result;
+        }
     }
 }

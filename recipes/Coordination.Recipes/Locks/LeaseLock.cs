@@ -113,6 +113,9 @@ internal sealed class LeaseLock(
         new ForeignLeaseWaiter(store, queue.WithoutDelay(), options.TimeProvider)
             .AcquireAsync(KeyOf(lease), lease, value, cancellationToken);
 
+    /// <summary>Returns the same lock without the delay marker; null if it has none, or needs it for its own delay.</summary>
+    public LeaseLock? TryWithoutDelay() => delay is { IsEnabled: false } ? new(store, prefix, queue.WithoutDelay(), options) : null;
+
     /// <summary>Tries to acquire a lock with a lease that the client can use again afterwards.</summary>
     /// <param name="wait">Limits the wait for other holders; null for no limit.</param>
     /// <param name="isRestart">Whether the last attempt has lost its lease. The other spare leases may be lost, too.</param>

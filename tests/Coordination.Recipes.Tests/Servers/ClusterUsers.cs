@@ -12,7 +12,7 @@ public static class ClusterUsers
 
     /// <summary>Enables access control, and returns a client whose user can only use the keys of a prefix.</summary>
     public static async Task<CoordinationClient> ConnectUser(
-        this ServerCluster cluster, string prefix, TestCertificateAuthority authority, bool hasNamespace = true)
+        this ServerCluster cluster, string prefix, TestCertificateAuthority authority, bool hasNamespace = true, TimeProvider? time = null)
     {
         var cancelled = TestContext.Current.CancellationToken;
         using var channel = GrpcChannel.ForAddress(cluster.Urls[0], new GrpcChannelOptions
@@ -37,7 +37,16 @@ public static class ClusterUsers
         await auth.RoleGrantPermissionAsync(
             new AuthRoleGrantPermissionRequest { Name = Name, Perm = permission }, cancellationToken: cancelled);
         await auth.AuthEnableAsync(new AuthEnableRequest(), cancellationToken: cancelled);
-        return cluster.ConnectWith(
-            new CoordinationClientOptions { Namespace = hasNamespace ? prefix : "", UserName = Name, Password = Password });
+        return cluster.ConnectWith(new CoordinationClientOptions
+        {
+            Namespace = hasNamespace ? prefix : "",
+            UserName = Name,
+            Password = Password,
+            TimeProvider = time ?? TimeProvider.System,
+        });
     }
+
+    /// <summary>Returns a client of the administrator that <see cref="ConnectUser"/> has created.</summary>
+    public static CoordinationClient ConnectRoot(this ServerCluster cluster) =>
+        cluster.ConnectWith(new CoordinationClientOptions { UserName = "root", Password = Password });
 }
