@@ -59,6 +59,9 @@ public sealed class RaftNode
     /// <summary>Gets the last index that is known to be committed.</summary>
     public LogIndex Committed => _core.Log.Committed;
 
+    /// <inheritdoc cref="RaftStatus.LogBytes"/>
+    public long LogBytes => _core.Log.Bytes;
+
     /// <summary>Gets the entries that will be applied before the next proposal of a leader.</summary>
     public ReadOnlyMemory<Entry> Unapplied => _core.Log.Slice(_core.Log.Applied.Next(), _core.Log.LastIndex, long.MaxValue, int.MaxValue);
 

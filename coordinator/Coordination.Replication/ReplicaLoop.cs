@@ -198,6 +198,10 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
 
     public void ReleaseLog() => CallUnlessStopped(() => _maintenance.ReleaseLog(_node, _applier));
 
+    public void ShrinkLog(bool isUrgent) => CallUnlessStopped(() => _maintenance.ShrinkLog(_node, _applier, isUrgent));
+
+    public long LogBytes => _maintenance.LogBytes;
+
     public ReplicaStatus GetStatus()
     {
         var published = Published;

@@ -48,6 +48,9 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     /// <summary>Gets how long the current flush has waited, scaled to a write of the log. Thread-safe.</summary>
     public TimeSpan FlushWaited => _flushWait.Elapsed / FlushTimeFactor;
 
+    /// <summary>Gets the memory of the log after the last pass. Thread-safe.</summary>
+    public long LogBytes { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Runs blocking work outside the loop.</summary>
     public Task RunInBackgroundAsync(Action work) => _background.RunAsync(work);
 
@@ -113,6 +116,35 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         {
             _hasSavedSpace = savesSpace;
             Cut(node, applied, keepsEntries: !savesSpace);
+        }
+
+        LogBytes = node.LogBytes;
+    }
+
+    /// <summary>Called repeatedly while the logs of all partitions take too much memory, and this is one of the largest.</summary>
+    /// <param name="node">The core.</param>
+    /// <param name="applier">The applier.</param>
+    /// <param name="isUrgent">Whether to remove entries that followers still lack. They then need a snapshot.</param>
+    public void ShrinkLog(RaftNode node, Applier applier, bool isUrgent)
+    {
+        var status = node.GetStatus();
+        var target = new LogIndex(_durableIndex);
+        if (!isUrgent)
+        {
+            target = status.Peers.Select(static peer => peer.Match).Where(match => match >= status.SnapshotIndex)
+                .Aggregate(Retention.Limit(status, target), LogIndex.Min);
+        }
+
+        if (target > status.SnapshotIndex)
+        {
+            Cut(node, target);
+        }
+
+        // A flush does not help a log whose entries are mostly durable already, or not committed.
+        var isUseful = _flushedIndex > _durableIndex || _durableIndex == 0 || applier.AppliedBytes - _flushedBytes >= status.LogBytes / 4;
+        if (isUseful && applier.State.AppliedIndex > _durableIndex && options.Disk?.CanRemoveHistory != false)
+        {
+            StartFlush(applier);
         }
     }
 

@@ -49,6 +49,7 @@ public sealed class PartitionHost : IAsyncDisposable
     private readonly PartitionLifecycle _lifecycle;
     private readonly StateMemoryLimit _stateMemory;
     private readonly LogSizeLimit _logSize;
+    private readonly LogMemoryLimit _logMemory;
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PartitionHostOptions _options;
     private readonly ILogger _logger;
@@ -71,6 +72,7 @@ public sealed class PartitionHost : IAsyncDisposable
         options = options with
         {
             Replica = options.Replica with { MemoryShare = ShareMemory, CountPartitions = CountPartitions, Disks = Disks, Health = Health },
+            Watches = options.Watches with { SharedBudget = new(options.Watches.QueuedBytesMax), CountPartitions = CountPartitions },
         };
         _options = options;
         _logger = logger;
@@ -82,6 +84,7 @@ public sealed class PartitionHost : IAsyncDisposable
         };
         _lifecycle = new PartitionLifecycle(factory, _committer, _failed.Task, logger);
         _stateMemory = new StateMemoryLimit(options, _lifecycle, logger);
+        _logMemory = new LogMemoryLimit(options, _lifecycle);
         _logSize = new LogSizeLimit(_committer, disk, time);
     }
 
@@ -140,32 +143,7 @@ public sealed class PartitionHost : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(time);
         var logger = loggers.CreateLogger("Coordination.Replication");
         var directory = Path.GetFullPath(options.DataDirectory);
-        IFileSystem files = options.SyncWrites ? RealFileSystem.Instance : new UnsyncedFileSystem(RealFileSystem.Instance);
-        var slow = new SlowSyncs(time, logger);
-        files = new TimedFileSystem(files, options.LogSynced + slow.OnSynced);
-        var walOptions = new WalOptions { ClusterId = options.ClusterId, ReplicaNodeId = options.MemberId };
-        var log = WriteAheadLog.Open(files, Path.Combine(directory, DataFolders.Log), walOptions, out var recovery);
-        if (recovery.Cut is { } cut)
-        {
-            ReplicaLog.LogCut(logger, cut.Segment, cut.Offset, cut.Bytes);
-        }
-
-        try
-        {
-            recovery = new SkippedEntries(directory).RemoveFrom(recovery, entry => ReplicaLog.EntrySkipped(logger, entry));
-            recovery = RestoredGroup.RaiseTerm(recovery, new Term(options.FirstTerm));
-            if (options.TakesOver)
-            {
-                recovery = SoleMember.TakeOver(log, recovery, new ReplicaId(options.MemberId));
-            }
-        }
-        catch
-        {
-            // Close the directory and rethrow.
-            log.Dispose();
-            throw;
-        }
-
+        var (log, recovery) = HostLog.Open(options, directory, logger, time);
         var states = Path.Combine(directory, DataFolders.State);
         var host = new PartitionHost(log, options, states, encoder, logger, time);
         try
@@ -375,6 +353,9 @@ public sealed class PartitionHost : IAsyncDisposable
     /// <summary>Returns the free space of the data directory or the log, whichever has less. A hung disk keeps its last value.</summary>
     public long ReadFreeBytes() => _freeSpace.Read();
 
+    /// <summary>Returns whether large writes to a partition must wait until its log is cut.</summary>
+    public bool IsLogMemoryFull(uint partition) => _logMemory.IsFull(Find(new PartitionId(partition)));
+
     /// <summary>Gets the status of the log.</summary>
     public WalStatus GetLogStatus() => _committer.GetStatus();
 
@@ -485,6 +466,7 @@ public sealed class PartitionHost : IAsyncDisposable
 
         Health.OnTick(_lifecycle.Hosted.All, _sampler.Take(_lifecycle.Hosted.All));
         _logSize.OnTick(_lifecycle.Hosted);
+        _logMemory.OnTick();
         _stateMemory.OnTick();
         Disks.OnTick(_lifecycle.Hosted);
     }

@@ -69,6 +69,9 @@ public sealed record PartitionHostOptions
     /// </summary>
     public long StateMemoryBytesMax { get; init; } = long.MaxValue;
 
+    /// <summary>Gets the memory for the logs of all partitions together. The default is no limit.</summary>
+    public long LogMemoryBytesMax { get; init; } = long.MaxValue;
+
     /// <summary>
     /// Gets the memory for the states and for the changes of a single command. The default is no limit.
     /// </summary>

@@ -51,6 +51,7 @@ internal static class LayerOptions
             StoreMemoryBytes = memory.Stores,
             ValueCacheBytes = memory.Values,
             StateMemoryBytesMax = shares.States,
+            LogMemoryBytesMax = shares.Logs,
             ChangeMemoryBytesMax = shares.StatesAndChanges,
             SyncWrites = !options.UnsafeNoFsync,
             TickTime = options.TimeProvider,

@@ -25,7 +25,10 @@ internal readonly struct MemoryShares(long available)
     public long Values => available / 16;
 
     /// <summary>Gets the memory for the entries of a log.</summary>
-    public long Log => Math.Min(LogBytesMax, available / 12);
+    public long Log => Math.Min(LogBytesMax, Logs);
+
+    /// <summary>Gets the memory for the entries of all logs together.</summary>
+    public long Logs => available / 12;
 
     /// <summary>Gets the memory for the entries of a log that a member needs after it has received a snapshot.</summary>
     public long RetainedLog => Math.Max(Log, (available / 4) - ProgramBytes);
