@@ -46,6 +46,7 @@ internal sealed class LocalPartition(
     private readonly HistoryHashes _hashes = new();
     private readonly ClientTerm _term = new(first);
     private readonly ExpensiveWrites _expensive = new(replica.ResultBytesMax, options.RequestTimeout);
+    private readonly ValueCopies _copies = new(replica, space, options.RequestTimeout);
 
     /// <inheritdoc/>
     public PartitionReplica Replica => replica;
@@ -83,6 +84,7 @@ internal sealed class LocalPartition(
         RequestChecks.Check(request);
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
         var operation = RequestTranslation.ToOperation(request);
+        using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
         using var permit = request.PrevKv || request.IgnoreValue ? await AdmitAsync(operation).ConfigureAwait(false) : null;
         var outcome = await WriteAsync(new PutCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
         return ResponseTranslation.ToResponse(ResultOf<PutResult>(outcome), Header(outcome));
@@ -113,6 +115,7 @@ internal sealed class LocalPartition(
 
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
         var operation = RequestTranslation.ToOperation(request);
+        using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
         using var permit = await AdmitAsync(operation).ConfigureAwait(false);
         var outcome = await WriteAsync(new TxnCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
         return ResponseTranslation.ToResponse(ResultOf<TxnResult>(outcome), Header(outcome));
@@ -345,7 +348,7 @@ internal sealed class LocalPartition(
             throw new RefusedException(Refusals.Corrupt);
         }
 
-        return bytes < RequestMemory.LargeBytesMin ? ExecuteAsync(command) : WriteLargeAsync(command, bytes);
+        return bytes < RequestMemory.LargeBytesMin && !space.IsLogFull(bytes) ? ExecuteAsync(command) : WriteLargeAsync(command, bytes);
     }
 
     /// <summary>A large write is in memory several times: as a message, as a command, and in the batch for the log.</summary>
@@ -358,6 +361,7 @@ internal sealed class LocalPartition(
 
         try
         {
+            await space.WaitForLogAsync(bytes).ConfigureAwait(false);
             await memory.WaitForEntryAsync((long)bytes * CallMemory.BufferedCopies).ConfigureAwait(false);
             return await ExecuteAsync(command).ConfigureAwait(false);
         }

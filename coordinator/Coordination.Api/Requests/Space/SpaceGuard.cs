@@ -23,7 +23,12 @@ internal sealed partial class SpaceGuard(
     /// <summary>The memory for a deletion in the index, in the changes for the store, and in the events for watches.</summary>
     private const long DeletionBytes = 512;
 
-    /// <summary>How long a write waits for the space that a compaction has freed.</summary>
+    /// <summary>Smaller writes, such as those of locks, never wait for the memory of the log.</summary>
+    private const long WaitingBytesMin = 1024;
+
+    private static readonly TimeSpan LogCheckInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>How long a write waits for the space that a compaction has freed, or for a cut of the log.</summary>
     private static readonly TimeSpan ReclaimWait = TimeSpan.FromSeconds(3);
 
     /// <summary>Size in bytes from which on the store does not grow; null for none.</summary>
@@ -43,6 +48,24 @@ internal sealed partial class SpaceGuard(
         }
 
         return CheckStateMemoryAsync(bytes);
+    }
+
+    /// <summary>Returns whether a write must call <see cref="WaitForLogAsync"/>.</summary>
+    public bool IsLogFull(long bytes) => bytes >= WaitingBytesMin && host.IsLogMemoryFull(replica.Partition);
+
+    /// <summary>Waits until the log has memory for a write, or refuses.</summary>
+    public async ValueTask WaitForLogAsync(long bytes)
+    {
+        var began = time.GetTimestamp();
+        while (IsLogFull(bytes))
+        {
+            if (time.GetElapsedTime(began) > ReclaimWait)
+            {
+                throw new RefusedException(Refusals.TooManyRequests);
+            }
+
+            await Task.Delay(LogCheckInterval, time).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Rejects a write that loads or deletes so many keys that it could exhaust the memory of a member.</summary>
