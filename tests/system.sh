@@ -51,40 +51,47 @@ wait "$installer"
 install_modules Conformance Clients/Node
 install_modules Ctl Backups/Places/S3Server
 
-# The tests start the programs so often that Native AOT saves a third of the time. Its compiler often uses only one core.
-echo "Building the previous release, and the Native AOT programs."
-tests/previous-release.sh > /dev/null &
-previous=$!
-if [ -z "${COORDINATOR_EXECUTABLE:-}" ]; then
-    dotnet publish tests/CompiledPrograms --configuration Release --property:Native=true,BuildProjectReferences=false --verbosity quiet
-    export COORDINATOR_EXECUTABLE=$compiled/coordinator COORDCTL_EXECUTABLE=$compiled/coordctl PROXY_EXECUTABLE=$compiled/coordination-proxy
-fi
-
-site=(--filter-namespace Coordination.Site.Tests)
-wait "$previous" || if [ $? -eq 3 ]; then
-    echo "warning: the upgrade from the previous release is not tested."
-    site+=(--filter-not-class '*.UpgradeTests')
-fi
-trap - ERR
-
-# A program in which no test has ended for ten minutes is stopped, with a memory dump and the names of the running tests.
+# Runs test programs, named by a list with spaces. One in which no test has ended for ten minutes is stopped, with a memory dump.
 # Exit code 8 means that a program has no test in this tier. Tests send Ctrl+C and hang-ups, which background jobs would ignore.
 outcome=0
 run() {
-    env --default-signal=INT,HUP dotnet test --test-modules "artifacts/bin/$1.Tests/release/$1.Tests.dll" "${@:2}" \
+    local name modules=
+    for name in $1; do modules+="artifacts/bin/Coordination.$name.Tests/release/Coordination.$name.Tests.dll;"; done
+    env --default-signal=INT,HUP dotnet test --test-modules "${modules%;}" "${@:2}" \
         --filter-trait Tier=System --fail-skips on --ignore-exit-code 8 --timeout 20m --results-directory "$results" \
         --hangdump --hangdump-timeout 10m --hangdump-type Mini --report-xunit-ctrf | tee -a "$results/output.txt" || outcome=1
 }
 
+# The tests start the programs so often that Native AOT saves a third of the time.
+echo "Building the previous release, and the Native AOT programs."
+compiler=
+if [ -z "${COORDINATOR_EXECUTABLE:-}" ]; then
+    dotnet publish tests/CompiledPrograms --configuration Release --property:Native=true,BuildProjectReferences=false --verbosity quiet &
+    compiler=$!
+    export COORDINATOR_EXECUTABLE=$compiled/coordinator COORDCTL_EXECUTABLE=$compiled/coordctl PROXY_EXECUTABLE=$compiled/coordination-proxy
+fi
+
+site=()
+tests/previous-release.sh > /dev/null || if [ $? -eq 3 ]; then
+    echo "warning: the upgrade from the previous release is not tested."
+    site=(--filter-not-class '*.UpgradeTests')
+fi
+
+# The compiler mostly uses one core. These tests start none of its programs, and use the others.
+in_process="Benchmarks Linearizability Partitioning Programs Raft Replication Silo Simulation StateMachine Storage Transport"
+run "$in_process" --max-parallel-test-modules "$(nproc)"
+[ -z "$compiler" ] || wait "$compiler"
+trap - ERR
+
 # Many tests wait for elections, leases and silos, so more programs run than there are cores.
-run '*' --filter-not-namespace Coordination.Site.Tests --filter-not-class '*.WorstRequestTests' '*.Examples.Tests.ShopTests' \
-    --max-parallel-test-modules $(($(nproc) + 1))
+others=$(printf '%s\n' tests/*.Tests | cut -d. -f2 | grep -vxE "Site|${in_process// /|}")
+run "$others" --filter-not-class '*.WorstRequestTests' '*.Examples.Tests.ShopTests' --max-parallel-test-modules $(($(nproc) + 1))
 
 # It starts ten JIT-compiled processes within one time limit.
-run Coordination.Examples --filter-class '*.ShopTests'
+run Examples --filter-class '*.ShopTests'
 
 # These keep locks under load, so they need all cores.
-run Coordination.Api --filter-class '*.WorstRequestTests'
-run Coordination.Site "${site[@]}"
+run Api --filter-class '*.WorstRequestTests'
+run Site "${site[@]}"
 
 tests/summarize.sh "$outcome" "$results/output.txt"
