@@ -356,6 +356,9 @@ public sealed class PartitionHost : IAsyncDisposable
     /// <summary>Returns whether large writes to a partition must wait until its log is cut.</summary>
     public bool IsLogMemoryFull(uint partition) => _logMemory.IsFull(Find(new PartitionId(partition)));
 
+    /// <summary>Returns whether the disk of this member can store more data without using its reserve.</summary>
+    public bool HasDiskSpaceFor(long bytes) => Disks.Own.HasSpaceFor(bytes);
+
     /// <summary>Gets the status of the log.</summary>
     public WalStatus GetLogStatus() => _committer.GetStatus();
 
