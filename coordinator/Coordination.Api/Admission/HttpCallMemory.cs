@@ -15,6 +15,9 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     private const int CallBytes = 6 << 10;
     private const int StreamBytes = 12 << 10;
 
+    /// <summary>The memory for ordinary headers, which is part of <see cref="StreamBytes"/>.</summary>
+    private const int IncludedHeaderBytes = 2 << 10;
+
     private readonly Lock _lock = new();
     private ConnectionMemory? _connection;
     private int _bytes;
@@ -24,7 +27,7 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     /// <summary>Reserves the memory of the call itself, or returns false.</summary>
     public bool TryOpen(MemoryUse use)
     {
-        var bytes = use == MemoryUse.Call ? CallBytes : StreamBytes;
+        var bytes = use == MemoryUse.Call ? CallBytes : StreamBytes + Math.Max(0, MeasureHeaders() - IncludedHeaderBytes);
         _connection = features.Get<ConnectionMemory>();
         _bytes = Memory.TryTake(use, bytes, SparedBytes) ? bytes : 0;
         _connection?.Add(_bytes);
@@ -65,4 +68,7 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
 
         base.Dispose();
     }
+
+    private int MeasureHeaders() => sizeof(char) * (features.Get<IHttpRequestFeature>()?.Headers
+        .Sum(static header => header.Key.Length + header.Value.Sum(static value => value?.Length ?? 0)) ?? 0);
 }

@@ -354,6 +354,12 @@ internal sealed class LocalPartition(
     /// <summary>A large write is in memory several times: as a message, as a command, and in the batch for the log.</summary>
     private async ValueTask<ProposalOutcome> WriteLargeAsync(Command command, int bytes)
     {
+        // Even a deletion needs space for its entry. One that the followers cannot store would block the compaction behind it.
+        if (!replica.HasDiskSpace(bytes))
+        {
+            throw new RefusedException(Refusals.DiskFull);
+        }
+
         if (!pending.TryTake(bytes))
         {
             throw new RefusedException(Refusals.TooManyRequests);

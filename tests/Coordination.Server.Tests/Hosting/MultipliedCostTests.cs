@@ -119,6 +119,45 @@ public sealed class MultipliedCostTests
         Assert.Equal(Enumerable.Repeat(Keys, 100), await responses.ToListAsync(Token));
     }
 
+    [Fact]
+    public async Task Leaked_streams_count_with_their_headers()
+    {
+        await using var cluster = await StartAsync();
+        using var channel = cluster.Ports[0].OpenChannel();
+        var headers = new Metadata { { "baggage", new string('b', 16_000) } };
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+        {
+            for (var opened = 0; opened < 2_000; opened++)
+            {
+                var stream = new Lease.LeaseClient(channel).LeaseKeepAlive(headers, cancellationToken: Token);
+
+                // If the write fails, the read has the reason.
+                await stream.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = 1 }, Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                await stream.ResponseStream.MoveNext(Token);
+            }
+        });
+
+        Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
+    }
+
+    [Fact]
+    public async Task A_partition_for_a_few_very_long_keys_is_refused()
+    {
+        await using var cluster = await StartAsync();
+        using var channel = cluster.Ports[0].OpenChannel();
+        var client = new PartitionClient(channel);
+        foreach (var puts in Enumerable.Range(0, 9_900).Select(static key => PartitionClient.Put($"a/{key}".PadRight(5_200))).Chunk(50))
+        {
+            await Eventually.Succeeds(() => client.TxnAsync(puts), Busy);
+        }
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => client.CreateAsync("a/"));
+
+        Assert.Contains("moving 9900 keys needs", refusal.Status.Detail, StringComparison.Ordinal);
+    }
+
     private static ByteString Key(string text) => ByteString.CopyFromUtf8(text);
 
     private static async Task<ServerCluster> StartAsync(string? flag = null, int members = 1)

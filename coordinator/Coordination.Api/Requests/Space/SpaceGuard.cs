@@ -50,6 +50,9 @@ internal sealed partial class SpaceGuard(
         return CheckStateMemoryAsync(bytes);
     }
 
+    /// <inheritdoc cref="PartitionHost.HasDiskSpaceFor"/>
+    public bool FitsOwnDisk(long bytes) => host.HasDiskSpaceFor(bytes);
+
     /// <summary>Returns whether a write must call <see cref="WaitForLogAsync"/>.</summary>
     public bool IsLogFull(long bytes) => bytes >= WaitingBytesMin && host.IsLogMemoryFull(replica.Partition);
 

@@ -39,7 +39,9 @@ internal sealed class ValueCopies(PartitionReplica replica, SpaceGuard space, Ti
             var read = await replica.ReadAsync().ConfigureAwait(false);
             var pending = read.IsConfirmed ? turn.Add(SpaceCost.Of(txn, read.View)) : throw new RefusedException(Refusals.Of(read.End));
             await space.UseAsync(pending).ConfigureAwait(false);
-            return replica.HasDiskSpace(pending * DiskFactor) ? turn : throw new RefusedException(Refusals.DiskFull);
+            return pending < RequestMemory.LargeBytesMin || space.FitsOwnDisk(pending * DiskFactor)
+                ? turn
+                : throw new RefusedException(Refusals.DiskFull);
         }
         catch
         {
