@@ -145,14 +145,15 @@ public static class ClientSamples
             .Else(Operation.Get("leader"))
             .CommitAsync();
 
-        await foreach (var batch in client.Watches.WatchAsync("config/colour", new WatchOptions { StartRevision = colour.Revision }))
+        var fromLastChange = new WatchOptions { StartRevision = colour.KeyValue!.ModRevision };
+        await foreach (var batch in client.Watches.WatchAsync("config/colour", fromLastChange))
         {
             Console.WriteLine($"{batch.Revision}: {batch.Events[0].KeyValue.Value}");
             break;
         }
 
         // end
-        return $"{colour.KeyValue!.Value} {won.Succeeded}";
+        return $"{colour.KeyValue.Value} {won.Succeeded}";
     }
 
     public static async Task<bool> Session(CoordinationClient client)
