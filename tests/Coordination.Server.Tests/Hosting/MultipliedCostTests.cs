@@ -139,7 +139,7 @@ public sealed class MultipliedCostTests
             }
         });
 
-        Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
+        Assert.Equal("etcdserver: too many requests", refusal.Status.Detail);
     }
 
     [Fact]
