@@ -20,7 +20,7 @@ internal sealed partial class SlowStreams(HashSet<WatchStream> streams, QueueBud
     /// <summary>Called after new events were added to streams.</summary>
     public void OnEncoded(long bytes)
     {
-        // A partition gets what the others leave, and at least an equal share.
+        // Each partition has a guaranteed equal share, and can borrow unused memory.
         var bytesMax = Math.Max(options.RetainedBytesMax - budget.OtherBytes, options.RetainedBytesMax / options.CountPartitions());
         _encodedBytes += bytes;
         if (_encodedBytes >= bytesMax / MeasuredPart)

@@ -163,7 +163,7 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         && (open.Hosts.Count == 0 || open.Hosts.Any(outer => rule.Hosts.Any(inner => HostNames.Includes(outer, inner))))
         && (open.Methods.Count == 0 || Share(open.Methods, rule.Methods));
 
-    /// <summary>Returns whether a route matches all hosts, methods and headers that another one does.</summary>
+    /// <summary>Returns whether the first route covers the second by host, method and headers.</summary>
     private static bool IsAsWide(RouteDeclaration route, RouteDeclaration other) => HasOnlyHeadersOf(route, other)
         && (route.Methods.Count == 0 || (other.Methods.Count > 0 && !other.Methods.Except(route.Methods).Any()))
         && (route.Hosts.Count == 0

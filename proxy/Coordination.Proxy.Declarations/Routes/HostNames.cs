@@ -59,7 +59,7 @@ internal static class HostNames
     /// <summary>Returns whether two declared hosts match a common name.</summary>
     public static bool Overlap(string left, string right) => Matches(left, Split(right).Name) || Matches(right, Split(left).Name);
 
-    /// <summary>Returns whether a declared host matches all requests that another one matches.</summary>
+    /// <summary>Returns whether the outer host pattern covers the inner pattern, including its port.</summary>
     public static bool Includes(string outer, string inner) =>
         Matches(outer, Split(inner).Name) && (Split(outer).Port is "" or ":*" || Split(outer).Port == Split(inner).Port);
 
