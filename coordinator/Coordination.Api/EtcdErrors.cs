@@ -93,6 +93,13 @@ internal static class EtcdErrors
     public static readonly Status TooManySignIns = new(
         StatusCode.ResourceExhausted, UserLimitBegin + "of failed sign-ins from this address is reached; retry in some seconds");
 
+    /// <summary>
+    /// Not one of etcd's, whose streams outlive their permissions. Clients reconnect after this code, and resume the watches that they may
+    /// still have.
+    /// </summary>
+    public static readonly Status AccessWithdrawn = new(
+        StatusCode.Unavailable, "coordination: the user of this stream was deleted, has a new password, or lost a permission; reconnect");
+
     private const string UserLimitBegin = "coordination: the limit ";
 
     /// <summary>Not one of etcd's, which stores names of any length.</summary>

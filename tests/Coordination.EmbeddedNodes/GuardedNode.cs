@@ -87,9 +87,10 @@ internal sealed class GuardedNode : IAsyncDisposable
     }
 
     /// <summary>Starts an HTTP request whose response is a stream. Disposal of the response ends it.</summary>
-    public async Task<HttpResponseMessage> StreamAsync(string path, string credentials)
+    public async Task<HttpResponseMessage> StreamAsync(string path, string credentials, string? body = null)
     {
-        using var request = RequestOf("GET", path, credentials);
+        using var request = RequestOf(body is null ? "GET" : "POST", path, credentials);
+        request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, "application/json");
         return await Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancelled);
     }
 

@@ -92,6 +92,12 @@ internal sealed class Caller(AccessControl access, string? user) : ICaller
         return user is null || !rules.Status.IsEnabled || rules.CanWrite(user, range);
     }
 
+    /// <summary>
+    /// Returns the check for a stream that begins now; null without a user. As in etcd, a stream that began before access control was
+    /// enabled continues.
+    /// </summary>
+    public StreamAccess? OpenStream() => user is null ? null : new StreamAccess(access, user);
+
     /// <summary>Checks that the caller may administer the cluster.</summary>
     /// <exception cref="RpcException">The caller may not, or must sign in.</exception>
     public void CheckRoot()

@@ -9,6 +9,9 @@ namespace Coordination.Api.Calls;
 internal sealed class CountedWriter<T>(IServerStreamWriter<T> writer, MethodCounters counters, UserLimits limits, Caller caller)
     : IServerStreamWriter<T>
 {
+    /// <summary>Gets the check that precedes each response; null for a stream that outlives its user's password.</summary>
+    public StreamAccess? Access { get; init; }
+
     public WriteOptions? WriteOptions
     {
         get => writer.WriteOptions;
@@ -19,6 +22,7 @@ internal sealed class CountedWriter<T>(IServerStreamWriter<T> writer, MethodCoun
 
     public async Task WriteAsync(T message, CancellationToken cancellationToken)
     {
+        Access?.Check();
         counters.OnSent();
         limits.OnMessage(caller, message);
         var call = CallMemory.Current;

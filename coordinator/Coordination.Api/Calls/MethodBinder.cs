@@ -128,8 +128,11 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         Func<Caller, CancellationToken, Task> Serve(TRequest message, IServerStreamWriter<TResponse> writer)
         {
             binding.Counters.OnReceived();
-            return (caller, ended) =>
-                method(message, new CountedWriter<TResponse>(writer, binding.Counters, _boundary.Limits, caller), caller, ended);
+            return (caller, ended) => method(
+                message,
+                new CountedWriter<TResponse>(writer, binding.Counters, _boundary.Limits, caller) { Access = caller.OpenStream() },
+                caller,
+                ended);
         }
     }
 

@@ -44,7 +44,7 @@ internal sealed class LocalCalls(LocalMethods methods, WatchService watches, Lea
             return Open(methods.GetStream<TRequest, TResponse>(method.FullName), options);
         }
 
-        var client = new WatchOwner(NeedsLeader(options)) { FindRefusal = caller.FindReadRefusal };
+        var client = new WatchOwner(NeedsLeader(options)) { FindRefusal = caller.FindReadRefusal, Access = caller.OpenStream() };
         var call = new LocalWatch(watches, client, options.CancellationToken);
         object carried = new AsyncDuplexStreamingCall<WatchRequest, WatchResponse>(
             call, call, NoHeaders, static () => Status.DefaultSuccess, static () => Metadata.Empty, call.Dispose);

@@ -27,6 +27,9 @@ internal sealed record WatchOwner(bool NeedsLeader)
     /// <summary>Gets the function that returns why the client may not watch a range, or null if it may.</summary>
     public Func<KeyRange, Status?> FindRefusal { get; init; } = static _ => null;
 
+    /// <summary>Gets the check that ends the call when its user may no longer have its watches; null without a user.</summary>
+    public StreamAccess? Access { get; init; }
+
     /// <summary>Gets the action for a watch that was refused because of its user.</summary>
     public Action<WatchCreateRequest, Status>? OnRefused { get; init; }
 

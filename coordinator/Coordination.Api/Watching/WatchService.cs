@@ -71,6 +71,7 @@ internal sealed class WatchService(
         return WatchOwner.Of(http.Request.Headers, findRefusal, Counters) with
         {
             Name = $"{(caller?.User is { } user ? $"the user {user} at " : "")}{http.Connection.RemoteIpAddress?.ToString() ?? "a socket"}",
+            Access = caller?.OpenStream(),
             Limits = caller is null ? null : limits.FindWatches(caller),
             OnRefused = (request, status) => OnRefused(request, status, caller, origin),
         };

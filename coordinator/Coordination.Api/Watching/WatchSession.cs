@@ -5,6 +5,7 @@ using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
 using Coordination.Replication.Watching;
+using Coordination.StateMachine.Mvcc.Index;
 using Grpc.Core;
 
 namespace Coordination.Api.Watching;
@@ -38,6 +39,7 @@ internal sealed class WatchSession
     private readonly WatchResponseWriter _writer;
     private readonly PartitionFeeds _feeds;
     private readonly SessionWatches _watches;
+    private readonly Func<IEnumerable<KeyRange>> _findRanges;
     private Task<bool> _reading = Task.FromResult(false);
     private Task? _mapChange;
     private bool _hasRequest;
@@ -66,13 +68,14 @@ internal sealed class WatchSession
         _watches = new SessionWatches(sources, _feeds, client, client.ListensLate
             ? watch => AddAfter(delay.WaitAsync(ending.Token), new SessionInput(SessionInputKind.Start, Watch: watch))
             : null);
+        _findRanges = () => FindOpen().Select(static watch => watch.Range);
     }
 
     /// <inheritdoc cref="SessionWatches.FindOpen"/>
     public WatchCreation[] FindOpen() => _watches.FindOpen();
 
     /// <summary>Runs the session until it is canceled, the client has left, or the replica of partition 0 has stopped.</summary>
-    /// <exception cref="RpcException">A request could not be read.</exception>
+    /// <exception cref="RpcException">A request could not be read, or the user may no longer have its watches.</exception>
     public async Task RunAsync()
     {
         // On another thread: the loop must not continue inside a call that cancels something.
@@ -150,7 +153,9 @@ internal sealed class WatchSession
         switch (input)
         {
             case { Kind: SessionInputKind.Batch, Feed: { } feed }:
-                return HandleBatch(feed, await feed.Batch.ConfigureAwait(false));
+                var batch = await feed.Batch.ConfigureAwait(false);
+                _client.Access?.Check(_findRanges);
+                return HandleBatch(feed, batch);
             case { Kind: SessionInputKind.Request }:
                 _hasRequest = await _reading.ConfigureAwait(false);
                 if (_hasRequest)

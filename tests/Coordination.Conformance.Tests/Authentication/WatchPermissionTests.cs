@@ -47,7 +47,7 @@ public sealed class WatchPermissionTests(SecuredServers servers) : IClassFixture
     }
 
     [Theory, OnEveryTarget]
-    public async Task A_watch_goes_on_after_its_permission_is_revoked(IConformanceTarget target)
+    public async Task A_watch_cannot_be_created_again_after_its_permission_is_revoked(IConformanceTarget target)
     {
         var root = await servers.Open(target);
         var user = await root.AddUser(root.CanRead("a"));
@@ -57,8 +57,17 @@ public sealed class WatchPermissionTests(SecuredServers servers) : IClassFixture
         await root.Auth.RevokePermission(root.User(), root.Key("a"));
         await root.Put("a");
 
-        await stream.Events(1);
-        AssertRefused(AccessRefusals.PermissionDenied, await stream.Watch(root.Key("a")));
+        if (target.Capabilities.EndsWatchesWithPermissions)
+        {
+            Assert.Equal(StatusCode.Unavailable, (await Assert.ThrowsAsync<RpcException>(stream.Next)).StatusCode);
+        }
+        else
+        {
+            await stream.Events(1);
+        }
+
+        using var next = user.Watch();
+        AssertRefused(AccessRefusals.PermissionDenied, await next.Watch(root.Key("a")));
     }
 
     private static void AssertRefused(Refusal expected, WatchResponse response) => Assert.Equal(

@@ -98,5 +98,8 @@ public sealed record Capabilities(Version Release)
     /// </summary>
     public bool HasCodesForMaintenance => Since(3, 5);
 
+    /// <summary>Gets a value that indicates whether a watch ends with its permission. In etcd, it continues.</summary>
+    public bool EndsWatchesWithPermissions { get; init; }
+
     private bool Since(int major, int minor) => Release >= new Version(major, minor);
 }

@@ -9,6 +9,7 @@ public sealed class CoordinatorTarget : IConformanceTarget
     {
         GuardsItsFiles = true,
         ChecksAllOfPutsInTransactions = true,
+        EndsWatchesWithPermissions = true,
     };
 
     public Task<ServerCommand> Prepare(CancellationToken cancellationToken) =>
