@@ -173,9 +173,19 @@ public sealed class Election
 
     /// <summary>Like <see cref="CampaignForLeaseAsync"/>; also returns the revision at which the candidate became the leader.</summary>
     internal async Task<(Leader Leader, long Revision)> LeadForLeaseAsync(
-        LeaseId lease, Value proposal, CancellationToken cancellationToken)
+        LeaseId lease, Value proposal, CancellationToken cancellationToken) =>
+        (await TryLeadForLeaseAsync(lease, proposal, default, cancellationToken).ConfigureAwait(false))!.Value;
+
+    /// <summary>Like <see cref="LeadForLeaseAsync"/>; returns null if another candidate is still ahead at the end of the wait.</summary>
+    internal async Task<(Leader Leader, long Revision)?> TryLeadForLeaseAsync(
+        LeaseId lease, Value proposal, ForeignWait wait, CancellationToken cancellationToken)
     {
-        var (holder, existing, revision) = await _lock.AcquireForLeaseAsync(lease, proposal, cancellationToken).ConfigureAwait(false);
+        if (await _lock.TryAcquireForLeaseAsync(lease, proposal, wait, cancellationToken).ConfigureAwait(false)
+            is not var (holder, existing, revision))
+        {
+            return null;
+        }
+
         var leader = new Leader(holder.Key, proposal, new FencingToken(holder.Revision), lease);
         if (existing is null || existing.Value == proposal)
         {
@@ -185,6 +195,9 @@ public sealed class Election
         var proclaimed = await CommitProclamationAsync(leader, cancellationToken).ConfigureAwait(false);
         return proclaimed.Succeeded ? (leader, proclaimed.Revision) : throw new LockLostException("The lease ended during the wait.");
     }
+
+    /// <summary>Returns the key of the candidate with a lease.</summary>
+    internal Key KeyOf(LeaseId lease) => _lock.KeyOf(lease);
 
     /// <summary>Commits the transaction of <see cref="ProclaimAsync"/>.</summary>
     internal Task<TransactionResult> CommitProclamationAsync(Leader leader, CancellationToken cancellationToken) => _store.KeyValues

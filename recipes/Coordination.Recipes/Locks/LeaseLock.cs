@@ -113,6 +113,15 @@ internal sealed class LeaseLock(
         new ForeignLeaseWaiter(store, queue.WithoutDelay(), options.TimeProvider)
             .AcquireAsync(KeyOf(lease), lease, value, cancellationToken);
 
+    /// <summary>Like <see cref="AcquireForLeaseAsync"/>, with a limited wait.</summary>
+    public Task<(OwnedKey Holder, KeyValue? Existing, long Revision)?> TryAcquireForLeaseAsync(
+        LeaseId lease, Value value, ForeignWait wait, CancellationToken cancellationToken) =>
+        new ForeignLeaseWaiter(store, queue.WithoutDelay(), options.TimeProvider)
+            .TryAcquireAsync(KeyOf(lease), lease, value, wait, cancellationToken);
+
+    /// <summary>Returns the key of the waiter with a lease.</summary>
+    public Key KeyOf(LeaseId lease) => prefix.Append(lease.ToString());
+
     /// <summary>Returns the same lock without the delay marker; null if it has none, or needs it for its own delay.</summary>
     public LeaseLock? TryWithoutDelay() => delay is { IsEnabled: false } ? new(store, prefix, queue.WithoutDelay(), options) : null;
 
@@ -325,6 +334,4 @@ internal sealed class LeaseLock(
     private static bool IsLoss(Exception failure, LeaseSession session, CancellationToken cancellationToken) =>
         !cancellationToken.IsCancellationRequested
         && (failure is LockLostException or LeaseNotFoundException || (failure is OperationCanceledException && session.IsLost));
-
-    private Key KeyOf(LeaseId lease) => prefix.Append(lease.ToString());
 }

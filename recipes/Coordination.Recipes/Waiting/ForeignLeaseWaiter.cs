@@ -20,7 +20,12 @@ internal sealed class ForeignLeaseWaiter(CoordinationNamespace store, WaiterQueu
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     /// <exception cref="LockLostException">The lease ended during the wait.</exception>
     public async Task<(OwnedKey Holder, KeyValue? Existing, long Revision)> AcquireAsync(
-        Key key, LeaseId lease, Value value, CancellationToken cancellationToken)
+        Key key, LeaseId lease, Value value, CancellationToken cancellationToken) =>
+        (await TryAcquireAsync(key, lease, value, default, cancellationToken).ConfigureAwait(false))!.Value;
+
+    /// <summary>Like <see cref="AcquireAsync"/>; returns null if another waiter is still ahead at the end of the wait.</summary>
+    public async Task<(OwnedKey Holder, KeyValue? Existing, long Revision)?> TryAcquireAsync(
+        Key key, LeaseId lease, Value value, ForeignWait wait, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -29,7 +34,8 @@ internal sealed class ForeignLeaseWaiter(CoordinationNamespace store, WaiterQueu
             var written = existing is null ? waiter.Revision : await TryTakeOverAsync(waiter, cancellationToken).ConfigureAwait(false);
             if (written is { } revision)
             {
-                return (waiter, existing, await WaitOrLeaveAsync(waiter, status, revision, cancellationToken).ConfigureAwait(false));
+                status = await WaitOrLeaveAsync(waiter, status, revision, wait, cancellationToken).ConfigureAwait(false);
+                return status.IsAtHead ? (waiter, existing, status.Revision) : null;
             }
         }
     }
@@ -45,20 +51,21 @@ internal sealed class ForeignLeaseWaiter(CoordinationNamespace store, WaiterQueu
         return result.Succeeded ? result.Revision : null;
     }
 
-    private async Task<long> WaitOrLeaveAsync(OwnedKey waiter, WaiterStatus status, long written, CancellationToken cancellationToken)
+    private async Task<WaiterStatus> WaitOrLeaveAsync(
+        OwnedKey waiter, WaiterStatus status, long written, ForeignWait wait, CancellationToken cancellationToken)
     {
         try
         {
             if (!status.IsAtHead)
             {
-                status = await queue.WaitForHeadAsync(waiter, cancellationToken).ConfigureAwait(false);
+                status = await WaitAsync(waiter, written, wait, cancellationToken).ConfigureAwait(false);
             }
 
             // A caller that has cancelled would not learn that it holds the lock.
             cancellationToken.ThrowIfCancellationRequested();
-            return status.Revision;
+            return status;
         }
-        catch (Exception failure) when (failure is not LockLostException)
+        catch (Exception failure) when (failure is not LockLostException && !wait.KeepsPosition)
         {
             using var limit = new CancellationTokenSource(LeaveMax, time);
             await LeaveAsync(waiter, written, limit.Token).ConfigureAwait(false);
@@ -66,23 +73,42 @@ internal sealed class ForeignLeaseWaiter(CoordinationNamespace store, WaiterQueu
         }
     }
 
-    private async Task LeaveAsync(OwnedKey waiter, long written, CancellationToken cancellationToken)
+    private async Task<WaiterStatus> WaitAsync(OwnedKey waiter, long written, ForeignWait wait, CancellationToken cancellationToken)
     {
-        var leave = store.KeyValues.When(Condition.ModRevision(waiter.Key, Comparison.Equal, written)).Then(Operation.Delete(waiter.Key));
-        if (written == waiter.Revision)
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, wait.End);
+        try
         {
-            await Retry.UntilAnsweredAsync(leave.CommitAsync, cancellationToken).ConfigureAwait(false);
-            return;
+            return await queue.WaitForHeadAsync(waiter, limit.Token).ConfigureAwait(false);
         }
-
-        // An earlier call may still be waiting. It cannot have got the lock while another key is ahead.
-        while (await queue.FindPredecessorAsync(waiter, cancellationToken).ConfigureAwait(false) is { } ahead)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            var attempt = store.KeyValues.When(ahead.ExistsCondition).Then(Operation.Transaction(leave));
-            if ((await Retry.UntilAnsweredAsync(attempt.CommitAsync, cancellationToken).ConfigureAwait(false)).Succeeded)
-            {
-                return;
-            }
+            // A waiter that has just reached the head may not be able to leave, so its caller gets the lock.
+            return !wait.KeepsPosition && await TryLeaveBehindAsync(waiter, written, cancellationToken).ConfigureAwait(false)
+                ? default
+                : await queue.GetStatusAsync(waiter, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    private Task LeaveAsync(OwnedKey waiter, long written, CancellationToken cancellationToken) => written == waiter.Revision
+        ? Retry.UntilAnsweredAsync(CreateLeave(waiter, written).CommitAsync, cancellationToken)
+        : TryLeaveBehindAsync(waiter, written, cancellationToken);
+
+    /// <summary>Leaves the queue only while another key is ahead. Until then, no earlier call can have got the lock.</summary>
+    private async Task<bool> TryLeaveBehindAsync(OwnedKey waiter, long written, CancellationToken cancellationToken)
+    {
+        while (await queue.FindPredecessorAsync(waiter, cancellationToken).ConfigureAwait(false) is { } ahead)
+        {
+            var attempt = store.KeyValues.When(ahead.ExistsCondition).Then(Operation.Transaction(CreateLeave(waiter, written)));
+            if ((await Retry.UntilAnsweredAsync(attempt.CommitAsync, cancellationToken).ConfigureAwait(false)).Succeeded)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Deletes the key unless a later call has taken it over.</summary>
+    private Transaction CreateLeave(OwnedKey waiter, long written) =>
+        store.KeyValues.When(Condition.ModRevision(waiter.Key, Comparison.Equal, written)).Then(Operation.Delete(waiter.Key));
 }
