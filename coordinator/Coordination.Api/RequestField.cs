@@ -1,3 +1,4 @@
+using Coordination.Client;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
 
@@ -15,13 +16,20 @@ internal static class RequestField
     public static RpcException Refuse(string field, string problem) => new(new Status(StatusCode.InvalidArgument, $"{field}: {problem}"));
 
     /// <summary>A name that becomes a part of a key.</summary>
-    public static string Name(string value, string field) => value switch
+    public static string Name(string value, string field) =>
+        NestedName(value, field).Contains('/', StringComparison.Ordinal) ? throw Refuse(field, "has a slash") : value;
+
+    /// <summary>Like <see cref="Name"/>, but it can contain slashes.</summary>
+    public static string NestedName(string value, string field) => value switch
     {
         "" => throw Refuse(field, "is missing"),
         { Length: > NameLengthMax } => throw Refuse(field, $"is longer than {NameLengthMax} characters"),
-        _ when value.Contains('/', StringComparison.Ordinal) => throw Refuse(field, "has a slash"),
         _ => value,
     };
+
+    /// <summary>The lease of a session, which is required.</summary>
+    public static LeaseId Session(long value) =>
+        value != 0 ? new LeaseId(value) : throw Refuse("lease_id", "is missing; open a session with POST /v1/sessions");
 
     /// <summary>Returns true if <see cref="Name"/> accepts the value.</summary>
     public static bool IsName(string value) => value.Length is > 0 and <= NameLengthMax && !value.Contains('/', StringComparison.Ordinal);

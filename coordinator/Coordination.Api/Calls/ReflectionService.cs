@@ -3,6 +3,7 @@ using Coordination.Protocol.V1;
 using Grpc.Core;
 using Grpc.Reflection;
 using Grpc.Reflection.V1Alpha;
+using ServiceDescriptor = Google.Protobuf.Reflection.ServiceDescriptor;
 
 namespace Coordination.Api.Calls;
 
@@ -10,12 +11,16 @@ namespace Coordination.Api.Calls;
 internal sealed class ReflectionService : ServerReflection.ServerReflectionBase
 {
     private readonly Lazy<ReflectionServiceImpl> _service = new(
-        static () => new ReflectionServiceImpl(
-            KV.Descriptor, Watch.Descriptor, Lease.Descriptor, Protocol.Etcd.Cluster.Descriptor, Maintenance.Descriptor, Auth.Descriptor,
-            Protocol.Etcd.Locks.Lock.Descriptor, Protocol.Etcd.Elections.Election.Descriptor, Partitions.Descriptor,
-            Services.Descriptor, Queues.Descriptor, Protocol.V1.Configuration.Descriptor,
-            Protocol.V1.Audit.Descriptor, Folders.Descriptor, Batches.Descriptor, Grpc.Health.V1.Health.Descriptor),
-        LazyThreadSafetyMode.PublicationOnly);
+        static () => new ReflectionServiceImpl(GetDescriptors()), LazyThreadSafetyMode.PublicationOnly);
+
+    /// <summary>Returns the definitions of the other services. The first call parses them.</summary>
+    public static ServiceDescriptor[] GetDescriptors() =>
+    [
+        KV.Descriptor, Watch.Descriptor, Lease.Descriptor, Protocol.Etcd.Cluster.Descriptor, Maintenance.Descriptor, Auth.Descriptor,
+        Protocol.Etcd.Locks.Lock.Descriptor, Protocol.Etcd.Elections.Election.Descriptor, Partitions.Descriptor,
+        Services.Descriptor, Queues.Descriptor, Protocol.V1.Configuration.Descriptor, Protocol.V1.Audit.Descriptor, Folders.Descriptor,
+        Batches.Descriptor, Sessions.Descriptor, Locks.Descriptor, Elections.Descriptor, Grpc.Health.V1.Health.Descriptor,
+    ];
 
     public override Task ServerReflectionInfo(
         IAsyncStreamReader<ServerReflectionRequest> requestStream, IServerStreamWriter<ServerReflectionResponse> responseStream,

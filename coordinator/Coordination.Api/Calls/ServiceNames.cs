@@ -21,6 +21,9 @@ internal static class ServiceNames
     public const string Audit = "coordination.v1.Audit";
     public const string Folders = "coordination.v1.Folders";
     public const string Batches = "coordination.v1.Batches";
+    public const string Sessions = "coordination.v1.Sessions";
+    public const string SessionLocks = "coordination.v1.Locks";
+    public const string SessionElections = "coordination.v1.Elections";
     public const string Health = "grpc.health.v1.Health";
     public const string Reflection = "grpc.reflection.v1alpha.ServerReflection";
 
@@ -28,6 +31,6 @@ internal static class ServiceNames
     public static IReadOnlyCollection<string> All { get; } =
     [
         KeyValues, Watches, Leases, Cluster, Maintenance, Auth, Locks, Elections, Partitions, Registry, Queues, Configuration, Audit,
-        Folders, Batches, Health, Reflection,
+        Folders, Batches, Sessions, SessionLocks, SessionElections, Health, Reflection,
     ];
 }

@@ -15,4 +15,7 @@ internal sealed record HttpRoute(string Verb, string Pattern)
     public static HttpRoute Post(string pattern) => new(HttpMethods.Post, pattern);
 
     public static HttpRoute Delete(string pattern) => new(HttpMethods.Delete, pattern);
+
+    /// <summary>Returns whether requests with an HTTP method have their fields in the query instead of the body.</summary>
+    public static bool UsesQuery(string verb) => HttpMethods.IsGet(verb) || HttpMethods.IsDelete(verb);
 }

@@ -1,6 +1,7 @@
 using Coordination.Api.Access;
 using Coordination.Api.Calls;
 using Coordination.Api.Gateway;
+using Coordination.Api.OpenApi;
 using Coordination.Partitioning.Requests;
 using Grpc.Core;
 using Microsoft.AspNetCore.Routing.Template;
@@ -17,6 +18,7 @@ internal sealed class HttpRoutes(EtcdServiceOptions options, BasicSignIn signIn)
     public const string Prefix = "/v1";
 
     private readonly List<(HttpRoute Route, Func<HttpContext, Task> Method)> _all = [];
+    private readonly List<(HttpRoute Route, string Method)> _own = [];
 
     /// <summary>All of them.</summary>
     public IEnumerable<HttpRoute> All => _all.Select(static entry => entry.Route);
@@ -30,6 +32,7 @@ internal sealed class HttpRoutes(EtcdServiceOptions options, BasicSignIn signIn)
         if (route is not null)
         {
             _all.Add((route, http => ServeAsync(http, RecipeJson.Instance)));
+            _own.Add((route, method));
         }
 
         foreach (var path in options.HasGateway ? GatewayPaths.Of(method) : [])
@@ -50,9 +53,12 @@ internal sealed class HttpRoutes(EtcdServiceOptions options, BasicSignIn signIn)
         }
     }
 
-    /// <summary>Maps the routes, and an error for every other path below their prefixes.</summary>
+    /// <summary>Maps the routes, their OpenAPI document, and an error for every other path below their prefixes.</summary>
     public void Map(IEndpointRouteBuilder endpoints)
     {
+        // Like gRPC's reflection, the document needs no user: it has nothing of the store.
+        var document = new Lazy<byte[]>(() => OpenApiDocument.Write(_own), LazyThreadSafetyMode.PublicationOnly);
+        _all.Add((HttpRoute.Get(Prefix + "/openapi.json"), http => JsonCall.WriteAsync(http, document.Value, http.RequestAborted)));
         foreach (var (route, method) in _all)
         {
             var dialect = DialectOf(route.Pattern);

@@ -87,7 +87,8 @@ internal static class JsonCall
         return WriteAsync(http, dialect.Encode(refusal), CancellationToken.None);
     }
 
-    private static Task WriteAsync(HttpContext http, ReadOnlyMemory<byte> json, CancellationToken cancellationToken)
+    /// <summary>Sends JSON as the whole response.</summary>
+    public static Task WriteAsync(HttpContext http, ReadOnlyMemory<byte> json, CancellationToken cancellationToken)
     {
         http.Response.ContentType = Json;
         http.Response.ContentLength = json.Length;

@@ -1,11 +1,14 @@
 using System.Text.Json;
 using Google.Protobuf;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Json;
 
 /// <summary>Reads the message of a request from its path, and its body or query.</summary>
 internal static class JsonRequest
 {
+    private const string Slash = "%2F";
+
     /// <summary>Reads it.</summary>
     /// <exception cref="Grpc.Core.RpcException">It is no message of the type; the text names the field.</exception>
     /// <exception cref="BadHttpRequestException">The body is too large, or does not come.</exception>
@@ -16,11 +19,10 @@ internal static class JsonRequest
         var fields = new JsonFields<T>(message);
         foreach (var (name, value) in http.Request.RouteValues)
         {
-            // The one character that stays encoded in a path.
-            fields.SetText(name, [((string)value!).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase)]);
+            fields.SetText(name, [DecodeSlashes(http, name, (string)value!)]);
         }
 
-        if (HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsDelete(http.Request.Method))
+        if (HttpRoute.UsesQuery(http.Request.Method))
         {
             foreach (var (name, values) in http.Request.Query)
             {
@@ -37,6 +39,22 @@ internal static class JsonRequest
 
         await ReadBodyAsync(http, fields).ConfigureAwait(false);
         return message;
+    }
+
+    /// <summary>A slash is the one character that stays encoded in a path, so it looks like the decoded text <c>%252F</c>.</summary>
+    private static string DecodeSlashes(HttpContext http, string field, string value)
+    {
+        if (!value.Contains(Slash, StringComparison.OrdinalIgnoreCase))
+        {
+            return value;
+        }
+
+        var sent = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+        return CountSlashes(http.Request.Path.Value!) > CountSlashes(sent)
+            ? throw RequestField.Refuse(field, $"has the text {Slash}, which a path cannot distinguish from a slash")
+            : value.Replace(Slash, "/", StringComparison.OrdinalIgnoreCase);
+
+        static int CountSlashes(string path) => path.ToUpperInvariant().AsSpan().Count(Slash);
     }
 
     private static async Task ReadBodyAsync<T>(HttpContext http, JsonFields<T> fields)

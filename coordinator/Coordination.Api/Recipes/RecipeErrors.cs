@@ -17,6 +17,9 @@ internal static class RecipeErrors
     public static readonly Status NoVersion = new(StatusCode.NotFound, "version: there is no such version");
     public static readonly Status NothingPublished = new(StatusCode.NotFound, "nothing is published under this name");
     public static readonly Status NoGrayRelease = new(StatusCode.FailedPrecondition, "there is no gray release");
+    public static readonly Status NoLease = new(StatusCode.NotFound, "lease_id: there is no such lease");
+    public static readonly Status WaiterRemoved =
+        new(StatusCode.NotFound, "lease_id: the session has ended, or its key was deleted during the wait");
     public static readonly Status TimedOut = new(StatusCode.Unavailable, "the cluster does not answer in time");
 
     /// <summary>Carries out a recipe; its exceptions become statuses.</summary>
@@ -34,6 +37,10 @@ internal static class RecipeErrors
         {
             throw new RpcException(new Status(StatusCode.Aborted, $"expected_version: {mismatch.Message}"));
         }
+        catch (LockLostException)
+        {
+            throw new RpcException(WaiterRemoved);
+        }
         catch (JsonException unreadable)
         {
             // The state of the document was written by hand and is invalid.
@@ -49,7 +56,7 @@ internal static class RecipeErrors
     {
         OutcomeUnknownException => new Status(StatusCode.Unavailable, $"nobody knows whether it was done: {failure.Message}"),
         UnavailableException => TimedOut,
-        LeaseNotFoundException => new Status(StatusCode.NotFound, "lease_id: there is no such lease"),
+        LeaseNotFoundException => NoLease,
 
         // What the node's own methods refused is said as they said it.
         { InnerException: RpcException refusal } => refusal.Status,

@@ -214,6 +214,8 @@ internal static class NodeServices
         AddService<AuthService, AuthMethods>(services);
         AddService<LockService, LockMethods>(services);
         AddService<ElectionService, ElectionMethods>(services);
+        AddService<SessionService, SessionMethods>(services);
+        AddService<HolderService, HolderMethods>(services);
         AddService<PartitionsService, PartitionsMethods>(services);
         services.AddSingleton<RevisionTimes>();
         AddService<FolderService, FolderMethods>(services);

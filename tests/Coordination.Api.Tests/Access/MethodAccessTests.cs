@@ -31,7 +31,7 @@ public sealed class MethodAccessTests(SecuredNode secured) : IClassFixture<Secur
     [
         "GET /version", "GET /health", "GET /metrics", "* /debug/vars", "GET /livez", "GET /livez/serializable_read", "GET /readyz",
         "GET /readyz/data_corruption", "GET /readyz/serializable_read", "GET /readyz/linearizable_read", "GET /readyz/non_learner",
-        "GET /metrics/history",
+        "GET /metrics/history", "GET /v1/openapi.json",
         "GET /ui/{**file}", "HEAD /ui/{**file}", "* /",
     ];
 

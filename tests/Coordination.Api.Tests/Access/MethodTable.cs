@@ -34,9 +34,13 @@ internal static class MethodTable
 
     private static readonly LabelValues Values = new() { Values = { "a" } };
 
+    private static readonly AcquireRequest Acquisition = new() { Name = Name, LeaseId = Lease };
+
+    private static readonly ReleaseHoldRequest Release = new() { Name = Name, LeaseId = Lease, FencingToken = 1 };
+
     /// <summary>Gets the rows by the path of the method.</summary>
     public static IReadOnlyDictionary<string, MethodRow> Rows { get; } =
-        Etcd().Concat(Administration()).Concat(Recipes()).Concat(Open()).ToDictionary(static row => row.Method);
+        Etcd().Concat(Administration()).Concat(Recipes()).Concat(Holders()).Concat(Open()).ToDictionary(static row => row.Method);
 
     private static IEnumerable<MethodRow> Etcd() =>
     [
@@ -157,6 +161,19 @@ internal static class MethodTable
             $"POST {Document}/gray/promote"),
         Row(V1.Configuration.Descriptor, "ClearGrayRelease", new ClearGrayReleaseRequest { Name = Name }, $"DELETE {Document}/gray"),
         Row(V1.Configuration.Descriptor, "WatchDocument", new GetDocumentRequest { Name = Name }, $"GET {Document}/watch"),
+    ];
+
+    private static IEnumerable<MethodRow> Holders() =>
+    [
+        Row(Sessions.Descriptor, "OpenSession", new OpenSessionRequest(), MethodNeed.User, "POST /v1/sessions"),
+        Row(Sessions.Descriptor, "RenewSession", new SessionRequest { LeaseId = Lease }, "POST /v1/sessions/{lease_id}/renew"),
+        Row(Sessions.Descriptor, "EndSession", new SessionRequest { LeaseId = Lease }, "DELETE /v1/sessions/{lease_id}"),
+        Row(Locks.Descriptor, "AcquireLock", Acquisition, "POST /v1/locks/{name}/acquire"),
+        Row(Locks.Descriptor, "ReleaseLock", Release, "POST /v1/locks/{name}/release"),
+        Row(Locks.Descriptor, "GetHolder", new GetHolderRequest { Name = Name }, "GET /v1/locks/{name}"),
+        Row(Elections.Descriptor, "Campaign", Acquisition, "POST /v1/elections/{name}/campaign"),
+        Row(Elections.Descriptor, "Resign", Release, "POST /v1/elections/{name}/resign"),
+        Row(Elections.Descriptor, "GetLeader", new GetHolderRequest { Name = Name }, "GET /v1/elections/{name}"),
     ];
 
     /// <summary>Methods that need no user: signing in, and those for load balancers and tools, which return no data of the store.</summary>

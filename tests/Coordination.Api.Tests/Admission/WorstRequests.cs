@@ -37,6 +37,7 @@ internal static class WorstRequests
         "Partitions/RepairPartition,JoinPartition,DropPartition", "Audit/ListEntries", "Folders/ListParts,GetRevisions", "Health/Check",
         "Services/Heartbeat,Drain,UpdateInstance,Deregister", "Configuration/Rollback,SetGrayRelease,PromoteGrayRelease,ClearGrayRelease",
         "Queues/Acknowledge,Release,Extend,GiveUp,Count,ListQueues,RequeueAll,Requeue,DeleteDeadLetter",
+        "Sessions/OpenSession,RenewSession,EndSession", "Locks/ReleaseLock", "Elections/Resign",
     ];
 
     public static IEnumerable<Load> Rows =>
@@ -95,6 +96,13 @@ internal static class WorstRequests
         Call("Lock/Lock", 1_000, new LockRequest { Name = Key("lock") }, NoWatches) with { Manner = Manner.Leaks },
         Call("Election/Campaign", 1_000, new CampaignRequest { Name = Key("election") }, NoWatches) with { Manner = Manner.Leaks },
         Call("Election/Observe", 8, new LeaderRequest { Name = Key("big") }, "memory") with { Manner = Manner.Leaks },
+        new(PathOf("Locks/AcquireLock"), 1_000, static i => Load.Frame(Acquiring(i))) { Manner = Manner.Leaks, Expected = NoWatches },
+        Call("Elections/Campaign", 8, new AcquireRequest(Acquiring(0)) { Value = EscapedText }, "value: is longer"),
+        Call("Locks/GetHolder", 1_000, new GetHolderRequest { Name = "idle", Wait = new() { Seconds = 60 } }, NoWatches) with
+        {
+            Manner = Manner.Leaks,
+        },
+        Call("Elections/GetLeader", 8, new GetHolderRequest { Name = EscapedText }, "name: is longer"),
         Leak("Services/Watch", 2_000, NoWatches),
         Leak("Configuration/WatchDocument", 2_000, NoWatches),
         Call("Queues/Claim", 2_000, new ClaimRequest { Name = "idle", Wait = new() { Seconds = 60 } }, NoWatches) with
@@ -173,6 +181,14 @@ internal static class WorstRequests
         var body = Encoding.UTF8.GetBytes(json);
         return new Load(route, count, _ => body) { Expected = expected };
     }
+
+    private static AcquireRequest Acquiring(int number) => new()
+    {
+        Name = "held",
+        LeaseId = WorstData.LeaseWithKeys + 1 + number,
+        Wait = new() { Seconds = 60 },
+        Value = new string('x', 4096),
+    };
 
     private static RangeRequest All(string folder, long limit = 0) => new() { Key = Key(folder), RangeEnd = EndOf(folder), Limit = limit };
 

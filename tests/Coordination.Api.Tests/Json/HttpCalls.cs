@@ -18,14 +18,19 @@ internal abstract class HttpCalls
     public static HttpCalls To(Uri url) => new ToOne(url);
 
     /// <summary>Asks, and answers what came.</summary>
-    public async Task<(HttpStatusCode Status, JsonNode Body)> AskAsync(string verb, string path, string? body = null)
+    public Task<(HttpStatusCode Status, JsonNode Body)> AskAsync(string verb, string path, string? body = null) =>
+        SendAsync(verb, path, body, Cancelled);
+
+    /// <summary>Sends a request whose connection closes when the token is cancelled.</summary>
+    public async Task<(HttpStatusCode Status, JsonNode Body)> SendAsync(
+        string verb, string path, string? body, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(new HttpMethod(verb), new Uri(Url, path));
         request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, "application/json");
 
         // Large requests ask for permission before they send the body.
         request.Headers.ExpectContinue = body?.Length > 1_000_000;
-        using var response = await Http.SendAsync(request, Cancelled);
+        using var response = await Http.SendAsync(request, cancellationToken);
         Assert.Equal("application/json", response.Content.Headers.ContentType?.MediaType);
         return (response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync(Cancelled))!);
     }

@@ -16,6 +16,7 @@ namespace Coordination.Api.Tests.Json;
 public sealed partial class RouteTests
 {
     private const string Instance = "/v1/services/orders/instances/a";
+    private const string NoSession = "lease_id: is missing; open a session with POST /v1/sessions";
 
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(30) };
 
@@ -25,6 +26,7 @@ public sealed partial class RouteTests
     public async Task What_makes_no_sense_is_refused_by_the_name_of_its_field()
     {
         await using var api = await HttpApi.StartAsync();
+        var longValue = new string('ä', 2049);
         (string Verb, string Path, string? Body, string Message)[] cases =
         [
             ("PUT", Instance, """{"port":8080}""", "address: is missing"),
@@ -47,6 +49,17 @@ public sealed partial class RouteTests
             ("POST", "/v1/queues/q/claims", """{"wait":"1h"}""", "wait: is not a time such as \"1.5s\": \"1h\""),
             ("POST", "/v1/queues/q/claims", """{"wait":"301s"}""", "wait: is not between 0s and 300s"),
             ("DELETE", "/v1/queues/q/claims/x", null, "claim_id: is not one that was given out"),
+            ("POST", "/v1/sessions", """{"ttl":"0s"}""", "ttl: is not between 1s and 2592000s"),
+            ("POST", "/v1/sessions/0/renew", null, NoSession),
+            ("POST", "/v1/locks/a/acquire", null, NoSession),
+            ("POST", "/v1/elections/a/campaign", """{"value":"a"}""", NoSession),
+            ("POST", "/v1/locks/a/acquire", """{"x":1}""", "x: no such field; there are name, lease_id, wait, value, keep_position"),
+            ("POST", "/v1/locks/a/acquire", """{"lease_id":1,"wait":"301s"}""", "wait: is not between 0s and 300s"),
+            ("POST", "/v1/locks/a/acquire", $$"""{"lease_id":1,"value":"{{longValue}}"}""", "value: is longer than 4096 bytes"),
+            ("POST", "/v1/locks/a/release", """{"lease_id":1}""", "fencing_token: is missing; without it, end the session"),
+            ("POST", "/v1/elections/a/resign", """{"fencing_token":1}""", NoSession),
+            ("GET", "/v1/locks/a%252Fb", null, "name: has the text %2F, which a path cannot distinguish from a slash"),
+            ("GET", $"/v1/locks/{new string('a', 256)}", null, "name: is longer than 255 characters"),
             ("PUT", "/v1/config/web", "{}", "text: is missing, and body too"),
             ("PUT", "/v1/config/web/gray", """{"text":"a"}""", "labels: is missing: everybody would see the version"),
         ];
