@@ -1,3 +1,4 @@
+using Coordination.Recipes.Tests.Languages;
 using Coordination.Recipes.Tests.Locks.Torture;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
@@ -10,6 +11,7 @@ internal static class Program
     private static Task<int> Main(string[] arguments) => arguments switch
     {
         [LockWorkload.Argument, var name, .. var endpoints] => LockWorkload.RunUntilInputEndsAsync(name, endpoints),
+        [DotNetWorker.Argument, var settings] => DotNetWorker.RunAsync(settings),
         _ when arguments.Contains("--server") =>
             TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions),
         _ => ConsoleRunner.Run(arguments),

@@ -7,8 +7,8 @@ namespace Coordination.Recipes.Tests.Servers;
 /// <summary>Users of a <see cref="ServerCluster"/>.</summary>
 public static class ClusterUsers
 {
-    private const string Name = "user";
-    private const string Password = "a password";
+    public const string Name = "user";
+    public const string Password = "a password";
 
     /// <summary>Enables access control, and returns a client whose user can only use the keys of a prefix.</summary>
     public static async Task<CoordinationClient> ConnectUser(
@@ -17,7 +17,7 @@ public static class ClusterUsers
         var cancelled = TestContext.Current.CancellationToken;
         using var channel = GrpcChannel.ForAddress(cluster.Urls[0], new GrpcChannelOptions
         {
-            HttpHandler = new SocketsHttpHandler { SslOptions = authority.ClientOptions() },
+            HttpHandler = new SocketsHttpHandler { SslOptions = cluster.ClientTls ?? authority.ClientOptions() },
             DisposeHttpClient = true,
         });
         var auth = new Auth.AuthClient(channel);

@@ -1,0 +1,179 @@
+import * as http from "node:http";
+import * as https from "node:https";
+import { text } from "node:stream/consumers";
+import { RefusedError, UnavailableError } from "./errors.js";
+import { backoffMs, Moment, pause } from "./time.js";
+
+/** The longest wait of one request. It is below the idle timeouts of load balancers, and bounds the cost of a dead connection. */
+export const POLL_MS = 30_000;
+
+const ABANDONED = new Error("another request to it has failed");
+
+export interface ConnectionOptions {
+  /** The client URLs of the members, such as `http://127.0.0.1:2379`, in the order of preference. */
+  endpoints: string[];
+  /** The user, if the cluster has users and the client certificate does not name one. */
+  user?: string;
+  password?: string;
+  /** The CA to trust, and the client certificate with its key, in PEM format. */
+  tls?: Pick<https.AgentOptions, "ca" | "cert" | "key" | "passphrase" | "servername">;
+  /** The time for one member to respond before the next one is tried. The default is 3 seconds. */
+  attemptTimeoutMs?: number;
+  /** The time for which a request is retried before it fails with an UnavailableError. The default is 10 seconds. */
+  requestTimeoutMs?: number;
+}
+
+export interface Request {
+  method: "GET" | "POST" | "PUT" | "DELETE";
+  path: string;
+  body?: object;
+  /** How long the member may wait before it responds. */
+  waitMs?: number;
+  /** Lowers the attempt timeout. */
+  timeoutMs?: number;
+}
+
+/** Sends requests to one member, and moves to the next when it fails. Every request of this package is safe to repeat. */
+export class Transport {
+  readonly #endpoints: URL[];
+  readonly #headers: Record<string, string> = { "content-type": "application/json" };
+  readonly #plain = new http.Agent({ keepAlive: true });
+  readonly #secure: https.Agent;
+  readonly #attemptTimeoutMs: number;
+  readonly #requestTimeoutMs: number;
+
+  /** The long polls, with their members. A frozen member is only noticed by other requests, which then end them. */
+  readonly #polls = new Map<http.ClientRequest, URL>();
+  #current = 0;
+
+  constructor(options: ConnectionOptions) {
+    this.#endpoints = options.endpoints.map((endpoint) => parseEndpoint(endpoint, options.tls !== undefined));
+    if (this.#endpoints.length === 0) {
+      throw new TypeError("endpoints is empty; name at least one member");
+    }
+
+    if (options.user !== undefined) {
+      this.#headers.authorization = `Basic ${Buffer.from(`${options.user}:${options.password ?? ""}`).toString("base64")}`;
+    }
+
+    this.#secure = new https.Agent({ ...options.tls, keepAlive: true });
+    this.#attemptTimeoutMs = options.attemptTimeoutMs ?? 3000;
+    this.#requestTimeoutMs = options.requestTimeoutMs ?? 10_000;
+  }
+
+  /** Sends a request until a member responds. */
+  call<T>(request: Request, signal?: AbortSignal): Promise<T> {
+    return this.retry(() => this.send<T>(request, signal), signal);
+  }
+
+  /** Repeats an attempt while members are unavailable, until the request timeout has passed since the first failure. */
+  async retry<T>(attempt: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    let failed: Moment | undefined;
+    for (let failures = 0; ; failures++) {
+      try {
+        return await attempt();
+      } catch (error) {
+        failed ??= new Moment();
+        if (!(error instanceof UnavailableError) || failed.elapsedMs >= this.#requestTimeoutMs) {
+          throw error;
+        }
+      }
+
+      await pause(backoffMs(failures), signal);
+    }
+  }
+
+  /** Sends a request once. */
+  async send<T>(request: Request, signal?: AbortSignal): Promise<T> {
+    signal?.throwIfAborted();
+    const endpoint = this.#endpoints[this.#current]!;
+    try {
+      return await this.#exchange(endpoint, request, signal);
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (error instanceof RefusedError) {
+        // Another member may have the memory that this one lacks.
+        if (error.status === 429) {
+          this.#leave(endpoint);
+        }
+
+        throw error;
+      }
+
+      if (error !== ABANDONED) {
+        this.#leave(endpoint);
+        this.#polls.forEach((member, poll) => member === endpoint && poll.destroy(ABANDONED));
+      }
+
+      throw new UnavailableError(`${endpoint.origin} is unavailable: ${(error as Error).message}`, { cause: error });
+    }
+  }
+
+  close(): void {
+    this.#plain.destroy();
+    this.#secure.destroy();
+  }
+
+  async #exchange<T>(endpoint: URL, request: Request, signal: AbortSignal | undefined): Promise<T> {
+    const isSecure = endpoint.protocol === "https:";
+    const outgoing = (isSecure ? https : http).request(endpoint, {
+      method: request.method,
+      path: endpoint.pathname.replace(/\/$/, "") + request.path,
+      headers: this.#headers,
+      agent: isSecure ? this.#secure : this.#plain,
+      signal,
+    });
+    const timeoutMs = Math.min(this.#attemptTimeoutMs, request.timeoutMs ?? Infinity) + (request.waitMs ?? 0);
+    const timer = setTimeout(() => outgoing.destroy(new Error("no response in time")), timeoutMs);
+    if (request.waitMs) {
+      this.#polls.set(outgoing, endpoint);
+    }
+
+    try {
+      const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
+        outgoing.on("response", resolve).on("error", reject).end(request.body && JSON.stringify(request.body));
+      });
+      return parseResponse(response.statusCode ?? 0, await text(response));
+    } finally {
+      clearTimeout(timer);
+      this.#polls.delete(outgoing);
+    }
+  }
+
+  #leave(endpoint: URL): void {
+    if (this.#endpoints[this.#current] === endpoint) {
+      this.#current = (this.#current + 1) % this.#endpoints.length;
+    }
+  }
+}
+
+/** Encodes a name as one part of a path. */
+export function segment(name: string): string {
+  if (["", ".", ".."].includes(name) || name.includes("\0")) {
+    throw new TypeError(`${JSON.stringify(name)} cannot be a name`);
+  }
+
+  return encodeURIComponent(name);
+}
+
+function parseEndpoint(endpoint: string, needsTls: boolean): URL {
+  if (!(needsTls ? /^https:\/\//i : /^https?:\/\//i).test(endpoint.trim())) {
+    throw new TypeError(`the endpoint "${endpoint}" must begin with ${needsTls ? "https://, because tls is set" : "http:// or https://"}`);
+  }
+
+  return new URL(endpoint);
+}
+
+function parseResponse<T>(status: number, body: string): T {
+  if (status === 200) {
+    return JSON.parse(body) as T;
+  }
+
+  // A load balancer's error says nothing about a session. Neither does a member of an earlier release, which lacks the route.
+  const message: unknown = body.startsWith("{") ? JSON.parse(body).message : undefined;
+  if (typeof message !== "string" || status >= 499 || /^there is no [A-Z]+ \//.test(message)) {
+    throw new Error(`status ${status}: ${message ?? body.slice(0, 200)}`);
+  }
+
+  throw new RefusedError(status, message);
+}

@@ -1,0 +1,84 @@
+import http.client
+import socket
+import ssl
+import threading
+from contextlib import suppress
+from urllib.parse import urlsplit
+
+from ._cancellation import Cancellation
+from ._time import now
+
+# Members and load balancers close idle connections, so older ones are not used again.
+_IDLE_SECONDS_MAX = 30.0
+
+
+class Endpoint:
+    """The connections to one member. Thread-safe."""
+
+    def __init__(self, url: str, tls: ssl.SSLContext | None) -> None:
+        parts = urlsplit(url.strip())
+        if parts.scheme not in (("https",) if tls else ("http", "https")) or not parts.hostname:
+            schemes = "https://, because tls is set" if tls else "http:// or https://"
+            raise ValueError(f"the endpoint {url!r} must begin with {schemes}")
+        self._tls = (tls or ssl.create_default_context()) if parts.scheme == "https" else None
+        self._host, self._port, self._base = parts.hostname, parts.port or (443 if self._tls else 80), parts.path.rstrip("/")
+        self._mutex = threading.Lock()
+        self._idle: list[tuple[http.client.HTTPConnection, float]] = []
+        self.name = f"{parts.scheme}://{self._host}:{self._port}"
+
+        #: Cancelled and replaced when a request fails. That ends the long polls, which cannot notice a frozen member.
+        self.failure = Cancellation()
+
+    def exchange(
+        self, method: str, path: str, body: bytes | None, headers: dict[str, str], timeout: float, wait: float, cancel: Cancellation
+    ) -> tuple[int, bytes]:
+        """Returns the status and the body of the response, for which the member has `wait` seconds more than the timeout."""
+        connection = self._take_idle() or self._connect(timeout)
+        try:
+            channel = connection.sock
+            channel.settimeout(timeout + wait)
+            unsubscribe = cancel.subscribe(lambda: _interrupt(channel))
+            try:
+                connection.request(method, self._base + path, body, headers)
+                response = connection.getresponse()
+                result = response.status, response.read()
+            finally:
+                unsubscribe()
+        except BaseException:
+            connection.close()
+            raise
+        if response.will_close or cancel.is_cancelled:
+            connection.close()
+        else:
+            with self._mutex:
+                self._idle.append((connection, now()))
+        return result
+
+    def reset(self) -> None:
+        """Ends the long polls, and closes the idle connections."""
+        with self._mutex:
+            failure, self.failure = self.failure, Cancellation()
+            idle, self._idle = self._idle, []
+        failure.cancel()
+        for connection, _ in idle:
+            connection.close()
+
+    def _take_idle(self) -> http.client.HTTPConnection | None:
+        with self._mutex:
+            while self._idle and now() - self._idle[0][1] > _IDLE_SECONDS_MAX:
+                self._idle.pop(0)[0].close()
+            return self._idle.pop()[0] if self._idle else None
+
+    def _connect(self, timeout: float) -> http.client.HTTPConnection:
+        connection = (
+            http.client.HTTPSConnection(self._host, self._port, timeout=timeout, context=self._tls) if self._tls
+            else http.client.HTTPConnection(self._host, self._port, timeout=timeout)
+        )
+        connection.connect()
+        return connection
+
+
+def _interrupt(channel: socket.socket) -> None:
+    """Wakes the thread that reads. The method of a TLS socket would also discard state that this thread uses."""
+    with suppress(OSError):
+        socket.socket.shutdown(channel, socket.SHUT_RDWR)

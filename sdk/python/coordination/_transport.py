@@ -1,0 +1,115 @@
+import base64
+import http.client
+import itertools
+import json
+import math
+import re
+import ssl
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from typing import Any, TypeVar
+from urllib.parse import quote
+
+from ._cancellation import Cancellation, any_of
+from ._endpoint import Endpoint
+from ._errors import RefusedError, UnavailableError
+from ._time import backoff, now
+
+# The longest wait of one request. It is below the idle timeouts of load balancers, and bounds the cost of a dead connection.
+POLL_SECONDS = 30.0
+
+Json = dict[str, Any]
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Request:
+    method: str
+    path: str
+    body: Json | None = None
+    #: How long the member may wait before it responds.
+    wait: float = 0.0
+    #: Lowers the attempt timeout.
+    timeout: float = math.inf
+
+
+class Transport:
+    """Sends requests to one member, and moves to the next when it fails. Every request of this package is safe to repeat."""
+
+    def __init__(
+        self, endpoints: Sequence[str], user: str | None, password: str, tls: ssl.SSLContext | None, attempt_timeout: float,
+        request_timeout: float,
+    ) -> None:
+        self._endpoints = [Endpoint(url, tls) for url in ([endpoints] if isinstance(endpoints, str) else endpoints)]
+        if not self._endpoints:
+            raise ValueError("endpoints is empty; name at least one member")
+        self._current = self._endpoints[0]
+        self._attempt_timeout, self._request_timeout = attempt_timeout, request_timeout
+        self._headers = {"Content-Type": "application/json"}
+        if user is not None:
+            self._headers["Authorization"] = "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
+
+    def call(self, request: Request, cancel: Cancellation) -> Json:
+        """Sends a request until a member responds."""
+        return self.retry(lambda: self.send(request, cancel), cancel)
+
+    def retry(self, attempt: Callable[[], T], cancel: Cancellation) -> T:
+        """Repeats an attempt while members are unavailable, until the request timeout has passed since the first failure."""
+        deadline = math.inf
+        failures = itertools.count()
+        while True:
+            try:
+                return attempt()
+            except UnavailableError:
+                deadline = min(deadline, now() + self._request_timeout)
+                if now() >= deadline:
+                    raise
+            cancel.wait(backoff(next(failures)))
+
+    def send(self, request: Request, cancel: Cancellation) -> Json:
+        """Sends a request once."""
+        cancel.check()
+        endpoint = self._current
+        body = None if request.body is None else json.dumps(request.body).encode()
+        timeout = min(self._attempt_timeout, request.timeout)
+        with any_of(cancel, endpoint.failure if request.wait else None) as interruption:
+            try:
+                return _parse(*endpoint.exchange(request.method, request.path, body, self._headers, timeout, request.wait, interruption))
+            except RefusedError as refusal:
+                # Another member may have the memory that this one lacks.
+                if refusal.status == 429:
+                    self._leave(endpoint)
+                raise
+            except (OSError, http.client.HTTPException, ValueError) as error:
+                cancel.check()
+                if not interruption.is_cancelled:
+                    self._leave(endpoint)
+                    endpoint.reset()
+                raise UnavailableError(f"{endpoint.name} is unavailable: {error}") from error
+
+    def close(self) -> None:
+        for endpoint in self._endpoints:
+            endpoint.reset()
+
+    def _leave(self, endpoint: Endpoint) -> None:
+        if self._current is endpoint:
+            self._current = self._endpoints[(self._endpoints.index(endpoint) + 1) % len(self._endpoints)]
+
+
+def segment(name: str) -> str:
+    """Encodes a name as one part of a path."""
+    if name in ("", ".", "..") or "\0" in name:
+        raise ValueError(f"{name!r} cannot be a name")
+    return quote(name, safe="")
+
+
+def _parse(status: int, body: bytes) -> Json:
+    content: Json = json.loads(body) if body.startswith(b"{") else {}
+    if status == 200 and body.startswith(b"{"):
+        return content
+
+    # A load balancer's error says nothing about a session. Neither does a member of an earlier release, which lacks the route.
+    message = content.get("message")
+    if not isinstance(message, str) or status >= 499 or re.match("there is no [A-Z]+ /", message):
+        raise http.client.HTTPException(f"status {status}: {message or body[:200].decode(errors='replace')}")
+    raise RefusedError(status, message)

@@ -1,0 +1,98 @@
+using Coordination.Recipes.Tests.Locks;
+
+namespace Coordination.Recipes.Tests.Languages;
+
+public sealed partial class ContractTests
+{
+    /// <summary>New workers use the first member. It fails while each of them holds one lock, and waits for another.</summary>
+    [Theory]
+    [InlineData(Signal.Killed)]
+    [InlineData(Signal.Stop)]
+    public Task Holders_and_waiters_outlive_their_member(int signal) => LanguageCluster.WithNewWorkersAsync(
+        new WorkerSettings(cluster.Servers.Urls),
+        async workers =>
+        {
+            var afterwards = await Task.WhenAll(workers.Select(worker => HoldAndWaitAsync(worker, $"{signal}-{worker}")));
+            await BreakAsync(signal, [0], () => Task.WhenAll(afterwards.Select(static check => check())));
+        });
+
+    [Fact]
+    public Task A_paused_holder_knows_of_its_loss_as_soon_as_it_runs_again() => ForEachAsync(
+        new WorkerSettings(cluster.Servers.Urls, Ttl: 2),
+        async worker =>
+        {
+            var (id, token) = await worker.HoldAsync($"paused-{worker}");
+            worker.Send(Signal.Stop);
+            await using var next = await new DistributedMutex(Client.Root, $"locks/paused-{worker}").AcquireAsync(Cancelled);
+            var remaining = worker.GetRemainingAsync(id);
+
+            worker.Send(Signal.Continue);
+
+            Assert.Equal(0, await remaining);
+            Assert.True(next.FencingToken.Value > token);
+            await worker.DoAsync("lost", id);
+            await worker.DoAsync("release", id);
+            Assert.Equal(next.Key, Assert.Single(await ReadQueueAsync($"locks/paused-{worker}/")).Key);
+        });
+
+    [Fact]
+    public Task A_holder_loses_its_lock_by_its_own_clock_when_no_member_responds() => LanguageCluster.WithNewWorkersAsync(
+        new WorkerSettings(cluster.Servers.Urls, Ttl: 2),
+        async workers =>
+        {
+            var held = await Task.WhenAll(workers.Select(async worker => (worker, (await worker.HoldAsync($"outage-{worker}")).Id)));
+            await BreakAsync(Signal.Stop, [0, 1, 2], () => Task.WhenAll(held.Select(static async one =>
+            {
+                Assert.InRange(await one.worker.GetRemainingAsync(one.Id), 0, 2000);
+                await one.worker.DoAsync("lost", one.Id);
+            })));
+        });
+
+    /// <summary>Returns the checks for the time in which the member is broken.</summary>
+    private async Task<Func<Task>> HoldAndWaitAsync(Worker worker, string name)
+    {
+        var (id, _) = await worker.HoldAsync($"held-{name}");
+        var ahead = await new DistributedMutex(Client.Root, $"locks/awaited-{name}").AcquireAsync(Cancelled);
+        var waiting = worker.HoldAsync($"awaited-{name}");
+        await LineOf.AwaitLength(Client.Root, $"locks/awaited-{name}/", 2);
+        var position = (await ReadQueueAsync($"locks/awaited-{name}/"))[1].CreateRevision;
+        return async () =>
+        {
+            var remaining = await worker.GetRemainingAsync(id);
+            await ahead.DisposeAsync();
+            Assert.Equal(position, (await waiting).Token);
+
+            // The time grows when another member confirms a renewal.
+            await Eventually.Holds(async () =>
+            {
+                var earlier = remaining;
+                remaining = await worker.GetRemainingAsync(id);
+                Assert.True(remaining > 0, $"{worker} has lost its lock.");
+                return remaining > earlier + 1000;
+            });
+            await Client.KeyValues.DeleteAsync(Assert.Single(await ReadQueueAsync($"locks/held-{name}/")).Key, null, Cancelled);
+            await worker.DoAsync("lost", id).WaitAsync(TimeSpan.FromSeconds(20), Cancelled);
+        };
+    }
+
+    /// <summary>Kills or freezes members for the time of a scenario.</summary>
+    private async Task BreakAsync(int signal, int[] members, Func<Task> scenario)
+    {
+        var servers = cluster.Servers;
+        foreach (var member in members)
+        {
+            await (signal == Signal.Killed ? servers.Kill(member, Cancelled) : Task.Run(() => servers.Send(member, signal), Cancelled));
+        }
+
+        try
+        {
+            await scenario();
+        }
+        finally
+        {
+            members.Where(servers.IsStarted).ToList().ForEach(member => servers.Send(member, Signal.Continue));
+            await servers.StartAll(Cancelled);
+            await Task.WhenAll(Enumerable.Range(0, servers.Size).Select(member => servers.Serves(member, Cancelled)));
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using Coordination.Recipes.Tests.Servers;
+
+namespace Coordination.Recipes.Tests.Languages;
+
+public sealed partial class ContractTests
+{
+    [Fact]
+    public async Task A_user_signs_in_by_certificate_or_password_and_locks_only_its_own_names()
+    {
+        using var authority = new TestCertificateAuthority();
+        using var untrusted = new TestCertificateAuthority("untrusted");
+        var (user, machine) = (authority.IssueClient(ClusterUsers.Name), authority.IssueClient("machine"));
+        await using var server = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled, authority, machine);
+        await using var client = await server.ConnectUser("locks/own/", authority);
+        var byCertificate = new WorkerSettings(server.Urls, Ca: authority.CertificateFile, Cert: user.CertificateFile, Key: user.KeyFile);
+        var byPassword = byCertificate with
+        {
+            User = ClusterUsers.Name,
+            Password = ClusterUsers.Password,
+            Cert = machine.CertificateFile,
+            Key = machine.KeyFile,
+        };
+        var distrustful = byPassword with { Ca = untrusted.CertificateFile, Timeout = 1 };
+
+        await Task.WhenAll(
+            ForEachAsync(byCertificate, LockAsync),
+            ForEachAsync(byPassword, LockAsync),
+            ForEachAsync(distrustful, static worker => ExpectAsync(worker, "own/a", "unavailable")));
+        await ForEachAsync(byPassword with { Password = "wrong" }, static worker => ExpectAsync(worker, "own/a", "refused"));
+
+        static async Task LockAsync(Worker worker)
+        {
+            await worker.DoAsync("release", (await worker.HoldAsync("own/a")).Id);
+            await ExpectAsync(worker, "other", "refused");
+        }
+
+        static async Task ExpectAsync(Worker worker, string name, string expected) =>
+            Assert.Equal($"{worker}: {expected}", $"{worker}: {await worker.RunAsync("lock", name)}");
+    }
+}

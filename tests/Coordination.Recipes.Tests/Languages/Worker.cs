@@ -1,0 +1,103 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+
+namespace Coordination.Recipes.Tests.Languages;
+
+/// <summary>
+/// A process with the client of one language. It gets its <see cref="WorkerSettings"/> as an argument, and a <see cref="WorkerCommand"/> in
+/// each line of its input. It runs the commands concurrently, and prints <c>[ID, RESULT]</c> for each. When its input ends, it closes the
+/// client and exits.
+/// </summary>
+internal sealed class Worker : IAsyncDisposable
+{
+    public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
+
+    private static readonly TimeSpan ResponseMax = TimeSpan.FromMinutes(2);
+
+    private readonly ConcurrentDictionary<string, TaskCompletionSource<string>> _results = [];
+    private readonly Process _process;
+    private readonly Task _reading;
+    private int _commands;
+
+    public Worker(Language language, WorkerSettings settings)
+    {
+        string[] words = language switch
+        {
+            Language.DotNet => [Path.ChangeExtension(typeof(Worker).Assembly.Location, null), DotNetWorker.Argument],
+            Language.Node => ["node", Path.Combine(ClientPackages.Folder, "worker.mjs")],
+            _ => [ClientPackages.Python, Path.Combine(ClientPackages.Folder, "worker.py")],
+        };
+        Language = language;
+        _process = Process.Start(new ProcessStartInfo(words[0], [.. words[1..], JsonSerializer.Serialize(settings, Json)])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        _reading = ReadAsync();
+    }
+
+    public Language Language { get; }
+
+    /// <summary>Sends a command, and returns its id and its future result.</summary>
+    public (string Id, Task<string> Result) Begin(string operation, string name, string value = "")
+    {
+        var id = $"{Interlocked.Increment(ref _commands)}";
+        var result = _results[id] = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_results)
+        {
+            _process.StandardInput.WriteLine(JsonSerializer.Serialize(new WorkerCommand(id, operation, name, value), Json));
+        }
+
+        return (id, result.Task.WaitAsync(ResponseMax, TestContext.Current.CancellationToken));
+    }
+
+    public Task<string> RunAsync(string operation, string name, string value = "") => Begin(operation, name, value).Result;
+
+    /// <summary>Runs a command that must succeed without a result.</summary>
+    public async Task DoAsync(string operation, string name) => Assert.Equal("", await RunAsync(operation, name));
+
+    /// <summary>Acquires a lock or a leadership, and returns the id of the command and the fencing token.</summary>
+    public async Task<(string Id, long Token)> HoldAsync(string name, string operation = "lock", string value = "")
+    {
+        var (id, result) = Begin(operation, name, value);
+        return (id, long.Parse(await result, CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>Returns the milliseconds for which a lock lasts without a renewal; 0 if it is lost.</summary>
+    public async Task<int> GetRemainingAsync(string id) => int.Parse(await RunAsync("remaining", id), CultureInfo.InvariantCulture);
+
+    public void Send(int signal) => Signal.Send(_process.Id, signal);
+
+    /// <summary>Ends the input, and expects the process to exit by itself.</summary>
+    public async Task CloseAsync()
+    {
+        _process.StandardInput.Close();
+        await _process.WaitForExitAsync().WaitAsync(ResponseMax);
+        Assert.Equal(0, _process.ExitCode);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _process.Kill();
+        await _reading;
+        _process.Dispose();
+    }
+
+    public override string ToString() => $"{Language}";
+
+    private async Task ReadAsync()
+    {
+        var errors = _process.StandardError.ReadToEndAsync();
+        while (await _process.StandardOutput.ReadLineAsync() is { } line)
+        {
+            var response = JsonSerializer.Deserialize<string[]>(line)!;
+            _results[response[0]].SetResult(response[1]);
+        }
+
+        var ended = $"The {Language} worker has exited: {await errors}";
+        _results.Values.ToList().ForEach(result => result.TrySetResult(ended));
+    }
+}
