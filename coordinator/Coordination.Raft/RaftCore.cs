@@ -75,7 +75,8 @@ internal sealed class RaftCore
     /// get the votes of the remaining voters (Raft thesis, section 4.2.2).
     /// </summary>
     public bool CanCampaign =>
-        (Log.Membership.IsVoter(Id) || Log.CommittedMembership.IsVoter(Id)) && IsBeyondFloor(Log.LastTerm) && (!IsWitness || _isNeeded);
+        (Log.Membership.IsVoter(Id) || Log.CommittedMembership.IsVoter(Id)) && IsBeyondFloor(Log.LastTerm) && (!IsWitness || _isNeeded)
+        && !Log.NeedsSnapshot;
 
     /// <summary>Gets a value that indicates whether this replica has no state machine.</summary>
     public bool IsWitness => Log.Membership.IsWitness(Id);
@@ -100,7 +101,7 @@ internal sealed class RaftCore
     {
         _role.Flush();
         ForwardedReads.Flush();
-        var committed = Log.TakeCommitted(Options.MaxApplyBytes);
+        var committed = Log.HasCommittedToApply ? Log.TakeCommitted(Options.MaxApplyBytes) : default;
         return _outbox.Take(HardState, committed);
     }
 

@@ -88,6 +88,12 @@ public sealed class RaftNode
     /// </summary>
     public bool IsQuiesced => _core.Role.IsQuiesced;
 
+    /// <summary>Gets a value that indicates whether <see cref="PauseApply"/> is in effect.</summary>
+    public bool IsApplyPaused => _core.Log.IsApplyPaused;
+
+    /// <summary>Gets a value that indicates whether <see cref="TryDiscardState"/> is in effect.</summary>
+    public bool NeedsSnapshot => _core.Log.NeedsSnapshot;
+
     /// <summary>
     /// Gets or sets a value that indicates whether the owner needs ticks for its own purposes. If it is true, a group with this leader does
     /// not go to sleep.
@@ -259,6 +265,33 @@ public sealed class RaftNode
 
     /// <summary>Reports that the state machine has applied everything up to <paramref name="index"/>.</summary>
     public void Applied(LogIndex index) => _core.Log.AppliedTo(index);
+
+    /// <summary>
+    /// Reports that the state machine cannot take the entries after the last <see cref="Applied"/> one now. They are returned again after
+    /// <see cref="ResumeApply"/>, unless a snapshot replaces them.
+    /// </summary>
+    public void PauseApply() => _core.Log.PauseApply();
+
+    /// <summary>Ends the pause of <see cref="PauseApply"/>.</summary>
+    public void ResumeApply() => _core.Log.ResumeApply();
+
+    /// <summary>
+    /// Allows the owner to delete its state machine to make room for an offered snapshot (ADR 0040). Term, vote and log stay, so the
+    /// replica votes as before. Until it has a snapshot, it applies and acknowledges nothing, and starts no election.
+    /// </summary>
+    /// <returns>
+    /// False unless the current leader's offer proves that a majority without this replica has all of its state. A witness does not count
+    /// for that, so groups with one always keep their states.
+    /// </returns>
+    public bool TryDiscardState(InstallSnapshot offer)
+    {
+        ArgumentNullException.ThrowIfNull(offer);
+        var isSafe = Role == ReplicaRole.Follower && offer.Term == Term && offer.From == Leader
+            && _core.Follow.WouldReplaceLog(offer.Snapshot)
+            && Membership.Witnesses.Count == 0 && offer.Snapshot.Membership.Witnesses.Count == 0;
+        _core.Log.NeedsSnapshot |= isSafe;
+        return isSafe;
+    }
 
     /// <summary>
     /// Removes the entries up to <paramref name="index"/>. They must be applied, and durable in the state from which the owner would

@@ -25,6 +25,9 @@ public sealed record RestoredState
     /// </summary>
     public LogIndex Applied { get; init; }
 
+    /// <summary>Gets a value that indicates whether the state machine was discarded (<see cref="RaftNode.TryDiscardState"/>).</summary>
+    public bool NeedsSnapshot { get; init; }
+
     /// <summary>Creates the initial state of a member in a new group with the given voters.</summary>
     public static RestoredState NewGroup(IEnumerable<ReplicaId> voters) =>
         new() { Snapshot = new SnapshotMetadata(LogIndex.None, Term.None, Membership.Create(voters)) };

@@ -36,6 +36,7 @@ internal sealed class RaftLog
         _durability = new Durability(LastIndex);
         Applied = LogIndex.Max(state.Applied, _baseIndex);
         _handedOut = Applied;
+        NeedsSnapshot = state.NeedsSnapshot;
         Committed = LogIndex.Max(state.HardState.Commit, Applied);
         CheckOrder();
     }
@@ -68,7 +69,13 @@ internal sealed class RaftLog
     public bool HasUnissued => _issued < LastIndex || _snapshotToIssue is not null;
 
     /// <summary>Gets a value that indicates whether committed and durable entries can be handed out to the state machine.</summary>
-    public bool HasCommittedToApply => _handedOut < LogIndex.Min(Committed, Durable);
+    public bool HasCommittedToApply => !IsApplyPaused && !NeedsSnapshot && _handedOut < LogIndex.Min(Committed, Durable);
+
+    /// <summary>Gets a value that indicates whether the state machine cannot take entries now.</summary>
+    public bool IsApplyPaused { get; private set; }
+
+    /// <summary>Gets or sets a value that indicates whether the state machine is gone until a snapshot replaces the log.</summary>
+    public bool NeedsSnapshot { get; set; }
 
     /// <summary>
     /// Returns the term of an entry, or of the compacted one right before the first; null if the index is outside of the log.
@@ -176,6 +183,11 @@ internal sealed class RaftLog
         return slice;
     }
 
+    /// <summary>Takes back the entries that are not applied, and hands out none until <see cref="ResumeApply"/>.</summary>
+    public void PauseApply() => (_handedOut, IsApplyPaused) = (Applied, true);
+
+    public void ResumeApply() => IsApplyPaused = false;
+
     /// <summary>Called when the state machine has applied everything up to <paramref name="index"/>.</summary>
     public void AppliedTo(LogIndex index)
     {
@@ -257,6 +269,7 @@ internal sealed class RaftLog
         _handedOut = snapshot.Index;
         Applied = snapshot.Index;
         Committed = snapshot.Index;
+        (IsApplyPaused, NeedsSnapshot) = (false, false);
         CheckOrder();
     }
 

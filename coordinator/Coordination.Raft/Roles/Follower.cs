@@ -84,6 +84,10 @@ internal sealed class Follower : Role
     {
         switch (message)
         {
+            case AppendRequest append when Core.Log.NeedsSnapshot:
+                OnLeaderMessage(append.From);
+                Core.Follow.DemandSnapshot(append);
+                break;
             case AppendRequest append:
                 OnLeaderMessage(append.From);
                 Core.Follow.Append(append);
@@ -96,6 +100,10 @@ internal sealed class Follower : Role
                     Answer(heartbeat);
                 }
 
+                break;
+            case InstallSnapshot install when Core.Log.NeedsSnapshot && !Core.Follow.WouldReplaceLog(install.Snapshot):
+                // After an acknowledgement, the leader would send only entries.
+                OnLeaderMessage(install.From);
                 break;
             case InstallSnapshot install:
                 OnLeaderMessage(install.From);

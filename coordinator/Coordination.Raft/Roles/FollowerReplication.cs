@@ -65,6 +65,21 @@ internal sealed class FollowerReplication(RaftCore core)
         Accept(install.From, snapshot.Index);
     }
 
+    /// <summary>Returns whether a snapshot has committed entries that the log lacks.</summary>
+    public bool WouldReplaceLog(SnapshotMetadata snapshot) => snapshot.Index > Log.Committed && !Log.Matches(snapshot.Index, snapshot.Term);
+
+    /// <summary>
+    /// Answers an append as if the log were empty, so that the leader sends a snapshot. An append that fits the log gets no answer, because
+    /// the leader would repeat it immediately.
+    /// </summary>
+    public void DemandSnapshot(AppendRequest request)
+    {
+        if (request.PreviousIndex > Log.BaseIndex && !Log.Matches(request.PreviousIndex, request.PreviousTerm))
+        {
+            core.Send(new AppendRejected(core.Id, request.From, core.Term, request.PreviousIndex, LogIndex.None, Term.None));
+        }
+    }
+
     private static void CheckContiguous(AppendRequest request)
     {
         var index = request.PreviousIndex;
