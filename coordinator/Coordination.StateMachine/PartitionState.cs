@@ -55,8 +55,24 @@ public sealed class PartitionState
     /// The initial phase of the partition. The store contains the phase only after it has changed. Pass the same value on every replica and
     /// each time.
     /// </param>
+    /// <exception cref="ArgumentException">The store has discarded its keys.</exception>
     public PartitionState(
         IStateStore store, long cachedValueBytesMax = 64 * 1024 * 1024, PartitionPhase begunAs = PartitionPhase.Serving)
+        : this(store, begunAs, cachedValueBytesMax)
+    {
+        if (!store.HasKeys)
+        {
+            throw new ArgumentException("The store has discarded its keys to make room for a snapshot.", nameof(store));
+        }
+
+        _leases.Restore(store.LoadLeases());
+        _versionCount = _writer.Restore(store.Scan(default, long.MaxValue), _metadata.Revision);
+        _values.OnRestored();
+        _view = Publish();
+    }
+
+    /// <summary>Opens everything except keys and leases.</summary>
+    private PartitionState(IStateStore store, PartitionPhase begunAs, long cachedValueBytesMax)
     {
         ArgumentNullException.ThrowIfNull(store);
         _store = store;
@@ -71,12 +87,10 @@ public sealed class PartitionState
         _leaseCommands = new LeaseExecutor(_writer, _leases, _revocations, _changes);
         _partition = new KeyOwnership(_writer, _leases, _compactor, _changes);
         RestoreRows(begunAs);
-        _leases.Restore(store.LoadLeases());
         _alarms.Restore(_metadata.Alarms);
         _writer.CompactRevision = _metadata.CompactRevision;
         _compactor.RemovedRevision = _metadata.RemovedRevision;
-        _versionCount = _writer.Restore(store.Scan(default, long.MaxValue), _metadata.Revision);
-        _values.OnRestored();
+        _writer.Restore([], _metadata.Revision);
         _view = Publish();
     }
 
@@ -115,6 +129,9 @@ public sealed class PartitionState
     /// <summary>Gets the number of changes of keys since the last <see cref="Commit"/>. For the applying thread.</summary>
     public int UncommittedChanges => _changes.Versions.Count + _changes.Received.Count;
 
+    /// <summary>Gets their approximate size in the store. For the applying thread.</summary>
+    public long UncommittedBytes => _changes.VersionBytes;
+
     /// <summary>Gets the active alarms. For the applying thread.</summary>
     public IReadOnlyList<Alarm> Alarms => _alarms.All;
 
@@ -128,7 +145,7 @@ public sealed class PartitionState
     public bool LacksLastEvents => _writer.LacksEvents;
 
     /// <summary>Gets a value that indicates whether compacted history has not been removed from the store yet.</summary>
-    public bool HasCompactionWork => _compactor.HasWork;
+    public bool HasCompactionWork => _compactor.HasWork && !_view.IsUnloaded;
 
     /// <summary>Gets the leases whose home is this partition, by id. For the applying thread.</summary>
     public IReadOnlyList<StoredLease> Leases => [.. AllLeases.Where(static lease => !lease.IsShadow)];
@@ -149,6 +166,27 @@ public sealed class PartitionState
     public Ownership Ownership => _partition.Ownership;
 
     private IEnumerable<StoredLease> AllLeases => _leases.All.Select(static lease => lease.Stored);
+
+    /// <summary>
+    /// Opens a state without its keys and leases, to stand in until a snapshot is loaded. It cannot change, and its view
+    /// <see cref="StoreView.IsUnloaded"/>.
+    /// </summary>
+    public static PartitionState OpenUnloaded(IStateStore store, PartitionPhase begunAs)
+    {
+        var state = new PartitionState(store, begunAs, cachedValueBytesMax: 0);
+        state.Unload();
+        return state;
+    }
+
+    /// <summary>Makes all views unreadable, so that the keys can leave the store. The state cannot change afterwards.</summary>
+    public void Unload() => _writer.Compaction.IsUnloaded = true;
+
+    /// <summary>Returns the most that the tombstones of a command add to the store. For the applying thread.</summary>
+    public long EstimateDeletionBytes(Command command) => new StoredBytes(_writer.Tree, _leases).OfDeletions(command);
+
+    /// <summary>Returns the most that a command adds to the store beyond its own size. For the applying thread.</summary>
+    public long EstimateAddedBytes(Command command) =>
+        EstimateDeletionBytes(command) + new StoredBytes(_writer.Tree, _leases).OfPuts(command);
 
     /// <summary>
     /// Gets the other partitions that may have keys of one of this partition's leases; null if the lease does not exist. For the applying
@@ -260,6 +298,7 @@ public sealed class PartitionState
             Received = _partition.Received,
             MemoryBytes = StateMemory.Estimate(_writer.Tree, _versionCount, _leases),
             HistoryMemoryBytes = StateMemory.EstimateHistory(_writer.Tree, _versionCount),
+            DeletionBytes = new StoredBytes(_writer.Tree, _leases).OfAllDeletions(),
             VersionCount = _versionCount,
             IndexedKeys = _writer.Tree.KeyCount,
         };
@@ -301,6 +340,7 @@ public sealed class PartitionState
     private void BeginChange()
     {
         Invariant.Check(!_isChanging, $"A change after entry {_metadata.AppliedIndex} has failed, so the state may be wrong.");
+        Invariant.Check(!_view.IsUnloaded, "A state without its keys cannot change.");
         _isChanging = true;
     }
 

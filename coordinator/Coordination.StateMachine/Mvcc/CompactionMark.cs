@@ -11,6 +11,14 @@ namespace Coordination.StateMachine.Mvcc;
 internal sealed class CompactionMark
 {
     private volatile Position _position = new(0, 0);
+    private volatile bool _isUnloaded;
+
+    /// <summary>Gets or sets a value that indicates whether no revision is readable any more, because a snapshot replaces all.</summary>
+    public bool IsUnloaded
+    {
+        get => _isUnloaded;
+        set => _isUnloaded = value;
+    }
 
     /// <summary>Gets or sets the oldest readable revision.</summary>
     public long Revision

@@ -47,6 +47,9 @@ public sealed class StoreView
     /// <summary>Gets the part of <see cref="MemoryBytes"/> that a compaction can free.</summary>
     public long HistoryMemoryBytes { get; internal init; }
 
+    /// <summary>Gets the approximate space in the store that deleting all keys takes, because tombstones have their names again.</summary>
+    public long DeletionBytes { get; internal init; }
+
     /// <summary>Gets the number of versions in the store: one for each existing key, and the history.</summary>
     public long VersionCount { get; internal init; }
 
@@ -57,7 +60,13 @@ public sealed class StoreView
     /// Gets a value that indicates whether a compaction happened since the view was taken. If a read then returns
     /// <see cref="ApplyError.Compacted"/>, repeat it with a newer view before you answer a client.
     /// </summary>
-    public bool IsOvertaken => _compaction.Revision != CompactRevision;
+    public bool IsOvertaken => _compaction.Revision != CompactRevision || IsUnloaded;
+
+    /// <summary>
+    /// Gets a value that indicates whether the keys have made room for a snapshot. All reads of keys then fail as if a compaction had
+    /// overtaken the view.
+    /// </summary>
+    public bool IsUnloaded => _compaction.IsUnloaded;
 
     /// <summary>Gets the cluster's metadata in this view.</summary>
     public MetadataSnapshot Metadata { get; internal init; } = MetadataSnapshot.Empty;
@@ -225,10 +234,10 @@ public sealed class StoreView
     /// <summary>
     /// Returns whether the data read at a revision was complete, because no compaction has started to remove it.
     /// </summary>
-    internal bool IsIntact(long revision) => revision >= _compaction.Revision;
+    internal bool IsIntact(long revision) => revision >= _compaction.Revision && !IsUnloaded;
 
     /// <summary>Returns whether the data read for a copy was complete. It may already be compacted for clients.</summary>
-    internal bool IsKept(long revision) => revision >= _compaction.RemovalRevision;
+    internal bool IsKept(long revision) => revision >= _compaction.RemovalRevision && !IsUnloaded;
 
     /// <summary>Resolves the revision of a request: 0 or less means the current one.</summary>
     internal long Resolve(long revision) => revision <= 0 ? Revision : revision;

@@ -10,6 +10,9 @@ namespace Coordination.StateMachine.Store;
 /// </summary>
 public interface IStateStore
 {
+    /// <summary>Gets a value that is false if the keys were discarded to make room for a snapshot.</summary>
+    bool HasKeys => true;
+
     /// <summary>Returns the metadata of the last commit, or those of an empty store.</summary>
     StoreMetadata LoadMetadata();
 

@@ -22,6 +22,9 @@ public sealed class StateChanges
     /// </summary>
     public IReadOnlyList<StoredVersion> Received => _received;
 
+    /// <summary>Gets the approximate size of <see cref="Versions"/> and <see cref="Received"/> in the store.</summary>
+    public long VersionBytes { get; private set; }
+
     /// <summary>Gets the revisions whose records are removed.</summary>
     public IReadOnlyList<Revision> Removed => _removed;
 
@@ -45,11 +48,23 @@ public sealed class StateChanges
         _versions.Count == 0 && _received.Count == 0 && _removed.Count == 0 && _leases.Count == 0 && _partitionRows.Count == 0
         && MetadataVersion is null;
 
-    internal void Add(StoredVersion version) => _versions.Add(version);
+    internal void Add(StoredVersion version)
+    {
+        _versions.Add(version);
+        VersionBytes += StoredBytes.RecordBytes + version.Key.Length + version.Value.Length;
+    }
 
-    internal void Add(KeyVersion version) => _versions.Add(version);
+    internal void Add(KeyVersion version)
+    {
+        _versions.Add(version);
+        VersionBytes += StoredBytes.RecordBytes + version.Key.Length + version.ValueLength;
+    }
 
-    internal void AddReceived(StoredVersion version) => _received.Add(version);
+    internal void AddReceived(StoredVersion version)
+    {
+        _received.Add(version);
+        VersionBytes += StoredBytes.RecordBytes + version.Key.Length + version.Value.Length;
+    }
 
     internal void Remove(Revision revision) => _removed.Add(revision);
 
@@ -74,5 +89,6 @@ public sealed class StateChanges
         _metadataRows.Clear();
         _partitionRows.Clear();
         MetadataVersion = null;
+        VersionBytes = 0;
     }
 }

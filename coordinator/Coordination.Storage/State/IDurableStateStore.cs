@@ -29,4 +29,10 @@ public interface IDurableStateStore : IStateStore, IDisposable
 
     /// <summary>Rewrites the store without deleted data.</summary>
     void Defragment();
+
+    /// <summary>
+    /// Deletes all changes of keys in one commit, after which <see cref="IStateStore.HasKeys"/> is false for good. The metadata stay.
+    /// <see cref="Defragment"/> then frees the space. For the committing thread.
+    /// </summary>
+    void DiscardKeys();
 }

@@ -9,6 +9,15 @@ namespace Coordination.Storage.State;
 /// </summary>
 internal sealed class PartitionRecords(StoreRecords records)
 {
+    /// <summary>
+    /// The store's own row for discarded keys. It is among those of the state machine, because earlier releases refuse a store with a row
+    /// that they do not know.
+    /// </summary>
+    public const string DiscardedKey = "discarded";
+
+    /// <summary>The store's own row for a commit that is written in parts (<see cref="CommitParts"/>).</summary>
+    public const string UnfinishedKey = "unfinished";
+
     /// <summary>The prefix of the rows' keys.</summary>
     private static ReadOnlySpan<byte> Begin => "partition/"u8;
 
@@ -18,14 +27,20 @@ internal sealed class PartitionRecords(StoreRecords records)
     /// <summary>Returns the key under which a row is stored.</summary>
     public static byte[] EncodeKey(string key) => [.. Begin, .. Encoding.ASCII.GetBytes(key)];
 
-    /// <summary>Reads all rows.</summary>
+    /// <summary>Reads one of the store's own rows; null if it does not exist.</summary>
+    public byte[]? Find(string key) => records.Read(ColumnFamily.Metadata, EncodeKey(key), static row => row.ToArray());
+
+    /// <summary>Reads the rows of the state machine.</summary>
     public IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> Load()
     {
         using var iterator = records.Iterate(ColumnFamily.Metadata, Begin, End);
         while (iterator.MoveNext())
         {
-            yield return KeyValuePair.Create(
-                Encoding.ASCII.GetString(iterator.Key[Begin.Length..]), new ReadOnlyMemory<byte>(iterator.Value.ToArray()));
+            var key = Encoding.ASCII.GetString(iterator.Key[Begin.Length..]);
+            if (key != DiscardedKey)
+            {
+                yield return KeyValuePair.Create(key, new ReadOnlyMemory<byte>(iterator.Value.ToArray()));
+            }
         }
     }
 

@@ -26,6 +26,8 @@ public sealed class RocksDbStateStore : IDurableStateStore
     private readonly StoreRecords _records;
     private readonly ClusterMetadataRows _clusterMetadata;
     private readonly PartitionRecords _partition;
+    private readonly CommitParts _parts;
+    private volatile bool _hasKeys = true;
     private byte[] _record = new byte[1024];
     private Revision _lastVersion;
     private ulong _committedIndex;
@@ -35,7 +37,11 @@ public sealed class RocksDbStateStore : IDurableStateStore
         _records = records;
         _clusterMetadata = new ClusterMetadataRows(records);
         _partition = new PartitionRecords(records);
+        _parts = new CommitParts(records, _partition);
     }
+
+    /// <inheritdoc/>
+    public bool HasKeys => _hasKeys;
 
     /// <summary>
     /// Gets a task that completes with the first failure to read or write the store, on any thread. The owner must then stop using the
@@ -167,18 +173,31 @@ public sealed class RocksDbStateStore : IDurableStateStore
         using (_records.Use())
         {
             _records.Clear();
-            AddReceived(changes.Received);
-            AddVersions(changes.Versions);
-            AddRemoved(changes.Removed);
-            AddLeases(changes.Leases);
-            _clusterMetadata.Add(changes);
-            _partition.Add(changes.PartitionRows);
-            MetadataRecord.Encode(metadata, Record(MetadataRecord.SizeOf(metadata)));
-            _records.Put(ColumnFamily.Metadata, MetadataRecord.Key, Record(MetadataRecord.SizeOf(metadata)));
-            _records.Commit();
+            if (changes.VersionBytes >= CommitParts.CommitBytesMin && changes.Versions.Count > 1)
+            {
+                CommitInParts(changes, metadata);
+            }
+            else
+            {
+                AddVersions(changes.Versions);
+                Finish(changes, metadata);
+            }
         }
 
         _committedIndex = metadata.AppliedIndex;
+    }
+
+    /// <inheritdoc/>
+    public void DiscardKeys()
+    {
+        _hasKeys = false;
+        using var use = _records.Use();
+        _records.Clear();
+
+        // Revisions are not negative, so their keys start with a byte below 0x80.
+        _records.DeleteRange(ColumnFamily.Revisions, [0], [0x80]);
+        _records.Put(ColumnFamily.Metadata, PartitionRecords.EncodeKey(PartitionRecords.DiscardedKey), [RecordFormat.Version]);
+        _records.Commit();
     }
 
     /// <summary>
@@ -197,10 +216,18 @@ public sealed class RocksDbStateStore : IDurableStateStore
     /// those of this store. Also makes these commits durable in this store.
     /// </summary>
     /// <param name="directory">The directory, which must not exist. Its parent must, on the same file system.</param>
+    /// <exception cref="IOException">The copy cannot be written, or the store has discarded its keys.</exception>
     public void Checkpoint(string directory)
     {
         ArgumentException.ThrowIfNullOrEmpty(directory);
-        _records.Checkpoint(Path.GetFullPath(directory));
+        _parts.Checkpoint(Path.GetFullPath(directory));
+
+        // Checked afterwards, because the keys can be discarded at any time.
+        if (!HasKeys)
+        {
+            Directory.Delete(directory, recursive: true);
+            throw new IOException($"{_records.Directory}: the store has discarded its keys, and waits for a snapshot. Use another member.");
+        }
     }
 
     /// <summary>
@@ -224,6 +251,16 @@ public sealed class RocksDbStateStore : IDurableStateStore
     /// </summary>
     private void Recover(string manifest, ulong appliedIndexMin)
     {
+        try
+        {
+            _parts.Recover();
+        }
+        catch (InvalidDataException damage)
+        {
+            throw Damaged("the record of an unfinished commit", damage);
+        }
+
+        _hasKeys = _partition.Find(PartitionRecords.DiscardedKey) is null;
         var metadata = LoadMetadata();
         _committedIndex = metadata.AppliedIndex;
         if (_committedIndex < appliedIndexMin)
@@ -273,15 +310,35 @@ public sealed class RocksDbStateStore : IDurableStateStore
         return _records.Iterate(ColumnFamily.Revisions, first, end, readAheadBytes: readAheadBytes);
     }
 
+    /// <summary>A separate method, so that small commits allocate no closure.</summary>
+    private void CommitInParts(StateChanges changes, StoreMetadata metadata) =>
+        _parts.Write(changes.Versions, AddVersion, () => Finish(changes, metadata));
+
+    private void Finish(StateChanges changes, StoreMetadata metadata)
+    {
+        AddReceived(changes.Received);
+        AddRemoved(changes.Removed);
+        AddLeases(changes.Leases);
+        _clusterMetadata.Add(changes);
+        _partition.Add(changes.PartitionRows);
+        MetadataRecord.Encode(metadata, Record(MetadataRecord.SizeOf(metadata)));
+        _records.Put(ColumnFamily.Metadata, MetadataRecord.Key, Record(MetadataRecord.SizeOf(metadata)));
+        _records.Commit();
+    }
+
     private void AddVersions(IReadOnlyList<StoredVersion> versions)
     {
         for (var i = 0; i < versions.Count; i++)
         {
-            var revision = versions[i].Revision;
-            Invariant.Check(revision > _lastVersion, $"The change of revision {revision} follows that of {_lastVersion}.");
-            _lastVersion = revision;
-            Add(versions[i]);
+            AddVersion(versions[i]);
         }
+    }
+
+    private void AddVersion(StoredVersion version)
+    {
+        Invariant.Check(version.Revision > _lastVersion, $"The change of revision {version.Revision} follows that of {_lastVersion}.");
+        _lastVersion = version.Revision;
+        Add(version);
     }
 
     private void AddReceived(IReadOnlyList<StoredVersion> received)

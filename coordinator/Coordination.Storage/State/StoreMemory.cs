@@ -44,6 +44,12 @@ public sealed class StoreMemory : IDisposable
     /// <summary>Gets the size of the commits that are not on disk yet.</summary>
     public long UnflushedBytes => Read(() => RocksDbNative.ReadBufferUsage(_buffers));
 
+    /// <summary>
+    /// Gets the size up to which commits stay in memory until they are flushed. RocksDB starts to write them by itself at seven eighths of
+    /// its limit, and fails for good if the disk is full then.
+    /// </summary>
+    public long UnflushedBytesMax => Math.Min(Bytes / 2, new StateStoreOptions().MemtableBytes) / 4 * 3;
+
     /// <inheritdoc/>
     public void Dispose()
     {

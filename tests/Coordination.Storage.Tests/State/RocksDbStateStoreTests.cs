@@ -54,6 +54,23 @@ public sealed class RocksDbStateStoreTests : StateStoreContract, IDisposable
     }
 
     [Fact]
+    public void Discarded_keys_free_their_space_and_never_pass_for_an_empty_state()
+    {
+        StateFixture.Put(_store, 2, 100, valueBytes: 20_000);
+        _store.Flush();
+
+        _store.DiscardKeys();
+        _store.Defragment();
+
+        Reopen();
+        Assert.Equal((false, 101ul), (_store.HasKeys, _store.DurableAppliedIndex));
+        Assert.InRange(_store.SizeBytes, 0, 500_000);
+        Assert.Throws<ArgumentException>(() => new StateMachine.PartitionState(_store));
+        Assert.Throws<IOException>(() => _store.Checkpoint(_fixture.PathOf("copy")));
+        Assert.False(Directory.Exists(_fixture.PathOf("copy")));
+    }
+
+    [Fact]
     public void A_state_older_than_the_log_is_refused()
     {
         StateFixture.Put(_store, 2, 10);

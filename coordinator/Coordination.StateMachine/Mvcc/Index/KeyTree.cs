@@ -25,6 +25,9 @@ internal sealed class KeyTree
     /// <summary>Gets the total length of the keys.</summary>
     public long KeyBytes { get; private set; }
 
+    /// <summary>Gets the total length of the existing keys.</summary>
+    public long LiveKeyBytes { get; private set; }
+
     /// <summary>Takes a snapshot. Later changes go to copies.</summary>
     public KeyTreeSnapshot Publish()
     {
@@ -77,8 +80,10 @@ internal sealed class KeyTree
     private ChangedNode SetInLeaf(KeyTreeLeaf leaf, KeyVersion version)
     {
         var place = leaf.LowerBound(version.Key);
+        LiveKeyBytes += LiveLengthOf(version);
         if (leaf.Holds(place, version.Key))
         {
+            LiveKeyBytes -= LiveLengthOf(leaf.Versions[place]);
             leaf.Replace(place, version);
             return new ChangedNode(leaf);
         }
@@ -150,6 +155,7 @@ internal sealed class KeyTree
 
             KeyCount--;
             KeyBytes -= key.Length;
+            LiveKeyBytes -= LiveLengthOf(leaf.Versions[place]);
             leaf = GetWritable(leaf);
             leaf.RemoveAt(place);
             return leaf;
@@ -206,6 +212,8 @@ internal sealed class KeyTree
             return;
         }
     }
+
+    private static int LiveLengthOf(KeyVersion version) => version.IsTombstone ? 0 : version.Key.Length;
 
     private KeyTreeLeaf GetWritable(KeyTreeLeaf leaf) => leaf.Epoch == _epoch ? leaf : leaf.Copy(_epoch);
 

@@ -40,16 +40,13 @@ internal sealed unsafe class RocksDbWriteBatch : SafeHandle
         }
     }
 
-    /// <summary>Deletes the keys from <paramref name="first"/> to before <paramref name="end"/> in all column families.</summary>
-    public void DeleteRange(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
+    /// <summary>Deletes the keys from <paramref name="first"/> to before <paramref name="end"/>.</summary>
+    public void DeleteRange(ColumnFamily family, ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
     {
         fixed (byte* firstStart = first)
         fixed (byte* endStart = end)
         {
-            foreach (var family in _families)
-            {
-                RocksDbNative.DeleteRangeInBatch(handle, family, firstStart, (nuint)first.Length, endStart, (nuint)end.Length);
-            }
+            RocksDbNative.DeleteRangeInBatch(handle, _families[(int)family], firstStart, (nuint)first.Length, endStart, (nuint)end.Length);
         }
     }
 

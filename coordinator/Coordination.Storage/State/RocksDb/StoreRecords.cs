@@ -89,7 +89,17 @@ internal sealed class StoreRecords : IDisposable
     public void Delete(ColumnFamily family, ReadOnlySpan<byte> key) => _batch.Delete(family, Extend(key, stackalloc byte[KeyBytes]));
 
     /// <summary>Adds the deletion of all records of a store in a shared database to the next commit.</summary>
-    public void DeleteAll() => _batch.DeleteRange(_prefix, _end);
+    public void DeleteAll()
+    {
+        foreach (var family in Enum.GetValues<ColumnFamily>())
+        {
+            _batch.DeleteRange(family, _prefix, _end);
+        }
+    }
+
+    /// <summary>Adds the deletion of the records from <paramref name="first"/> to before <paramref name="end"/>.</summary>
+    public void DeleteRange(ColumnFamily family, ReadOnlySpan<byte> first, ReadOnlySpan<byte> end) =>
+        _batch.DeleteRange(family, [.. _prefix, .. first], [.. _prefix, .. end]);
 
     /// <summary>Drops the changes since the last commit.</summary>
     public void Clear() => _batch.Clear();
@@ -152,6 +162,13 @@ internal sealed class StoreRecords : IDisposable
     {
         using var use = Use();
         _database.Rewrite(_prefix, _end);
+    }
+
+    /// <summary>Removes the deleted data of a range of keys from the disk.</summary>
+    public void Compact(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
+    {
+        using var use = Use();
+        _database.Rewrite([.. _prefix, .. first], [.. _prefix, .. end]);
     }
 
     /// <summary>Records a failure before the caller throws it.</summary>

@@ -70,6 +70,9 @@ internal sealed class SimulatedDurableStore(SimulatedDirectories directories, st
     public void Defragment() => RequireFiles();
 
     /// <inheritdoc/>
+    public void DiscardKeys() => throw new NotSupportedException("Simulated replicas do not measure their disks.");
+
+    /// <inheritdoc/>
     public void Dispose() => _failed.TrySetCanceled();
 
     private void RequireFiles()
