@@ -32,7 +32,6 @@ internal sealed class Applier(
 
     private readonly List<(PendingProposal Proposal, ApplyResult Result)> _answers = [];
     private List<AppliedWrite> _writes = [];
-    private long _uncommittedBytes;
     private ulong _publishedIndex = initial.AppliedIndex;
     private Ownership _publishedOwnership = initial.View.Ownership;
     private long _revision = initial.View.Revision;
@@ -69,11 +68,18 @@ internal sealed class Applier(
     /// <summary>Gets the size of the entries applied since the start.</summary>
     public long AppliedBytes { get; private set; }
 
+    /// <summary>Gets the size of the changes of keys since the start, which short entries can make much larger.</summary>
+    public long StoredBytes { get; private set; }
+
+    /// <summary>Gets the size of the changes for which the last batch has stopped, because the disk lacks space; otherwise 0.</summary>
+    public long WaitingBytes { get; private set; }
+
     /// <summary>Applies a batch of entries, and completes their proposals.</summary>
+    /// <returns>The applied entries: all, unless there are <see cref="WaitingBytes"/>.</returns>
     /// <exception cref="UnreadableEntryException">
     /// An entry cannot be decoded. Those before it are applied, and their proposals are completed.
     /// </exception>
-    public void Apply(ReadOnlySpan<Entry> entries, ProposalTracker proposals, ForwardTracker forwards)
+    public ReadOnlySpan<Entry> Apply(ReadOnlySpan<Entry> entries, ProposalTracker proposals, ForwardTracker forwards)
     {
         var began = Stopwatch.GetTimestamp();
         UnreadableEntryException? unreadable = null;
@@ -81,9 +87,12 @@ internal sealed class Applier(
         // A proposal leaves the tracker when it gets here, so adding it must not fail.
         _answers.EnsureCapacity(entries.Length);
         _state.ResultBytesMax = options.ResultBytesMax;
+        var tightDisk = options is { Disk.IsTight: true, IsWitness: false } ? options.Disk : null;
+        var applied = 0;
+        WaitingBytes = 0;
         foreach (var entry in entries)
         {
-            if (_state.UncommittedChanges >= UncommittedChangesMax || _uncommittedBytes >= UncommittedBytesMax)
+            if (_state.UncommittedChanges >= UncommittedChangesMax || _state.UncommittedBytes >= UncommittedBytesMax)
             {
                 Commit();
             }
@@ -94,10 +103,18 @@ internal sealed class Applier(
                 break;
             }
 
+            if (tightDisk is not null && command is not null && entry.SizeBytes + _state.EstimateAddedBytes(command) is var bytes
+                && tightDisk.FindMissingToApply(_state.UncommittedBytes + bytes) > 0)
+            {
+                WaitingBytes = bytes;
+                break;
+            }
+
             var result = Apply(entry, command, proposals);
             forwards.Add(entry.Index, entry.Term, result);
             forwards.LimitResults(result is null ? 0 : _state.LastResultBytes, options.ResultBytesMax);
             AppliedBytes += entry.SizeBytes;
+            applied++;
         }
 
         Commit();
@@ -105,13 +122,18 @@ internal sealed class Applier(
         if (took > options.WarningApplyDuration)
         {
             Counters.OnSlowApply();
-            ReplicaLog.SlowApply(logger, took.TotalMilliseconds, entries.Length, _state.AppliedIndex);
+            ReplicaLog.SlowApply(logger, took.TotalMilliseconds, applied, _state.AppliedIndex);
         }
 
-        if (unreadable is not null)
-        {
-            throw unreadable;
-        }
+        return unreadable is null ? entries[..applied] : throw unreadable;
+    }
+
+    /// <summary>Lets go of the keys, to make room for a snapshot.</summary>
+    /// <param name="unloaded">The same state without them.</param>
+    public void Unload(PartitionState unloaded)
+    {
+        _state.Unload();
+        _state = unloaded;
     }
 
     /// <summary>Replaces the state with that of a snapshot.</summary>
@@ -184,10 +206,10 @@ internal sealed class Applier(
 
     private void CommitState()
     {
+        StoredBytes += _state.UncommittedBytes;
         CommitWait.Begin();
         _state.Commit();
         CommitWait.End();
-        _uncommittedBytes = 0;
     }
 
     private bool TryDecode(Entry entry, out Command? command, out UnreadableEntryException? unreadable)
@@ -269,10 +291,6 @@ internal sealed class Applier(
         else if (_state.LastEvents.Count > 0)
         {
             _writes.Add(new AppliedWrite(result.Revision, [.. _state.LastEvents]));
-            foreach (var happened in _writes[^1].Events)
-            {
-                _uncommittedBytes += happened.Current.Key.Length + happened.Current.Value.Length;
-            }
         }
         else if (result.Revision != _revision || result.Delegated is not null)
         {

@@ -6,6 +6,7 @@ using Coordination.Replication.Metadata;
 using Coordination.Replication.Network;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Reads;
+using Coordination.Replication.Space;
 using Coordination.Replication.Watching;
 using Coordination.StateMachine;
 using Coordination.StateMachine.Commands;
@@ -97,6 +98,9 @@ public sealed class PartitionReplica
     /// <summary>Gets the state of this member's disk.</summary>
     public DiskState Disk => _disks?.Own.State ?? DiskState.Free;
 
+    /// <summary>Gets the disk space without which the replica cannot continue, or null.</summary>
+    public DiskShortage? DiskShortage => _loop.Shortage;
+
     /// <summary>Gets the current stall of this member's disk, or null.</summary>
     public DiskStall? DiskStall => _health?.Stall;
 
@@ -113,11 +117,11 @@ public sealed class PartitionReplica
     public bool IsBypassed => Bypassed.IsCancellationRequested;
 
     /// <summary>
-    /// Gets a value that indicates whether the replica may lack entries that others have, because its disk is full or stalled. It learns
-    /// the results of its proposals only afterwards, so requests should go to other members.
+    /// Gets a value that indicates whether the replica may lack entries that others have, because its disk is full or stalled, or it
+    /// waits for a snapshot. It learns the results of its proposals only afterwards, so requests should go to other members.
     /// </summary>
     public bool LacksEntries =>
-        (IsBypassed || _disks is { Own.LastState: DiskState.Exhausted })
+        (IsBypassed || _disks is { Own.LastState: DiskState.Exhausted } || DiskShortage is not null || View.IsUnloaded)
         && !_loop.Published.IsLeader && !_loop.Members.View.IsOnlyVoter(Id);
 
     /// <summary>Returns whether a member's disk is full, as far as this one knows. Such a member should not lead.</summary>
@@ -129,7 +133,11 @@ public sealed class PartitionReplica
     public bool IsFitToLead(ulong member) => !IsDiskFull(member) && _health?.View.IsFitToLead(GetMembers(), member) != false;
 
     /// <summary>Returns whether a majority of the members has space for a write; 0 bytes for one that makes space.</summary>
-    public bool HasDiskSpace(long bytes) => _disks is null || _disks.TryUse(bytes, _loop.Members.View);
+    public bool HasDiskSpace(long bytes) =>
+        _disks is null || (DiskShortage is not { IsForSnapshot: false } && _disks.TryUse(bytes, _loop.Members.View));
+
+    /// <summary>Returns whether this member's disk has space for tombstones of this size.</summary>
+    public bool CanDelete(long bytes) => _disks?.Own.CanDelete(bytes) != false;
 
     /// <summary>Gets the status of the replica.</summary>
     public ReplicaStatus GetStatus() => _loop.GetStatus();
@@ -162,17 +170,21 @@ public sealed class PartitionReplica
     /// Runs <paramref name="query"/> on the applying thread between commands, to read state that is not in <see cref="View"/>.
     /// </summary>
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
-    public Task<T> QueryAsync<T>(Func<PartitionState, T> query) => _loop.QueryAsync(query);
+    public Task<T> QueryAsync<T>(Func<PartitionState, T> query)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        return _loop.QueryAsync(query);
+    }
 
     /// <summary>
     /// Returns the term and the index of the last durable entry, which may not be committed. Of several logs of a partition, the greatest
-    /// one has all acknowledged entries that any of them has.
+    /// one has all acknowledged entries that any of them has. A replica that has discarded its keys counts as empty.
     /// </summary>
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
     public Task<(ulong Term, ulong Index)> FindLogEndAsync() => _loop.QueryCoreAsync(static node =>
     {
         var status = node.GetStatus();
-        return (status.LastTerm.Value, status.Durable.Value);
+        return node.NeedsSnapshot ? default : (status.LastTerm.Value, status.Durable.Value);
     });
 
     /// <summary>Returns the index up to which the log is compacted. For tests.</summary>

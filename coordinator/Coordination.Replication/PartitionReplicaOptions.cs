@@ -90,6 +90,9 @@ public sealed record PartitionReplicaOptions
     /// </summary>
     internal Func<long>? MemoryShare { get; init; }
 
+    /// <summary>Gets a function that returns whether a state can stay in memory while its successor is loaded; null if it can.</summary>
+    internal Func<bool>? HasMemoryForTwoStates { get; init; }
+
     /// <summary>Gets the disks of all members; null if their space is not limited.</summary>
     internal MemberDisks? Disks { get; init; }
 

@@ -59,6 +59,11 @@ internal static partial class ReplicaLog
         ILogger logger, uint partitionId, long revision, long keys, ulong appliedIndex, ulong lastIndex, long milliseconds);
 
     [LoggerMessage(
+        2029, LogLevel.Warning,
+        "partition {PartitionId} has deleted its outdated keys to make room for a snapshot, and waits for the leader to send one")]
+    public static partial void OpenedWithoutKeys(ILogger logger, uint partitionId);
+
+    [LoggerMessage(
         2003, LogLevel.Warning,
         "removed the end of the log: segment {Segment}, {Bytes} bytes from offset {Offset}; a crash had interrupted a"
         + " write that was never acknowledged")]

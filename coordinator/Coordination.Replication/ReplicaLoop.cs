@@ -9,6 +9,7 @@ using Coordination.Replication.Network;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Reads;
 using Coordination.Replication.Snapshots;
+using Coordination.Replication.Space;
 using Coordination.Replication.Watching;
 using Coordination.StateMachine;
 using Coordination.StateMachine.Mvcc;
@@ -35,15 +36,14 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
     private readonly PartitionReplicaOptions _options;
     private readonly ReplicaMaintenance _maintenance;
     private readonly ReplicaSnapshots _snapshots;
+    private readonly ApplyPause _pause;
     private readonly ReplicaEventLog _events;
-
     private readonly ReplicaMessages _messages;
     private readonly ConcurrentQueue<Action> _calls = new();
     private readonly ReplicaProposals _proposals;
     private readonly ReplicaReads _reads;
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
     private readonly PassSchedule _passes;
     private int _ticksDue;
     private long _persistedSequence;
@@ -64,7 +64,8 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _applier = applier;
         _storage = storage;
         _maintenance = new ReplicaMaintenance(storage, options, logger) { Call = Call, Fail = Fail };
-        _snapshots = new ReplicaSnapshots(node, applier, storage, _maintenance, network, options.CachedValueBytes, logger) { Call = Call };
+        _snapshots = new ReplicaSnapshots(node, applier, storage, _maintenance, network, options, logger) { Call = Call };
+        _pause = new ApplyPause(node, applier, _maintenance, options.Disk, logger);
         _proposals = new ReplicaProposals(node, storage, network, options, applier.Counters) { Call = Call, Fail = Fail };
         _reads = new ReplicaReads(node, options, applier.Counters);
         Members = new MemberChanges(node, options) { Call = Call };
@@ -100,6 +101,8 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
 
     /// <summary>Gets how long the state store has waited for the disk.</summary>
     public TimeSpan StoreWaited => new(Math.Max(_applier.CommitWait.Elapsed.Ticks, _maintenance.FlushWaited.Ticks));
+
+    public DiskShortage? Shortage => _snapshots.Shortage ?? _pause.Shortage;
 
     public LeaderView Published => Filter.Latest(_published);
 
@@ -145,6 +148,10 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
     /// <summary>Receives a complete snapshot with its message.</summary>
     public void Receive(InstallSnapshot message, string directory) => CallUnlessStopped(() => _snapshots.Arrived(message, directory));
 
+    /// <summary>Reports a snapshot for which the disk has no space.</summary>
+    public void Refused(InstallSnapshot offer, long bytes, long missing) =>
+        CallUnlessStopped(() => _snapshots.Refused(offer, bytes, missing));
+
     public void Lost(ReplicaId peer) => Call(() => _node.Unreachable(peer));
 
     /// <summary>Reports an unreachable member, which matters if it is the leader or may have become the leader.</summary>
@@ -179,7 +186,6 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
 
     public Task<T> QueryAsync<T>(Func<PartitionState, T> query)
     {
-        ArgumentNullException.ThrowIfNull(query);
         var pending = new StateQuery<T>(query);
         Call(() => pending.Run(_isStopped ? null : _applier.State));
         return pending.Task;
@@ -357,17 +363,8 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         Drive();
         _snapshots.AfterPass();
         _maintenance.AfterPass(_node, _applier);
-        _isAsleep = _node.IsQuiesced && _proposals.Waiting == 0 && _reads.Waiting == 0 && Members.Waiting == 0;
-        if (_applier.State.HasCompactionWork && _options.Disk?.CanRemoveHistory != false)
-        {
-            // Remove only one part in each pass, so that new input is not delayed.
-            _applier.Compact(_options.CompactionSliceChanges);
-            Call(static () => { });
-        }
-        else
-        {
-            _maintenance.Compacted();
-        }
+        _isAsleep = _node.IsQuiesced && !_node.IsApplyPaused && _proposals.Waiting == 0 && _reads.Waiting == 0 && Members.Waiting == 0;
+        _maintenance.RemoveHistory(_applier);
     }
 
     private void TakePersisted()
@@ -402,6 +399,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _proposals.TimeOut(_tick);
         _reads.TimeOut(_tick);
         Members.OnTick(_tick);
+        _pause.OnTick();
         _maintenance.OnWitnessTick(_node);
         if (_leadingTerm != 0)
         {
@@ -428,10 +426,11 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
             Volatile.Write(ref _committedIndex, _node.Committed.Value);
             if (!ready.Committed.IsEmpty)
             {
-                _applier.Apply(ready.Committed.Span, _proposals.Tracker, _proposals.Forwards);
+                var applied = _applier.Apply(ready.Committed.Span, _proposals.Tracker, _proposals.Forwards);
                 _node.Applied(new LogIndex(_applier.State.AppliedIndex));
                 _proposals.Count();
-                Members.Applied(ready.Committed.Span);
+                Members.Applied(applied);
+                _pause.OnApplied();
             }
 
             PublishLeader();

@@ -34,6 +34,7 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     private ulong _durableIndex;
     private ulong _flushedIndex;
     private long _flushedBytes;
+    private long _flushedStoredBytes;
     private ulong _cutIndex;
 
     /// <summary>Runs an action in the loop's next pass.</summary>
@@ -65,10 +66,15 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         return finished.Task;
     }
 
-    /// <summary>Called when no compaction is running.</summary>
-    public void Compacted()
+    /// <summary>Removes a part of the compacted history, only one in each pass, so that new input is not delayed.</summary>
+    public void RemoveHistory(Applier applier)
     {
-        if (_compactionWaiters.Count > 0)
+        if (applier.State.HasCompactionWork && options.Disk?.CanRemoveHistory != false)
+        {
+            applier.Compact(options.CompactionSliceChanges);
+            Call(static () => { });
+        }
+        else if (_compactionWaiters.Count > 0)
         {
             foreach (var waiter in _compactionWaiters)
             {
@@ -100,12 +106,15 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         var flushBytes = options.MemoryShare is { } share
             ? Math.Min(options.FlushBytes, Math.Max(share(), FlushBytesMin))
             : options.FlushBytes;
+        var unflushed = applier.AppliedBytes - _flushedBytes;
         if (options.Disk is { IsScarce: true })
         {
+            // The tombstones of a large deletion get their own table. The next rewrite can then free older ones without copying them.
+            unflushed = Math.Max(unflushed, applier.StoredBytes - _flushedStoredBytes);
             flushBytes = Math.Min(flushBytes, FlushBytesMin);
         }
 
-        var isDue = applied - _flushedIndex >= (ulong)options.FlushEntries || applier.AppliedBytes - _flushedBytes >= flushBytes;
+        var isDue = applied - _flushedIndex >= (ulong)options.FlushEntries || unflushed >= flushBytes;
         if (isDue)
         {
             StartFlush(applier);
@@ -214,7 +223,7 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         {
             _isFlushing = true;
             _flushedIndex = applier.State.AppliedIndex;
-            _flushedBytes = applier.AppliedBytes;
+            (_flushedBytes, _flushedStoredBytes) = (applier.AppliedBytes, applier.StoredBytes);
             _ = FlushAsync().OrFailAsync(Fail);
         }
     }

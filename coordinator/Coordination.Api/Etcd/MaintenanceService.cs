@@ -51,7 +51,7 @@ internal sealed class MaintenanceService(
             response.Errors.Add(EtcdErrors.NoLeader.Detail);
         }
 
-        if (partition.Replica.Disk != DiskState.Free)
+        if (host.IsDiskFull)
         {
             response.Errors.Add(EtcdErrors.DiskFull.Detail);
         }

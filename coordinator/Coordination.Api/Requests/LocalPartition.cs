@@ -11,6 +11,7 @@ using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
+using Coordination.Replication.Hosting;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine;
 using Coordination.StateMachine.Access;
@@ -164,7 +165,7 @@ internal sealed class LocalPartition(
     public async ValueTask<RangeResponse> ReadPartAsync(RangeRequest request)
     {
         var view = replica.View;
-        if (view.Revision < request.Revision)
+        if (view.Revision < request.Revision || view.IsUnloaded)
         {
             view = await ReadAsync().ConfigureAwait(false);
         }
@@ -191,7 +192,13 @@ internal sealed class LocalPartition(
     {
         if (replica.LacksEntries)
         {
-            throw new RefusedException(replica.IsBypassed ? Refusals.DiskStalled : Refusals.DiskFull);
+            throw new RefusedException(
+                replica.IsBypassed ? Refusals.DiskStalled : replica.View.IsUnloaded ? Refusals.AwaitsSnapshot : Refusals.DiskFull);
+        }
+
+        if (command is DeleteRangeCommand or TxnCommand or LeaseRevokeCommand && replica.Disk != DiskState.Free)
+        {
+            await CheckDeletionAsync(command).ConfigureAwait(false);
         }
 
         var outcome = await replica.ProposeAsync(command).ConfigureAwait(false);
@@ -239,7 +246,13 @@ internal sealed class LocalPartition(
     public ValueTask<HashKVResponse> HashAsync(HashKVRequest request) => _hashes.FindAsync(this, request);
 
     /// <inheritdoc/>
-    public Task<T> QueryAsync<T>(Func<PartitionState, T> query) => UnlessStoppedAsync(replica.QueryAsync(query));
+    public async Task<T> QueryAsync<T>(Func<PartitionState, T> query)
+    {
+        // An unloaded state would answer that no lease exists.
+        var (isLoaded, answer) = await UnlessStoppedAsync(
+            replica.QueryAsync(state => state.View.IsUnloaded ? default : (true, query(state)))).ConfigureAwait(false);
+        return isLoaded ? answer : throw new RefusedException(Refusals.AwaitsSnapshot);
+    }
 
     /// <summary>
     /// Runs a query that copies a list. A long one reserves its memory first, and takes turns with expensive writes, because it occupies
@@ -283,7 +296,7 @@ internal sealed class LocalPartition(
     private ValueTask<StoreView> ViewAsync(bool isSerializable)
     {
         var view = replica.View;
-        return isSerializable && view.Revision >= shown.Find(replica.Partition) ? new(view) : ReadAsync();
+        return isSerializable && !view.IsUnloaded && view.Revision >= shown.Find(replica.Partition) ? new(view) : ReadAsync();
     }
 
     private ResponseHeader Header(long revision, ulong term) => new()
@@ -337,6 +350,16 @@ internal sealed class LocalPartition(
         return ExpensiveWrites.IsCheap(cost) ? null : await _expensive.AdmitAsync(cost).ConfigureAwait(false);
     }
 
+    /// <summary>Refuses a deletion whose tombstones do not fit, because something else has taken the space reserved for them.</summary>
+    private async Task CheckDeletionAsync(Command command)
+    {
+        var bytes = await QueryAsync(state => state.EstimateDeletionBytes(command)).ConfigureAwait(false);
+        if (!replica.CanDelete(bytes))
+        {
+            throw new RefusedException(RequestRefusals.DescribeTombstones(bytes));
+        }
+    }
+
     /// <summary>
     /// Has a client's command applied. The alarm CORRUPT is in partition 0, and stops the writes to all partitions. Partition 0 checks it
     /// when it applies a command.
@@ -354,17 +377,7 @@ internal sealed class LocalPartition(
     /// <summary>A large write is in memory several times: as a message, as a command, and in the batch for the log.</summary>
     private async ValueTask<ProposalOutcome> WriteLargeAsync(Command command, int bytes)
     {
-        // Even a deletion needs space for its entry. One that the followers cannot store would block the compaction behind it.
-        if (!replica.HasDiskSpace(bytes))
-        {
-            throw new RefusedException(Refusals.DiskFull);
-        }
-
-        if (!pending.TryTake(bytes))
-        {
-            throw new RefusedException(Refusals.TooManyRequests);
-        }
-
+        await space.TakeAsync(pending, bytes).ConfigureAwait(false);
         try
         {
             await space.WaitForLogAsync(bytes).ConfigureAwait(false);

@@ -16,6 +16,9 @@ internal static class SpaceChecks
     private const string FullDisk = "runbooks/full-disk.md";
     private const string Disarm = "coordctl alarm disarm";
     private const string Defragment = "coordctl defrag --cluster --command-timeout=10m";
+    private const string MoreDisk =
+        "Make the disk larger, or delete other files on it, but none in the data directory. The member needs no restart.";
+
     private const string MoreMemory =
         "Give the member more memory (--memory-limit-bytes, or the limit of its container), and restart it. Or delete keys, and compact "
         + "their history.";
@@ -27,7 +30,7 @@ internal static class SpaceChecks
             .Where(static alarm => alarm.Value > 0).Select(static alarm => (alarm["partition"], alarm["alarm"])).Distinct();
         return
         [
-            .. cluster.Responding.Where(static member => member.Now.Find("coordination_disk_full") > 0).Select(DiskIsFull),
+            .. FindFullDisks(cluster),
             .. shortOfMemory.Select(MemoryIsNearlyFull),
             .. alarms.Select(alarm => Describe(alarm.Item1, alarm.Item2, isMemoryShort: shortOfMemory.Length > 0)),
             .. FindNearQuota(cluster),
@@ -43,13 +46,32 @@ internal static class SpaceChecks
 
     private static string Compact(string partition) => $"coordctl partitions compact {ShellWords.Quote(partition)}";
 
-    private static Finding DiskIsFull(ObservedServer member) => Finding.Critical(
-        Problem.CoordinatorDiskIsFull, member.Name,
-        $"The disk of {member.Name} is full. If the disks of a majority are full, the cluster refuses writes.",
-        "Make the disk larger, or delete other files on it, but none in the data directory. The member needs no restart.") with
+    /// <summary>A member that starts without the space to catch up does not respond, but the others report its shortage.</summary>
+    private static IEnumerable<Finding> FindFullDisks(Examination cluster)
     {
-        Page = FullDisk,
-    };
+        var shortages = cluster.Responding.SelectMany(static member => member.Now["coordination_disk_missing_bytes"])
+            .DistinctBy(static shortage => shortage["member"]).ToList();
+        return
+        [
+            .. shortages.Select(shortage => WaitsForDisk(
+                cluster.NameOf(shortage["member"]), shortage["partition"], shortage["for"], ByteSize.Format((long)shortage.Value))),
+            .. from member in cluster.Responding
+               where member.Now.Find("coordination_disk_full") > 0 && !shortages.Exists(shortage => shortage["member"] == member.Id)
+               select DiskIsFull(
+                   member.Name, $"The disk of {member.Name} is full. If the disks of a majority are full, the cluster refuses writes."),
+        ];
+    }
+
+    private static Finding WaitsForDisk(string member, string partition, string purpose, string missing) => purpose == "snapshot"
+        ? DiskIsFull(member, $"{member} cannot catch up in partition {partition}. Its disk lacks {missing} for the leader's snapshot.") with
+        {
+            Advice = $"{MoreDisk} Or make the snapshot smaller, which removes the history:",
+            Commands = [Compact(partition), Defragment],
+        }
+        : DiskIsFull(member, $"{member} has stopped applying the log of partition {partition}. Its disk lacks {missing} for an entry.");
+
+    private static Finding DiskIsFull(string member, string summary) =>
+        Finding.Critical(Problem.CoordinatorDiskIsFull, member, summary, MoreDisk) with { Page = FullDisk };
 
     private static Finding MemoryIsNearlyFull(ObservedServer member) => Finding.Critical(
         Problem.CoordinatorMemoryIsNearlyFull, member.Name,

@@ -4,15 +4,14 @@ using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication.Hosting;
-using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc.Index;
 using Google.Protobuf;
 
 namespace Coordination.Partitioning.Changes;
 
 /// <summary>
-/// Rejects a move of keys that could exhaust the memory or the disks of the members. While keys move, both partitions have them, and a move
-/// that has begun cannot be cancelled. All members are assumed to have as much room as this one. Thread-safe.
+/// Rejects a move of keys that could exhaust the memory of the members. While keys move, both partitions have them, and a move that has
+/// begun cannot be cancelled. All members are assumed to have as much room as this one. Thread-safe.
 /// </summary>
 internal sealed class MoveMemory(PartitionHost host, PartitionStores stores, AccessControl access)
 {
@@ -45,7 +44,6 @@ internal sealed class MoveMemory(PartitionHost host, PartitionStores stores, Acc
         {
             var (keys, bytes) = await EstimateAsync(prefix, parent.Id, map, CreationBytes).ConfigureAwait(false);
             Check(keys, bytes, "create partitions for longer prefixes one after another, and compact the history in between");
-            CheckDisk(prefix, parent.Id);
         }
         catch (RefusedException refusal) when (refusal.Refusal == Refusals.WrongPartition)
         {
@@ -59,20 +57,6 @@ internal sealed class MoveMemory(PartitionHost host, PartitionStores stores, Acc
     {
         var (keys, bytes) = await EstimateAsync(entry.Prefix, entry.Id, map, JoinBytes).ConfigureAwait(false);
         Check(keys, bytes, "delete keys, and compact the history");
-    }
-
-    /// <summary>A member without a replica does not know the size of the values.</summary>
-    private void CheckDisk(byte[] prefix, uint owner)
-    {
-        // The log has a copy, and so has the new state.
-        var bytes = 2 * (host.Find(owner)?.View.EstimateLoadedBytes(new RangeOperation(KeyRange.OfPrefix(prefix))) ?? 0);
-        if (bytes > 0 && !host.HasDiskSpaceFor(bytes))
-        {
-            throw PartitionRefusals.Refuse(
-                RefusalKind.ResourceExhausted,
-                $"moving these keys needs up to {(bytes >> 20) + 1} MiB of disk space on each member, and this one has less to spare; "
-                + "make the disks larger, or delete keys and compact the history");
-        }
     }
 
     private void Check(long keys, long bytes, string advice)

@@ -23,6 +23,7 @@ internal sealed class PartitionChanges(
 
     private readonly MapWait _wait = new(maps, options, time);
     private readonly MoveMemory _memory = new(host, stores, access);
+    private readonly MoveDisks _disks = new(stores);
 
     /// <summary>Creates a partition; completes when it serves.</summary>
     /// <param name="prefix">What its keys begin with.</param>
@@ -35,6 +36,9 @@ internal sealed class PartitionChanges(
         Check(prefix);
         await _memory.CheckCreationAsync(prefix, maps.Current).ConfigureAwait(false);
         var responding = await members.FindAsync().ConfigureAwait(false);
+        var current = await editor.ReadAsync().ConfigureAwait(false);
+        await _disks.CheckAsync(prefix, current.OwnerOf(prefix), Place(prefix, replicaCount, current, responding).Replicas)
+            .ConfigureAwait(false);
         var added = await editor.AddAsync(map => Place(prefix, replicaCount, map, responding) with { IsAutomatic = isAutomatic })
             .ConfigureAwait(false);
         var map = await _wait.UntilAsync(
@@ -93,6 +97,7 @@ internal sealed class PartitionChanges(
             {
                 await CheckJoinableAsync(entry, parent).ConfigureAwait(false);
                 await _memory.CheckJoinAsync(entry, map).ConfigureAwait(false);
+                await _disks.CheckAsync(entry.Prefix, entry, parent.Replicas).ConfigureAwait(false);
                 var joining = entry with { Stage = PartitionStage.Dropping, KeepsKeys = true };
                 if (!await editor.TryReplaceAsync(map, joining).ConfigureAwait(false))
                 {

@@ -7,6 +7,7 @@ using Coordination.Replication.Proposals;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Partitions;
+using Coordination.StateMachine.Store;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -126,7 +127,7 @@ internal sealed class PartitionCreation(
                 return progress.Phase == PartitionPhase.Serving;
             }
 
-            switch (parent.View.ReadDelegated(entry.Prefix, progress.LastKey, ChunkKeysMax, ChunkBytesMax))
+            switch (ReadChunk(parent, entry, progress.LastKey))
             {
                 case null:
                     return false;
@@ -145,13 +146,21 @@ internal sealed class PartitionCreation(
     {
         var leases = new HashSet<long>();
         byte[] last = [];
-        while (parent.View.ReadDelegated(entry.Prefix, last, ChunkKeysMax, ChunkBytesMax) is { Count: > 0 } keys)
+        while (ReadChunk(parent, entry, last) is { Count: > 0 } keys)
         {
             leases.UnionWith(keys.Select(static key => key.Lease));
             last = keys[^1].Key.ToArray();
         }
 
         return leases;
+    }
+
+    /// <summary>Reads the next keys that move; null if the copy is finished.</summary>
+    private static IReadOnlyList<StoredVersion>? ReadChunk(PartitionReplica parent, PartitionEntry entry, ReadOnlySpan<byte> after)
+    {
+        var view = parent.View;
+        return view.ReadDelegated(entry.Prefix, after, ChunkKeysMax, ChunkBytesMax)
+            ?? (view.IsUnloaded ? throw new RefusedException(Refusals.AwaitsSnapshot) : null);
     }
 
     private static async Task<ProposalOutcome> ProposeAsync(PartitionReplica replica, Command command)

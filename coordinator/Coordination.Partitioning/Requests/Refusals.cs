@@ -46,6 +46,10 @@ internal static class Refusals
     public static readonly Refusal DiskStalled =
         new(RefusalKind.Unavailable, "coordination: the server's disk is stalled; use another member");
 
+    /// <summary>Not one of etcd's, which keeps its old keys until it has the snapshot.</summary>
+    public static readonly Refusal AwaitsSnapshot =
+        new(RefusalKind.Unavailable, "coordination: the server waits for a snapshot of the leader; use another member");
+
     /// <summary>Not one of etcd's: it would have crashed.</summary>
     public static readonly Refusal Unexpected =
         new(RefusalKind.Internal, "etcdserver: unexpected failure; the log of the server says which");

@@ -115,6 +115,17 @@ internal static class PartitionCallCodec
         return bytes;
     }
 
+    /// <summary>Encodes the space for a move.</summary>
+    public static byte[] Answer(MoveSpace space)
+    {
+        var bytes = new byte[1 + (3 * sizeof(long))];
+        bytes[0] = Done;
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), space.Bytes);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1 + sizeof(long)), space.KeyBytes);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1 + (2 * sizeof(long))), space.UsableBytes);
+        return bytes;
+    }
+
     public static byte[] Answer(LeadershipMove move) => [Done, (byte)move];
 
     /// <summary>Decodes the message of a response.</summary>
@@ -176,6 +187,18 @@ internal static class PartitionCallCodec
             ? new LogEnd(
                 BinaryPrimitives.ReadUInt64LittleEndian(payload), BinaryPrimitives.ReadUInt64LittleEndian(payload[sizeof(ulong)..]))
             : throw new FormatException("The response of a member about the end of a log is malformed.");
+    }
+
+    /// <summary>Decodes the space for a move.</summary>
+    /// <inheritdoc cref="DecodeOutcome" path="/exception"/>
+    public static MoveSpace DecodeMoveSpace(ReadOnlyMemory<byte> answer)
+    {
+        var payload = PayloadOf(answer);
+        return payload.Length == 3 * sizeof(long)
+            ? new MoveSpace(
+                BinaryPrimitives.ReadInt64LittleEndian(payload), BinaryPrimitives.ReadInt64LittleEndian(payload[sizeof(long)..]),
+                BinaryPrimitives.ReadInt64LittleEndian(payload[(2 * sizeof(long))..]))
+            : throw new FormatException("The response of a member about its disk space is malformed.");
     }
 
     /// <summary>Decodes the result of a transfer of leadership.</summary>

@@ -55,4 +55,7 @@ internal enum PartitionCallKind : byte
 
     /// <summary>A client has compacted partition 0, and the partitions that the member leads follow.</summary>
     FollowCompaction = 17,
+
+    /// <summary>The size of the keys of a prefix, and the member's disk space. The member needs no replica.</summary>
+    MoveSpace = 18,
 }

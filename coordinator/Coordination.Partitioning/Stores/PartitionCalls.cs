@@ -34,6 +34,8 @@ internal sealed partial class PartitionCalls(
                         await replicas.TransferLeadershipAsync(partition, target, cancellationToken).ConfigureAwait(false));
                 case [(byte)PartitionCallKind.LogEnd]:
                     return PartitionCallCodec.Answer(await stores.FindLogEndAsync(partition).ConfigureAwait(false));
+                case [(byte)PartitionCallKind.MoveSpace, .. var prefix]:
+                    return PartitionCallCodec.Answer(stores.MeasureMove(partition, prefix));
             }
 
             if (stores.FindLocal(partition) is not { Replica.IsBypassed: false } store || request.IsEmpty)

@@ -6,6 +6,8 @@ using Coordination.Replication;
 using Coordination.Replication.Directories;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Network;
+using Coordination.StateMachine.Commands;
+using Coordination.StateMachine.Mvcc.Index;
 
 namespace Coordination.Partitioning.Stores;
 
@@ -19,6 +21,7 @@ internal sealed class PartitionStores(
     private const ulong LagMax = 100;
 
     private static readonly TimeSpan LogEndPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MeasurePatience = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<uint, ILocalPartition> _local = new();
     private readonly ShownRevisions _shown = new();
@@ -92,6 +95,33 @@ internal sealed class PartitionStores(
         }
     }
 
+    /// <summary>Measures this member's disk, and the keys of a prefix if it has a replica of their partition.</summary>
+    public MoveSpace MeasureMove(uint partition, ReadOnlySpan<byte> prefix) => new(
+        host.Find(partition)?.View.EstimateLoadedBytes(new RangeOperation(KeyRange.OfPrefix(prefix))) ?? 0,
+        host.Find(partition)?.View.EstimateLoadedBytes(new RangeOperation(KeyRange.OfPrefix(prefix)) { KeysOnly = true }) ?? 0,
+        host.Default.UsableDiskBytes);
+
+    /// <summary>Measures the same on a member. Returns null if it does not respond in time, or runs an earlier release.</summary>
+    public async Task<MoveSpace?> MeasureMoveAsync(uint partition, byte[] prefix, ulong member)
+    {
+        if (member == host.MemberId)
+        {
+            return MeasureMove(partition, prefix);
+        }
+
+        using var patience = new CancellationTokenSource(MeasurePatience, time);
+        try
+        {
+            var request = PartitionCallCodec.Encode(PartitionCallKind.MoveSpace, prefix);
+            var result = await network.CallAsync(member, partition, request, patience.Token).ConfigureAwait(false);
+            return result.End == PartitionCallEnd.Answered ? PartitionCallCodec.DecodeMoveSpace(result.Answer) : null;
+        }
+        catch (Exception unknown) when (unknown is OperationCanceledException or RefusedException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>
     /// Returns the replica of this member, unless it is a witness, or about to be removed from its group, or has joined and has not caught
     /// up yet.
@@ -123,7 +153,8 @@ internal sealed class PartitionStores(
         }
 
         ulong[] others = [leader, .. entry.Replicas.Where(member => member != leader && member != host.MemberId)];
-        return new LaggingPartition(local, RemoteOf(entry with { Replicas = others }));
+        var remote = RemoteOf(entry with { Replicas = others });
+        return replica.View.IsUnloaded ? remote : new LaggingPartition(local, remote);
     }
 
     private ILocalPartition FindLocal(PartitionReplica replica)

@@ -6,8 +6,8 @@ namespace Coordination.Replication.Hosting;
 
 /// <summary>
 /// Decides whether the disk has space for a write. The node stops when its state cannot be written, so a part of the disk stays free for
-/// commits that are only in memory, and for its own entries. Reading the free space takes a system call, so the value is at most
-/// <see cref="AgeMax"/> old, less the bytes accepted since. Thread-safe.
+/// commits that are only in memory, for the deletion of all keys, and for its own entries. Reading the free space takes a system call, so
+/// the value is at most <see cref="AgeMax"/> old, less the bytes accepted since. Thread-safe.
 /// </summary>
 /// <param name="readFree">Reads the free space in bytes.</param>
 /// <param name="readUnflushed">Reads the size of the commits that are only in memory.</param>
@@ -27,17 +27,32 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     /// <summary>The free space below which the node writes its state to disk more often, since that shortens the log.</summary>
     private const long ScarceBytes = 256L << 20;
 
+    /// <summary>The space that a flush needs beyond the size of its commits.</summary>
+    private const long ReservedInFlushBytes = 1L << 20;
+
+    /// <summary>Deletions up to this size, such as those of locks, are accepted as long as the log can grow.</summary>
+    private const long SmallDeletionBytes = 256L << 10;
+
     private static readonly TimeSpan AgeMax = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
 
     private readonly long _ageMax = (long)(AgeMax.TotalSeconds * time.TimestampFrequency);
     private long _nextReading = long.MinValue;
     private long _freeBytes;
     private long _spareBytes;
+    private long _deletionBytes;
     private long _acceptedBytes;
+    private long _nextWarning = long.MinValue;
     private int _state;
 
     /// <summary>Gets the function that returns whether the log waits for space.</summary>
     public Func<bool> IsLogWaiting { get; init; } = static () => false;
+
+    /// <summary>Gets the function that reads the size of the tombstones for all existing keys.</summary>
+    public Func<long> ReadDeletionBytes { get; init; } = static () => 0;
+
+    /// <inheritdoc cref="Storage.State.StoreMemory.UnflushedBytesMax"/>
+    public long UnflushedBytesMax { get; init; }
 
     /// <summary>Gets or sets the action for a new <see cref="State"/>, on any thread. It must not block.</summary>
     public Action? Changed { get; set; }
@@ -58,14 +73,17 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
         get
         {
             ReadIfOld();
-            return Math.Max(0, Volatile.Read(ref _spareBytes) - ReservedBytes);
+            return Math.Max(0, SpareBytes - ClientsReserveBytes);
         }
     }
 
     /// <summary>
     /// Gets a value that indicates whether more compacted history can be removed. The deletions take space until the store is rewritten.
     /// </summary>
-    public bool CanRemoveHistory => !IsScarce || HasSpaceFor(ReservedInRemovalBytes - ReservedBytes);
+    public bool CanRemoveHistory => !IsScarce || ReadSpareBytes() >= ReservedInRemovalBytes;
+
+    /// <summary>Gets a value that indicates whether an entry may not fit, so that <see cref="FindMissingToApply"/> must decide.</summary>
+    public bool IsTight => IsScarce || LastState != DiskState.Free;
 
     /// <summary>Gets the state of the disk.</summary>
     public DiskState State
@@ -80,18 +98,25 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     /// <summary>Gets the <see cref="State"/> as it was read last, which may be long ago.</summary>
     public DiskState LastState => (DiskState)Volatile.Read(ref _state);
 
+    private long SpareBytes => Volatile.Read(ref _spareBytes);
+
+    /// <summary>Gets the space that clients' writes leave free. The end of a lease cannot be refused, and can delete all keys.</summary>
+    private long ClientsReserveBytes => ReservedBytes + Volatile.Read(ref _deletionBytes);
+
     /// <summary>
     /// Returns whether the disk has space for a client's write. A write of 0 bytes fits as long as the log can grow: deletions make space.
     /// </summary>
-    public bool TryUse(long bytes) => bytes == 0 ? !IsLogWaiting() : TryUse(bytes, reservedBytes: ReservedBytes);
+    public bool TryUse(long bytes) => bytes == 0 ? !IsLogWaiting() : TryUse(bytes, isOfClient: true);
 
     /// <summary>
     /// Returns whether the log has space for the entries of a message, if it has some. Otherwise the replica must drop the message, as if
     /// the network had lost it. So it acknowledges nothing, and the entries do not pile up in memory. The leader sends them again.
     /// </summary>
-    public bool CanStore(Message message)
+    /// <param name="message">The message.</param>
+    /// <param name="isApplyPaused">Whether earlier entries of the replica wait for space already.</param>
+    public bool CanStore(Message message, bool isApplyPaused = false)
     {
-        if (message is not AppendRequest { Entries.Length: > 0 } append || !IsScarce)
+        if (message is not AppendRequest { Entries.Length: > 0 } append || !(IsScarce || isApplyPaused))
         {
             return true;
         }
@@ -105,30 +130,65 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
         }
 
         // The empty entry of a new leader belongs to its election, like the votes. It serves no reads until a majority has stored it.
-        return !IsLogWaiting() && (isAllEmpty || TryUse(bytes, reservedBytes: ReservedForVotesBytes));
+        return !IsLogWaiting() && (isAllEmpty || (!isApplyPaused && TryUse(bytes, isOfClient: false)));
     }
 
-    /// <summary>Returns whether the disk has space for files of another member.</summary>
-    public bool HasSpaceFor(long bytes)
+    /// <summary>Returns whether the disk has space for more data without using its reserve.</summary>
+    public bool HasSpaceFor(long bytes) => bytes <= ReadSpareBytes() - ClientsReserveBytes;
+
+    /// <summary>
+    /// Returns whether tombstones of this size leave space for the compaction that removes them. They do, unless something else than
+    /// clients' writes has taken the reserve.
+    /// </summary>
+    public bool CanDelete(long bytes)
     {
-        Read();
-        return bytes <= Volatile.Read(ref _spareBytes) - ReservedBytes;
+        if (bytes <= SmallDeletionBytes || ReadSpareBytes() - ReservedForVotesBytes - bytes >= 0)
+        {
+            return true;
+        }
+
+        if (time.GetTimestamp() is var now && now >= Volatile.Read(ref _nextWarning))
+        {
+            Volatile.Write(ref _nextWarning, now + (long)(WarningInterval.TotalSeconds * time.TimestampFrequency));
+            LogNoDeletion(logger, (bytes >> 20) + 1, Volatile.Read(ref _freeBytes) >> 20);
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns the space that is missing to receive a snapshot; 0 if it fits.</summary>
+    public long FindMissingToReceive(long bytes) => Math.Max(0, bytes + ReservedForVotesBytes - ReadSpareBytes());
+
+    /// <summary>
+    /// Returns the space that is missing to commit changes of this size; 0 if the store can write them, or can keep them in memory.
+    /// </summary>
+    public long FindMissingToApply(long bytes)
+    {
+        var unflushed = readUnflushed() + bytes;
+        return unflushed <= UnflushedBytesMax ? 0 : Math.Max(0, unflushed + (unflushed / 8) + ReservedInFlushBytes - readFree());
     }
 
     /// <summary>Called when files were deleted, so that the free space is read again.</summary>
     public void OnFreed() => Volatile.Write(ref _nextReading, long.MinValue);
 
-    private bool TryUse(long bytes, long reservedBytes)
+    private bool TryUse(long bytes, bool isOfClient)
     {
         // The log has a copy, and so has the state.
         ReadIfOld();
-        if (Interlocked.Add(ref _acceptedBytes, 2 * bytes) <= Volatile.Read(ref _spareBytes) - reservedBytes)
+        if (Interlocked.Add(ref _acceptedBytes, 2 * bytes) <= SpareBytes - FindReserve())
         {
             return true;
         }
 
+        return 2 * bytes <= ReadSpareBytes() - FindReserve();
+
+        long FindReserve() => isOfClient ? ClientsReserveBytes : ReservedForVotesBytes;
+    }
+
+    private long ReadSpareBytes()
+    {
         Read();
-        return 2 * bytes <= Volatile.Read(ref _spareBytes) - reservedBytes;
+        return SpareBytes;
     }
 
     private void ReadIfOld()
@@ -142,16 +202,18 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     private void Read()
     {
         var free = readFree();
-        var unflushed = readUnflushed();
+        var (unflushed, deletions) = (readUnflushed(), ReadDeletionBytes());
 
         // A new segment of the log takes an eighth of the free space.
         var spare = free - unflushed - (unflushed / 4);
+        deletions += deletions / 4;
+        Volatile.Write(ref _deletionBytes, deletions);
         Volatile.Write(ref _nextReading, time.GetTimestamp() + _ageMax);
         Volatile.Write(ref _freeBytes, free);
         Volatile.Write(ref _spareBytes, spare);
         Interlocked.Exchange(ref _acceptedBytes, 0);
         var state = spare <= ReservedForVotesBytes || IsLogWaiting() ? DiskState.Exhausted
-            : spare <= ReservedBytes ? DiskState.Full
+            : spare <= ReservedBytes + deletions ? DiskState.Full
             : DiskState.Free;
         var before = (DiskState)Interlocked.Exchange(ref _state, (int)state);
         if (state == before)
@@ -161,7 +223,7 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
 
         if (before == DiskState.Free)
         {
-            LogFull(logger, free >> 20, unflushed >> 20);
+            LogFull(logger, free >> 20, unflushed >> 20, deletions >> 20);
         }
         else if (state == DiskState.Free)
         {
@@ -173,9 +235,15 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
 
     [LoggerMessage(
         2014, LogLevel.Error,
-        "the disk is full: of its {FreeMiB} MiB of free space, the state needs {UnflushedMiB} MiB. Reads go on. Writes are refused until"
-        + " there is more space, unless a majority of the members has it")]
-    private static partial void LogFull(ILogger logger, long freeMiB, long unflushedMiB);
+        "the disk is full: of its {FreeMiB} MiB of free space, the state needs {UnflushedMiB} MiB, and {DeletionMiB} MiB are reserved for"
+        + " deleting the keys. Reads go on. Writes are refused until there is more space, unless a majority of the members has it")]
+    private static partial void LogFull(ILogger logger, long freeMiB, long unflushedMiB, long deletionMiB);
+
+    [LoggerMessage(
+        2024, LogLevel.Error,
+        "a deletion needs {NeededMiB} MiB for the names of its keys, and the disk has {FreeMiB} MiB of free space. Such deletions are"
+        + " refused, and leases with such keys do not end. Make the disk larger, or delete smaller ranges and compact after each")]
+    private static partial void LogNoDeletion(ILogger logger, long neededMiB, long freeMiB);
 
     [LoggerMessage(2015, LogLevel.Information, "the disk has space again: {FreeMiB} MiB are free")]
     private static partial void LogFree(ILogger logger, long freeMiB);

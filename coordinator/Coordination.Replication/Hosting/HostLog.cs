@@ -29,6 +29,7 @@ internal static class HostLog
             recovery = RestoredGroup.RaiseTerm(recovery, new Term(options.FirstTerm));
             if (options.TakesOver)
             {
+                SoleMember.RequireKeys(Path.Combine(directory, DataFolders.State), recovery);
                 recovery = SoleMember.TakeOver(log, recovery, new ReplicaId(options.MemberId));
             }
         }

@@ -13,9 +13,15 @@ namespace Coordination.Replication.Hosting;
 internal static class LastEntries
 {
     /// <summary>Applies them, and stops the replica in the same pass, so that it does nothing with the new state.</summary>
-    /// <exception cref="IOException">The replica has failed, now or before, so its store may lack entries.</exception>
+    /// <exception cref="IOException">The replica has no keys, or has failed, now or before, so its store may lack entries.</exception>
     public static async Task ApplyAndStopAsync(ReplicaLoop loop)
     {
+        if (!loop.Store.HasKeys)
+        {
+            throw new IOException(
+                $"The replica of partition {loop.Partition} has discarded its keys to make room for a snapshot. Restore a backup.");
+        }
+
         if (!loop.IsStopped)
         {
             var node = await loop.QueryCoreAsync(static node => node).ConfigureAwait(false);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Coordination.Raft.Identity;
 using Coordination.Replication.Members;
 using Coordination.Replication.Network;
+using Coordination.Replication.Space;
 
 namespace Coordination.Replication.Hosting;
 
@@ -16,6 +17,7 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
     private static readonly TimeSpan ReportAgeMax = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<ulong, (DiskState State, long Received)> _reports = new();
+    private readonly ConcurrentDictionary<ulong, (DiskShortage Shortage, long Received)> _shortages = new();
     private volatile HostedPartitions _hosted = HostedPartitions.None;
     private volatile bool _isAnyFull;
     private DiskState _reported;
@@ -44,6 +46,29 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         _reports[member] = (state, time.GetTimestamp());
         _isAnyFull |= state != DiskState.Free;
     }
+
+    /// <summary>Receives the largest shortage of another member.</summary>
+    public void ReceiveShortage(ulong member, DiskShortage shortage) => _shortages[member] = (shortage, time.GetTimestamp());
+
+    /// <summary>
+    /// Returns the largest shortage of each member that has one. A member that starts with one opens no client port, so only the others can
+    /// show it.
+    /// </summary>
+    public Dictionary<ulong, DiskShortage> FindShortages()
+    {
+        var found = _shortages.Where(report => time.GetElapsedTime(report.Value.Received) < ReportAgeMax)
+            .ToDictionary(static report => report.Key, static report => report.Value.Shortage);
+        if (FindOwnShortage() is { } shortage)
+        {
+            found[memberId] = shortage;
+        }
+
+        return found;
+    }
+
+    /// <summary>Returns the largest shortage of this member's replicas, or null.</summary>
+    public DiskShortage? FindOwnShortage() =>
+        _hosted.Replicas.Select(static replica => replica.DiskShortage).MaxBy(static shortage => shortage?.MissingBytes);
 
     /// <summary>
     /// Returns whether a partition has space for a client's write through this member. A write of 0 bytes is a deletion, which can use the
@@ -84,7 +109,13 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
             Report();
         }
 
-        if (own.LastState != DiskState.Free && Interlocked.Exchange(ref _isHandingOver, 1) == 0)
+        var shortage = FindOwnShortage();
+        if (network is not null && shortage is not null)
+        {
+            FindOthers().ForEach(member => network.ReportShortage(member, shortage));
+        }
+
+        if ((own.LastState != DiskState.Free || shortage is { IsForSnapshot: false }) && Interlocked.Exchange(ref _isHandingOver, 1) == 0)
         {
             _ = Task.Run(() => HandOverAsync(hosted));
         }
@@ -99,14 +130,14 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         }
 
         _reported = own.LastState;
+        FindOthers().ForEach(member => network.ReportDisk(member, _reported));
+    }
+
+    private List<ReplicaId> FindOthers()
+    {
         var members = _hosted.Replicas[0].GetMembers();
-        foreach (var member in members.Voters.Union(members.OutgoingVoters).Union(members.Learners))
-        {
-            if (member != memberId)
-            {
-                network.ReportDisk(new ReplicaId(member), _reported);
-            }
-        }
+        var all = members.Voters.Union(members.OutgoingVoters).Union(members.Learners);
+        return [.. all.Where(member => member != memberId).Select(static member => new ReplicaId(member))];
     }
 
     /// <summary>Transfers the leadership of partitions to members with space, because a leader has to store all writes.</summary>

@@ -11,6 +11,7 @@ using Coordination.Replication.Proposals;
 using Coordination.Replication.Reads;
 using Coordination.Replication.Repairs;
 using Coordination.Replication.Snapshots;
+using Coordination.Replication.Space;
 using Coordination.Replication.Watching;
 using Coordination.Storage.Committing;
 using Coordination.Storage.Files;
@@ -39,16 +40,12 @@ public sealed class PartitionHost : IAsyncDisposable
         WillWriteHere = ThreadPoolScheduler.WillWriteHere,
     };
 
-    private static readonly TimeSpan FreeSpaceTimeout = TimeSpan.FromMilliseconds(100);
-
-    private readonly FreeSpaceReader _freeSpace;
+    private readonly HostDisk _disk;
     private readonly StoreMemory _memory;
     private readonly RocksDbDirectories _stores;
     private readonly GroupCommitter _committer;
-    private readonly DiskSampler _sampler;
     private readonly PartitionLifecycle _lifecycle;
     private readonly StateMemoryLimit _stateMemory;
-    private readonly LogSizeLimit _logSize;
     private readonly LogMemoryLimit _logMemory;
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PartitionHostOptions _options;
@@ -60,23 +57,23 @@ public sealed class PartitionHost : IAsyncDisposable
         WriteAheadLog log, PartitionHostOptions options, string states, IWatchEventEncoder encoder, ILogger logger, TimeProvider time)
     {
         _committer = new GroupCommitter(log, CommitterOptions, failure => _failed.TrySetResult(failure));
-        _freeSpace = new FreeSpaceReader(() => DataFolders.ReadFreeBytes(options.DataDirectory), FreeSpaceTimeout);
-        var disk = new DiskSpace(_freeSpace.Read, () => _memory!.UnflushedBytes, time, logger)
-        {
-            IsLogWaiting = () => _committer.IsWaitingForSpace,
-        };
-        Disks = new MemberDisks(options.MemberId, disk, options.Network, time);
-        disk.Changed = Disks.Report;
-        _sampler = new DiskSampler(_committer, _freeSpace, options.DataDirectory);
+        _memory = new StoreMemory(options.StoreMemoryBytes);
+        _disk = new HostDisk(options, _committer, _memory, () => _lifecycle!.Hosted, time, logger);
         Health = new(options.MemberId, options.Network, options.Replica.TickInterval, DiskSampler.StallTicksOf(options.Replica), logger);
         options = options with
         {
-            Replica = options.Replica with { MemoryShare = ShareMemory, CountPartitions = CountPartitions, Disks = Disks, Health = Health },
+            Replica = options.Replica with
+            {
+                MemoryShare = ShareMemory,
+                CountPartitions = CountPartitions,
+                HasMemoryForTwoStates = () => _stateMemory!.FitsSecondState,
+                Disks = Disks,
+                Health = Health,
+            },
             Watches = options.Watches with { SharedBudget = new(options.Watches.QueuedBytesMax), CountPartitions = CountPartitions },
         };
         _options = options;
         _logger = logger;
-        _memory = new StoreMemory(options.StoreMemoryBytes);
         _stores = new RocksDbDirectories(states, _memory, CanShareDatabase);
         var factory = new ReplicaFactory(options, _stores, states, _committer, encoder, logger, time)
         {
@@ -85,7 +82,6 @@ public sealed class PartitionHost : IAsyncDisposable
         _lifecycle = new PartitionLifecycle(factory, _committer, _failed.Task, logger);
         _stateMemory = new StateMemoryLimit(options, _lifecycle, logger);
         _logMemory = new LogMemoryLimit(options, _lifecycle);
-        _logSize = new LogSizeLimit(_committer, disk, time);
     }
 
     /// <summary>Gets the id of the cluster.</summary>
@@ -118,8 +114,11 @@ public sealed class PartitionHost : IAsyncDisposable
     /// <summary>Gets a value that indicates whether the limit is reached, so that writes that need space must be rejected.</summary>
     public bool IsStateMemoryFull => _stateMemory.IsReached;
 
+    /// <summary>Gets a value that indicates whether the disk lacks space for clients' writes, or for a replica to continue.</summary>
+    public bool IsDiskFull => Disks.Own.State != DiskState.Free || Disks.FindOwnShortage() is not null;
+
     /// <summary>Gets the disks of all members.</summary>
-    internal MemberDisks Disks { get; }
+    internal MemberDisks Disks => _disk.Members;
 
     /// <summary>Gets the handling of stalled disks and cut links.</summary>
     internal MemberHealth Health { get; }
@@ -351,13 +350,16 @@ public sealed class PartitionHost : IAsyncDisposable
     }
 
     /// <summary>Returns the free space of the data directory or the log, whichever has less. A hung disk keeps its last value.</summary>
-    public long ReadFreeBytes() => _freeSpace.Read();
+    public long ReadFreeBytes() => _disk.ReadFreeBytes();
 
     /// <summary>Returns whether large writes to a partition must wait until its log is cut.</summary>
     public bool IsLogMemoryFull(uint partition) => _logMemory.IsFull(Find(new PartitionId(partition)));
 
     /// <summary>Returns whether the disk of this member can store more data without using its reserve.</summary>
     public bool HasDiskSpaceFor(long bytes) => Disks.Own.HasSpaceFor(bytes);
+
+    /// <inheritdoc cref="MemberDisks.FindShortages"/>
+    public IReadOnlyDictionary<ulong, DiskShortage> FindDiskShortages() => Disks.FindShortages();
 
     /// <summary>Gets the status of the log.</summary>
     public WalStatus GetLogStatus() => _committer.GetStatus();
@@ -395,7 +397,7 @@ public sealed class PartitionHost : IAsyncDisposable
         }
         finally
         {
-            _freeSpace.Dispose();
+            _disk.Dispose();
             _stores.Dispose();
             _memory.Dispose();
         }
@@ -467,11 +469,10 @@ public sealed class PartitionHost : IAsyncDisposable
             hosted.Loop.Tick();
         }
 
-        Health.OnTick(_lifecycle.Hosted.All, _sampler.Take(_lifecycle.Hosted.All));
-        _logSize.OnTick(_lifecycle.Hosted);
+        Health.OnTick(_lifecycle.Hosted.All, _disk.TakeSample());
         _logMemory.OnTick();
         _stateMemory.OnTick();
-        Disks.OnTick(_lifecycle.Hosted);
+        _disk.OnTick();
     }
 
     private void OnReplicaFailed(HostedPartition hosted, Exception failure)

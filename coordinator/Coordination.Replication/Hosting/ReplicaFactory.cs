@@ -51,6 +51,11 @@ internal sealed class ReplicaFactory(
         ReplicaLog.Opened(
             logger, storage.Partition.Value, state.View.Revision, state.View.KeyCount, state.AppliedIndex, last,
             (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+        if (!storage.Store.HasKeys)
+        {
+            ReplicaLog.OpenedWithoutKeys(logger, storage.Partition.Value);
+        }
+
         return hosted;
     }
 
@@ -63,9 +68,13 @@ internal sealed class ReplicaFactory(
             Snapshot = recovered.Snapshot,
             Entries = recovered.Entries,
             Applied = new LogIndex(state.AppliedIndex),
+            NeedsSnapshot = !storage.Store.HasKeys,
         });
+
+        // The hub must not keep the first state, or its memory and its files would outlast a snapshot.
         Applier? applier = null;
-        StoreView ViewOf() => (applier?.State ?? state).View;
+        var firstView = state.View;
+        StoreView ViewOf() => applier?.View ?? firstView!;
         var watches = new WatchHub(ViewOf, encoder, host.Watches, time, logger);
         var leases = new LeaseTimers(time, options.TickInterval * options.ElectionTimeoutTicks) { Listening = host.Listening };
         applier = new Applier(state, leases, watches, options, logger)
@@ -73,6 +82,7 @@ internal sealed class ReplicaFactory(
             Partition = storage.Partition.Value,
             DataDirectory = host.DataDirectory,
         };
+        firstView = null;
         var loop = new ReplicaLoop(node, applier, storage, host.Network, options, logger);
         var replica = new PartitionReplica(loop, applier.MetadataChanges, host.Network, options, time);
         var hosted = new HostedPartition(storage, loop, replica);

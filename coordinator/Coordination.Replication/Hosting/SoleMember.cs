@@ -2,6 +2,7 @@ using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Raft.Log;
 using Coordination.Raft.Members;
+using Coordination.Replication.Snapshots;
 using Coordination.Storage.Wal;
 
 namespace Coordination.Replication.Hosting;
@@ -12,6 +13,24 @@ namespace Coordination.Replication.Hosting;
 /// </summary>
 internal static class SoleMember
 {
+    /// <summary>Checks that no replica waits for a snapshot, which no other member could send any more.</summary>
+    /// <exception cref="IOException">One does, or a store cannot be opened.</exception>
+    public static void RequireKeys(string states, WalRecovery recovery)
+    {
+        using var stores = new RocksDbDirectories(states, memory: null, canShare: static () => false);
+        foreach (var (partition, recovered) in recovery.Partitions)
+        {
+            var directory = ReplicaStorage.FindDirectory(stores, states, partition, recovered.Snapshot.Index);
+            using var store = stores.Exists(directory) ? stores.Open(directory, 0) : null;
+            if (store is { HasKeys: false })
+            {
+                throw new IOException(
+                    $"this member has deleted its keys of partition {partition} to make room for a snapshot; use --force-new-cluster on "
+                    + "another member, or restore a backup");
+            }
+        }
+    }
+
     /// <summary>Changes all groups in the log, and returns them as they are then.</summary>
     /// <param name="log">The log of the host, before its first use.</param>
     /// <param name="recovery">What the log contains.</param>

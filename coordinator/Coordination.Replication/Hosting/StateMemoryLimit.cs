@@ -32,6 +32,9 @@ internal sealed class StateMemoryLimit(PartitionHostOptions options, PartitionLi
     /// <summary>Gets a value that indicates whether the limit is reached. Space that was made is noticed immediately.</summary>
     public bool IsReached => _isFull && Check();
 
+    /// <summary>Gets a value that indicates whether a state can stay while a snapshot is loaded, which may reach the limit.</summary>
+    public bool FitsSecondState => UsedBytes <= options.StateMemoryBytesMax / 4;
+
     /// <summary>Called at each tick.</summary>
     public void OnTick()
     {

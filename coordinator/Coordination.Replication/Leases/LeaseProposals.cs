@@ -89,10 +89,20 @@ internal sealed class LeaseProposals(PartitionId partition, PartitionReplicaOpti
         _hasBacklog = applier.Leases.TakeDue(
             _due, Math.Max(RevocationsMin, RevocationsMax - node.Unapplied.Length),
             id => 1 + ((applier.State.FindLeaseKeys(id)?.Count ?? 0) / KeysPerRevocation));
+        var fullDisk = options.Disk is { State: not DiskState.Free } ? options.Disk : null;
+        var deletedBytes = 0L;
         foreach (var id in _due)
         {
+            // A revocation that does not fit on the disk would block the compaction that can make space for it.
+            var revocation = new LeaseRevokeCommand(id);
+            var bytes = fullDisk is null ? 0 : applier.State.EstimateDeletionBytes(revocation);
+
             // Propose the revocation in the term in which the lease expired. If the leader is replaced, its entry is, too.
-            if (!TryPropose(node, new LeaseRevokeCommand(id)))
+            if (fullDisk?.CanDelete(deletedBytes + bytes) != false && TryPropose(node, revocation))
+            {
+                deletedBytes += bytes;
+            }
+            else
             {
                 applier.Leases.Postpone(id);
             }

@@ -21,6 +21,9 @@ internal static class ForwardCodec
     /// <summary>The payload is the <see cref="Health.HealthReport"/> of the sender.</summary>
     public const byte HealthReport = 16;
 
+    /// <summary>The payload is a <see cref="Space.DiskShortage"/> of the sender.</summary>
+    public const byte DiskShortage = 17;
+
     /// <summary>The receiver does not know the kind of request, or the request is invalid.</summary>
     public const uint NotUnderstood = 1;
 

@@ -3,6 +3,7 @@ using Coordination.Raft.Messages;
 using Coordination.Replication.Health;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
+using Coordination.Replication.Space;
 
 namespace Coordination.Replication.Network;
 
@@ -44,6 +45,11 @@ public interface IReplicaNetwork
 
     /// <summary>Reports the state of this member's disk to another one (<see cref="MemberDisks.Receive"/>). Can be lost.</summary>
     void ReportDisk(ReplicaId member, DiskState state);
+
+    /// <summary>Reports to another member that a replica waits for disk space. Can be lost.</summary>
+    void ReportShortage(ReplicaId member, DiskShortage shortage)
+    {
+    }
 
     /// <summary>Reports this member's health to another one (<see cref="MemberHealth.Receive"/>). Can be lost.</summary>
     void ReportHealth(ReplicaId member, HealthReport report);

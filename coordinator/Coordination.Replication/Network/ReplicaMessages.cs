@@ -41,7 +41,10 @@ internal sealed class ReplicaMessages(
     {
         while (_new.TryDequeue(out var message))
         {
-            if (options.Disk?.CanStore(message) != false && !(message is AppendRequest && storage.Committer.IsFull))
+            // A replica without its state stores no entries, but must answer them.
+            if (node.NeedsSnapshot
+                || (options.Disk?.CanStore(message, node.IsApplyPaused) != false
+                    && !(message is AppendRequest && storage.Committer.IsFull)))
             {
                 node.Step(message);
                 Links.OnReceived(message);

@@ -5,6 +5,7 @@ using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Reads;
 using Coordination.Replication.Snapshots;
+using Coordination.Replication.Space;
 using Coordination.Transport;
 using Coordination.Transport.Forwarding;
 using Coordination.Transport.Snapshots;
@@ -118,6 +119,14 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     }
 
     /// <inheritdoc/>
+    public void ReportShortage(ReplicaId member, DiskShortage shortage)
+    {
+        ArgumentNullException.ThrowIfNull(shortage);
+        var request = new ForwardRequest(new PartitionId(shortage.Partition), ForwardCodec.DiskShortage, shortage.Encode());
+        _ = _network.ForwardAsync(new MemberId(member.Value), request, CancellationToken.None);
+    }
+
+    /// <inheritdoc/>
     public void ReportHealth(ReplicaId member, HealthReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
@@ -223,6 +232,12 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
         if (request is { Kind: ForwardCodec.Disk, Payload.Length: 1 })
         {
             _host?.Disks.Receive(sender.Value, (DiskState)request.Payload.Span[0]);
+            return new ForwardAnswer(0, default);
+        }
+
+        if (request.Kind == ForwardCodec.DiskShortage && DiskShortage.Decode(request.Partition.Value, request.Payload.Span) is { } shortage)
+        {
+            _host?.Disks.ReceiveShortage(sender.Value, shortage);
             return new ForwardAnswer(0, default);
         }
 

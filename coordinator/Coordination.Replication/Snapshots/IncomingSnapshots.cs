@@ -32,7 +32,13 @@ internal sealed class IncomingSnapshots(ILogger logger) : IDisposable
             }
         }
 
-        return host.Disks.Own.HasSpaceFor(offer.TotalBytes) && host.NewSnapshotDirectory(offer.Partition) is { } directory
+        if (host.Disks.Own.FindMissingToReceive(offer.TotalBytes) is > 0 and var missing)
+        {
+            host.Find(offer.Partition)?.Loop.Refused(offer.Announcement, offer.TotalBytes, missing);
+            return null;
+        }
+
+        return host.NewSnapshotDirectory(offer.Partition) is { } directory
             ? new IncomingSnapshot(this, host, offer, new IncomingFiles(directory, offer), logger)
             : null;
     }

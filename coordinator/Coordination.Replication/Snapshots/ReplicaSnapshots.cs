@@ -4,6 +4,7 @@ using Coordination.Raft.Log;
 using Coordination.Raft.Messages;
 using Coordination.Raft.Roles;
 using Coordination.Replication.Network;
+using Coordination.Replication.Space;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Replication.Snapshots;
@@ -13,18 +14,36 @@ namespace Coordination.Replication.Snapshots;
 /// machine runs on the loop, through <see cref="Call"/>.
 /// </summary>
 internal sealed class ReplicaSnapshots(
-    RaftNode node, Applier applier, ReplicaStorage storage, ReplicaMaintenance maintenance, IReplicaNetwork? network, long cachedValueBytes,
-    ILogger logger)
+    RaftNode node, Applier applier, ReplicaStorage storage, ReplicaMaintenance maintenance, IReplicaNetwork? network,
+    PartitionReplicaOptions options, ILogger logger)
 {
     private readonly Dictionary<ReplicaId, string> _copies = [];
+    private readonly SnapshotRoom _room = new(node, applier, storage, maintenance, options, logger);
     private (LogIndex Index, string Directory)? _arrived;
     private (LogIndex Index, long Sequence)? _staged;
 
     /// <summary>Runs an action in the loop's next pass.</summary>
     public required Action<Action> Call { get; init; }
 
+    /// <inheritdoc cref="SnapshotRoom.Shortage"/>
+    public DiskShortage? Shortage => _room.Shortage;
+
     /// <summary>Returns a new directory for an incoming snapshot. Thread-safe.</summary>
-    public string NewDirectory() => storage.NewDirectory();
+    public string NewDirectory()
+    {
+        _room.OnAccepted();
+        return storage.NewDirectory();
+    }
+
+    /// <inheritdoc cref="SnapshotRoom.OnRefused"/>
+    public void Refused(InstallSnapshot offer, long totalBytes, long missingBytes)
+    {
+        // The core is ahead of the store while another snapshot is installed.
+        if (_staged is null && _arrived is null)
+        {
+            _room.OnRefused(offer, totalBytes, missingBytes);
+        }
+    }
 
     /// <summary>Starts to create a snapshot for each of these replicas.</summary>
     public void Make(IReadOnlyList<ReplicaId> peers)
@@ -136,8 +155,9 @@ internal sealed class ReplicaSnapshots(
         }
 
         _staged = null;
+        _room.OnInstalling();
         storage.Install(staged.Index);
-        applier.Replace(storage.OpenState(cachedValueBytes));
+        applier.Replace(storage.OpenState(options.MemoryShare?.Invoke() ?? options.CachedValueBytes));
         ReplicaLog.SnapshotInstalled(logger, storage.Partition.Value, staged.Index.Value, applier.View.Revision);
         return staged.Index;
     }

@@ -94,8 +94,11 @@ internal sealed class ReplicaStorage : IDisposable
     /// </summary>
     public void Delete() => DeleteAll(_directories, _states, path => Path.GetFileNameWithoutExtension(path) == _name);
 
-    /// <summary>Opens the state in the store.</summary>
-    public PartitionState OpenState(long cachedValueBytes) => new(Store, cachedValueBytes, BegunAs);
+    /// <summary>Opens the state in the store, or what is left of it if its keys were discarded.</summary>
+    public PartitionState OpenState(long cachedValueBytes) => Store.HasKeys ? new(Store, cachedValueBytes, BegunAs) : OpenUnloadedState();
+
+    /// <inheritdoc cref="PartitionState.OpenUnloaded"/>
+    public PartitionState OpenUnloadedState() => PartitionState.OpenUnloaded(Store, BegunAs);
 
     /// <summary>
     /// Returns a new directory for a copy or an incoming snapshot. It does not exist yet, and is deleted at the next start at the latest.

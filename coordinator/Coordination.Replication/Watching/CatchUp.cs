@@ -51,7 +51,9 @@ internal sealed class CatchUp(FanOut fanOut, LargeRevisionSender largeRevisions,
         CaughtUp.Clear();
         Compacted.Clear();
         Moved.Clear();
-        if (_lagging.Count == 0 || !TryChoose(view, out var from))
+
+        // An unloaded view has no history. The hub gets another turn when the snapshot is installed.
+        if (_lagging.Count == 0 || view.IsUnloaded || !TryChoose(view, out var from))
         {
             return false;
         }

@@ -32,7 +32,8 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     private readonly SpaceAlarms _alarms = new(replica, options.AutoCompaction.KeptWhenFull, time, logger);
     private readonly RecentRevisions? _recent = options.AutoCompaction.KeptWhenFull is { } kept ? new RecentRevisions(kept, time) : null;
 
-    private StoreView? _measuredView;
+    /// <summary>The reference is weak, because a view keeps the keys in memory while a snapshot replaces them.</summary>
+    private readonly WeakReference<StoreView?> _measuredView = new(null);
     private bool _hasHalved;
     private (long Timestamp, TimeSpan Duration, double Share, long Revision, ulong Index) _lastReclaim;
 
@@ -45,6 +46,8 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>Gets the share that all stores have of the disk space that they can grow into.</summary>
     public double DiskShare => (SizeBytes + OtherStoresBytes) / (1.0 + SizeBytes + OtherStoresBytes + replica.UsableDiskBytes);
 
+    private bool IsMeasured => _measuredView.TryGetTarget(out var view) && view == replica.View;
+
     private double QuotaShare => options.QuotaBytes is { } quota ? (double)SizeBytes / quota : 0;
 
     private double StoreShare => Math.Max(QuotaShare, DiskShare);
@@ -56,16 +59,15 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
     public async Task<bool> KeepAsync(double memoryShare, Func<double> measureMemory, CancellationToken stopping)
     {
-        var view = replica.View;
-        _recent?.Note(view.Revision);
+        _recent?.Note(replica.View.Revision);
 
         // Reading the size takes too long for a thousand idle partitions.
-        if (view != _measuredView || StoreShare >= RelievedShare)
+        if (!IsMeasured || StoreShare >= RelievedShare)
         {
             Measure();
         }
 
-        var isShort = Math.Max(memoryShare, StoreShare) >= ShortShare && view.Ownership.Phase == PartitionPhase.Serving;
+        var isShort = Math.Max(memoryShare, StoreShare) >= ShortShare && replica.View.Ownership.Phase == PartitionPhase.Serving;
         if (isShort)
         {
             await MakeSpaceAsync(measureMemory, stopping);
@@ -82,8 +84,8 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     {
         // Another member or a client may have compacted enough.
         await ReclaimAsync(isUrgent: _alarms.IsOwnActive || DiskShare >= WritableShare, stopping);
-        var (view, memoryShare) = (replica.View, measureMemory());
-        var oldest = Math.Max(1, view.CompactRevision);
+        var memoryShare = measureMemory();
+        var (oldest, newest) = (Math.Max(1, replica.View.CompactRevision), replica.View.Revision);
         var share = Math.Max(memoryShare, StoreShare);
 
         // Waiting for a partition without a leader would delay the others.
@@ -95,7 +97,7 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
 
         // The first half can be without changes, because revisions can jump. The second step does not depend on their numbers.
         var isFirst = !_hasHalved;
-        var revision = isFirst ? Math.Min(aged, oldest + ((view.Revision - oldest + 1) / 2)) : aged;
+        var revision = isFirst ? Math.Min(aged, oldest + ((newest - oldest + 1) / 2)) : aged;
         var outcome = await replica.ProposeAsync(new CompactCommand(revision)).WaitAsync(stopping);
         if (outcome is not { End: ProposalEnd.Applied, Result.Error: ApplyError.None })
         {
@@ -132,7 +134,11 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
         }
     }
 
-    private void Measure() => (_measuredView, SizeBytes) = (replica.View, replica.SizeBytes);
+    private void Measure()
+    {
+        _measuredView.SetTarget(replica.View);
+        SizeBytes = replica.SizeBytes;
+    }
 
     [LoggerMessage(
         5203, LogLevel.Warning,

@@ -51,7 +51,7 @@ internal sealed class NodeMetrics
         Gauge("coordination_disk_wal_segments", "Files of the write-ahead log.", () => store.GetLogStatus().Segments);
         Gauge(
             "coordination_disk_full", "Whether the disk is full, so that clients' writes need other members.",
-            () => store.Default.Disk == DiskState.Free ? 0 : 1);
+            () => store.IsDiskFull ? 1 : 0);
         Gauge(
             "coordination_disk_stalled", "Whether a write has been waiting for the disk for longer than an election timeout.",
             () => store.Default.DiskStall is null ? 0 : 1);

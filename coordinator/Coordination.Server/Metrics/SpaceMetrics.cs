@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Globalization;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
 
@@ -27,6 +28,9 @@ internal sealed class SpaceMetrics : IDisposable
             "coordination_disk_free_bytes", store.ReadFreeBytes, null,
             "Free space for the data directory, or for the log if that has less.");
         meter.CreateObservableGauge(
+            "coordination_disk_missing_bytes", () => MeasureShortages(store), null,
+            "Disk space without which a member cannot apply an entry or receive a snapshot.");
+        meter.CreateObservableGauge(
             "coordination_full_in_seconds", Predict, null, "Time until the space is used up, at the rate of the last day.");
         meter.CreateObservableGauge(
             "coordination_history_share", () => MeasureHistory(store, options.QuotaBytes), null,
@@ -46,6 +50,12 @@ internal sealed class SpaceMetrics : IDisposable
     public void Dispose() => _timer.Dispose();
 
     private static KeyValuePair<string, object?> Label(string name, string value) => new(name, value);
+
+    private static IEnumerable<Measurement<long>> MeasureShortages(PartitionHost store) =>
+        store.FindDiskShortages().Select(static each => new Measurement<long>(
+            each.Value.MissingBytes, Label("member", each.Key.ToString("x", CultureInfo.InvariantCulture)),
+            Label("partition", each.Value.Partition.ToString(CultureInfo.InvariantCulture)),
+            Label("for", each.Value.IsForSnapshot ? "snapshot" : "entry")));
 
     private static string ModeOf(AutoCompactionOptions compaction) => compaction switch
     {

@@ -68,6 +68,20 @@ public sealed partial class DiagnosisTests
         Assert.True(finding.Page.Length == 0 || RepositoryFile.Read($"docs/{finding.Page}").Length > 0);
     }
 
+    [Theory]
+    [InlineData("snapshot", "a cannot catch up in partition 2. Its disk lacks", "coordctl partitions compact 2")]
+    [InlineData("entry", "a has stopped applying the log of partition 2. Its disk lacks", "Make the disk larger")]
+    public void A_replica_that_waits_for_disk_space_is_named(string purpose, string cause, string remedy)
+    {
+        var missing = $$"""coordination_disk_missing_bytes{for="{{purpose}}",member="1",partition="2"} 31457280""";
+        var finding = Assert.Single(
+            Diagnosis.Of(new Examination([Member(1, $"coordination_disk_full 1\n{missing}"), Member(2, missing), Member(3)])).Findings);
+
+        Assert.StartsWith(cause, finding.Summary, StringComparison.Ordinal);
+        Assert.Contains(remedy, string.Join(' ', [finding.Advice, .. finding.Commands]), StringComparison.Ordinal);
+        Assert.Contains(cause, Print(Down(1), Member(2, missing), Member(3)), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_stalled_disk_is_named() => Assert.Contains(
         "The disk of a is stalled", Print(Member(1, "coordination_disk_stalled 1"), Member(2), Member(3)), StringComparison.Ordinal);

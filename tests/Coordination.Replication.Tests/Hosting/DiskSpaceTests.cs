@@ -15,9 +15,14 @@ public sealed class DiskSpaceTests
     private readonly DiskSpace _disk;
     private long _free = 1000 * MiB;
     private long _unflushed;
+    private long _deletions;
     private int _readings;
 
-    public DiskSpaceTests() => _disk = new DiskSpace(ReadFree, () => _unflushed, _time, NullLogger.Instance);
+    public DiskSpaceTests() => _disk = new DiskSpace(ReadFree, () => _unflushed, _time, NullLogger.Instance)
+    {
+        ReadDeletionBytes = () => _deletions,
+        UnflushedBytesMax = 12 * MiB,
+    };
 
     [Fact]
     public void Writes_are_refused_while_the_space_is_needed_for_commits_in_memory()
@@ -81,6 +86,39 @@ public sealed class DiskSpaceTests
         Assert.True(_disk.CanStore(append));
 
         Assert.Equal([DiskState.Full, DiskState.Exhausted, DiskState.Free], states);
+    }
+
+    [Fact]
+    public void Writes_leave_the_space_for_deleting_all_keys()
+    {
+        (_free, _deletions) = (58 * MiB, 40 * MiB);
+
+        Assert.False(_disk.TryUse(1));
+        Assert.False(_disk.HasSpaceFor(1));
+        Assert.Equal((DiskState.Full, 0), (_disk.State, _disk.UsableBytes));
+        Assert.True(_disk.TryUse(0));
+        Assert.True(_disk.CanDelete(_deletions));
+        Assert.True(_disk.CanRemoveHistory);
+        Assert.Equal(0, _disk.FindMissingToApply(_deletions));
+    }
+
+    [Fact]
+    public void Without_that_space_only_small_deletions_are_accepted()
+    {
+        _free = 2 * MiB;
+        Assert.True(_disk.CanDelete(10_000));
+        Assert.False(_disk.CanDelete(MiB));
+    }
+
+    [Fact]
+    public void An_entry_waits_only_if_the_store_can_neither_write_nor_keep_its_changes()
+    {
+        (_free, _unflushed) = (MiB, 4 * MiB);
+        Assert.Equal(0, _disk.FindMissingToApply(8 * MiB));
+
+        _free += _disk.FindMissingToApply(12 * MiB);
+
+        Assert.Equal((19 * MiB, 0), (_free, _disk.FindMissingToApply(12 * MiB)));
     }
 
     private long ReadFree()

@@ -80,12 +80,15 @@ internal sealed class ClusterFixture : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the data directory of a member.</summary>
+    public string FolderOf(ulong member) => Path.Combine(_folder.FullName, $"{member}");
+
     /// <summary>Opens a member. Members beyond <see cref="Members"/> have no replica of partition 0.</summary>
-    public async Task OpenAsync(ulong member)
+    public async Task OpenAsync(ulong member, Func<PartitionHostOptions, PartitionHostOptions>? configure = null)
     {
         var options = new PartitionHostOptions
         {
-            DataDirectory = Path.Combine(_folder.FullName, $"{member}"),
+            DataDirectory = FolderOf(member),
             ClusterId = 9,
             MemberId = member,
             Members = Members,
@@ -94,7 +97,7 @@ internal sealed class ClusterFixture : IAsyncDisposable
             LogSynced = _ => Syncing?.Invoke(member),
             Replica = Options with { TickInterval = TimeSpan.FromMilliseconds(20) },
         };
-        var host = await PartitionHost.OpenAsync(options, new NoBytes(), NullLoggerFactory.Instance, Time);
+        var host = await PartitionHost.OpenAsync(configure?.Invoke(options) ?? options, new NoBytes(), NullLoggerFactory.Instance, Time);
         lock (_gate)
         {
             _hosts[member] = host;

@@ -158,6 +158,34 @@ public sealed class MultipliedCostTests
         Assert.Contains("moving 9900 keys needs", refusal.Status.Detail, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_end_of_a_lease_does_not_copy_all_its_long_keys()
+    {
+        await using var cluster = await StartAsync();
+        using var channel = cluster.Ports[0].OpenChannel();
+        var client = new PartitionClient(channel);
+        var lease = await client.GrantAsync(ttl: 600);
+        foreach (var puts in Enumerable.Range(0, 9_900).Select(key => PartitionClient.Put($"a/{key}".PadRight(5_200), lease)).Chunk(50))
+        {
+            await Eventually.Succeeds(() => client.TxnAsync(puts), Busy);
+        }
+
+        var before = ReadPeakMegabytes(cluster[0]);
+        await client.RevokeAsync(lease);
+
+        // The names have 49 MiB.
+        TestContext.Current.TestOutputHelper!.WriteLine($"peak: {before} MiB, then {ReadPeakMegabytes(cluster[0])} MiB");
+        Assert.InRange(ReadPeakMegabytes(cluster[0]) - before, 0, 40);
+        using var restarted = await RestartAsync(cluster);
+        Assert.Empty(await new PartitionClient(restarted).KeysAsync("a/", "a0"));
+    }
+
+    private static long ReadPeakMegabytes(ServerProcess server)
+    {
+        using var process = System.Diagnostics.Process.GetProcessById(server.FindId()!.Value);
+        return process.PeakWorkingSet64 >> 20;
+    }
+
     private static ByteString Key(string text) => ByteString.CopyFromUtf8(text);
 
     private static async Task<ServerCluster> StartAsync(string? flag = null, int members = 1)

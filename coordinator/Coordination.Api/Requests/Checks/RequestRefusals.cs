@@ -34,4 +34,10 @@ internal static class RequestRefusals
     public static Refusal DescribeDeletion(long keys, long keysMax) => new(
         RefusalKind.ResourceExhausted,
         $"the request deletes {keys} keys, and a member may have memory for only {keysMax} at once: delete smaller ranges");
+
+    /// <summary>Describes a deletion whose tombstones do not fit on the disk.</summary>
+    public static Refusal DescribeTombstones(long bytes) => new(
+        RefusalKind.ResourceExhausted,
+        $"coordination: the server's disk lacks the {(bytes >> 20) + 1} MiB that this deletion needs for the names of its keys; make the "
+        + "disk larger, or delete smaller ranges and compact the history after each");
 }

@@ -9,11 +9,16 @@ internal sealed class RequestMemory(long bytesMax)
 
     private long _bytes;
 
+    /// <summary>Gets the maximum size of all together.</summary>
+    public long BytesMax => bytesMax;
+
     /// <summary>Takes memory until <see cref="Return"/> is called, or returns false if there are too many requests.</summary>
-    public bool TryTake(int bytes)
+    /// <param name="bytes">The size of the request.</param>
+    /// <param name="currentBytesMax">A lower limit for all together.</param>
+    public bool TryTake(int bytes, long currentBytesMax = long.MaxValue)
     {
         var all = Interlocked.Add(ref _bytes, bytes);
-        if (all > bytesMax && all != bytes)
+        if (all > Math.Min(bytesMax, currentBytesMax) && all != bytes)
         {
             Return(bytes);
             return false;

@@ -26,7 +26,11 @@ internal sealed partial class SpaceGuard(
     /// <summary>Smaller writes, such as those of locks, never wait for the memory of the log.</summary>
     private const long WaitingBytesMin = 1024;
 
+    /// <summary>The usable disk space for each byte of pending writes: up to three copies, and the writes of other members.</summary>
+    private const int DiskFactor = 8;
+
     private static readonly TimeSpan LogCheckInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>How long a write waits for the space that a compaction has freed, or for a cut of the log.</summary>
     private static readonly TimeSpan ReclaimWait = TimeSpan.FromSeconds(3);
@@ -52,6 +56,38 @@ internal sealed partial class SpaceGuard(
 
     /// <inheritdoc cref="PartitionHost.HasDiskSpaceFor"/>
     public bool FitsOwnDisk(long bytes) => host.HasDiskSpaceFor(bytes);
+
+    /// <summary>
+    /// Counts a large write as pending, or refuses. On a nearly full disk it waits for the others, because the free space does not show
+    /// them yet.
+    /// </summary>
+    public async ValueTask TakeAsync(RequestMemory pending, int bytes)
+    {
+        var began = time.GetTimestamp();
+        while (true)
+        {
+            // A member with a full disk leaves the writes to the majority.
+            var bytesMax = replica.Disk == DiskState.Free ? replica.UsableDiskBytes / DiskFactor : long.MaxValue;
+
+            // Even a deletion needs space for its entry. One that the followers cannot store would block the compaction behind it.
+            if (!replica.HasDiskSpace(bytes))
+            {
+                throw new RefusedException(Refusals.DiskFull);
+            }
+
+            if (pending.TryTake(bytes, bytesMax))
+            {
+                return;
+            }
+
+            if (bytesMax >= pending.BytesMax || time.GetElapsedTime(began) > ReclaimWait)
+            {
+                throw new RefusedException(Refusals.TooManyRequests);
+            }
+
+            await Task.Delay(DiskCheckInterval, time).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Returns whether a write must call <see cref="WaitForLogAsync"/>.</summary>
     public bool IsLogFull(long bytes) => bytes >= WaitingBytesMin && host.IsLogMemoryFull(replica.Partition);
