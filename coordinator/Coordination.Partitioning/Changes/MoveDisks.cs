@@ -17,6 +17,12 @@ internal sealed class MoveDisks(PartitionStores stores)
     /// <exception cref="RefusedException">A disk is too small.</exception>
     public async Task CheckAsync(byte[] prefix, PartitionEntry source, IReadOnlyList<ulong> receivers)
     {
+        // Most partitions are created before their keys, and need not wait for other members.
+        if (stores.FindReplica(source.Id) is { LacksEntries: false } && stores.MeasureMove(source.Id, prefix).Bytes == 0)
+        {
+            return;
+        }
+
         var answers = await Task.WhenAll(source.Replicas.Union(receivers).Select(async member =>
             (Member: member, Space: await stores.MeasureMoveAsync(source.Id, prefix, member).ConfigureAwait(false)))).ConfigureAwait(false);
         var needed = answers.Max(static answer => answer.Space?.NeededBytes) ?? 0;
