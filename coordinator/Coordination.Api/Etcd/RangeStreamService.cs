@@ -89,7 +89,7 @@ internal sealed class RangeStreamService(KeyValueService keys, PartitionMaps map
             throw new RpcException(new Status(StatusCode.Unimplemented, "RangeStream does not support custom sort orders"));
         }
 
-        if (request is not { MinModRevision: 0, MaxModRevision: 0, MinCreateRevision: 0, MaxCreateRevision: 0 })
+        if (request is not { MinModRevision: 0, MaxModRevision: 0, MinCreateRevision: 0, MaxCreateRevision: 0, LeasedOnly: false })
         {
             throw new RpcException(new Status(StatusCode.Unimplemented, "RangeStream does not support revision filters"));
         }

@@ -63,7 +63,7 @@ internal sealed class LocalPartition(
     public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CommandCaller? caller)
     {
         RequestChecks.Check(request);
-        var operation = RequestTranslation.ToOperation(request);
+        var operation = RequestTranslation.ToRead(request);
         var view = await ViewAsync(request.Serializable).ConfigureAwait(false);
         while (true)
         {

@@ -60,6 +60,9 @@ public sealed record RangeOperation(KeyRange Range) : Operation
 
     /// <summary>Gets the maximum create revision of returned keys; 0 for no limit.</summary>
     public long MaxCreateRevision { get; init; }
+
+    /// <summary>Gets a value that indicates whether only keys with a lease are returned. Commands in the log cannot have it.</summary>
+    public bool LeasedOnly { get; init; }
 }
 
 /// <summary>The direction of a sorted range. The numbers are etcd's.</summary>

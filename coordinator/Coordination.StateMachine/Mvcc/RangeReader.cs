@@ -68,10 +68,11 @@ internal readonly struct RangeReader(StoreView view, ResultBudget? budget = null
     /// <summary>Returns whether the result is in key order and without filters, so that the search can stop at the limit.</summary>
     public static bool IsPlain(RangeOperation operation) =>
         operation is { MinModRevision: 0, MaxModRevision: 0, MinCreateRevision: 0, MaxCreateRevision: 0, Target: SortTarget.Key }
-        && operation.Order != SortOrder.Descend;
+        && operation is { Order: not SortOrder.Descend, LeasedOnly: false };
 
     private static bool Passes(KeyVersion version, RangeOperation operation) =>
-        (operation.MinModRevision == 0 || version.Modified.Main >= operation.MinModRevision)
+        (!operation.LeasedOnly || version.Lease != 0)
+        && (operation.MinModRevision == 0 || version.Modified.Main >= operation.MinModRevision)
         && (operation.MaxModRevision == 0 || version.Modified.Main <= operation.MaxModRevision)
         && (operation.MinCreateRevision == 0 || version.CreateRevision >= operation.MinCreateRevision)
         && (operation.MaxCreateRevision == 0 || version.CreateRevision <= operation.MaxCreateRevision);

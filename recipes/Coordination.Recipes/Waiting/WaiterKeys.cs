@@ -6,6 +6,9 @@ internal static class WaiterKeys
     /// <summary>The suffix of a lock's delay marker.</summary>
     public const string DelaySuffix = ".delay";
 
+    /// <summary>Leaves data below the name on the server. It reads the values, because etcd 3.7 returns no leases without them.</summary>
+    public static readonly ReadOptions Leased = new() { LeasedOnly = true };
+
     /// <summary>
     /// Returns whether a key has a lease, and is <c>ID</c>, <c>read/ID</c> or <c>write/ID</c> after the prefix. Any id counts, because
     /// etcd's clients choose their own.
@@ -17,7 +20,7 @@ internal static class WaiterKeys
         return key.Lease != LeaseId.None && !id.Contains((byte)'/') && !id.EndsWith(new Key(DelaySuffix).Bytes.Span);
     }
 
-    /// <summary>Reads all waiters in their order. It reads the values, because etcd 3.7 returns no leases without them.</summary>
+    /// <summary>Reads all waiters in their order.</summary>
     public static async Task<(List<KeyValue> Waiters, long Revision)> ReadAsync(
         CoordinationNamespace store, Key prefix, CancellationToken cancellationToken)
     {
@@ -27,7 +30,7 @@ internal static class WaiterKeys
             {
                 List<KeyValue> waiters = [];
                 var revision = 0L;
-                var pages = store.KeyValues.GetPagesAsync(KeyRange.Prefix(prefix), cancellationToken: cancellationToken);
+                var pages = store.KeyValues.GetPagesAsync(KeyRange.Prefix(prefix), Leased, cancellationToken: cancellationToken);
                 await foreach (var page in pages.ConfigureAwait(false))
                 {
                     waiters.AddRange(page.KeyValues.Where(key => IsWaiter(prefix, key)));

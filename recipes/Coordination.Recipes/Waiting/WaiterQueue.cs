@@ -15,6 +15,8 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     private static readonly ReadOptions WithoutValues = new() { KeysOnly = true };
     private static readonly ReadOptions FromMember = WithoutValues with { AllowStale = true };
 
+    private readonly DepartureWatch _departures = new(store, ahead, permits);
+
     /// <inheritdoc cref="LockOptions.CountsAllKeys"/>
     public bool CountsAllKeys { get; init; }
 
@@ -130,10 +132,11 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     /// <exception cref="LockLostException">The waiter's key does not exist any more.</exception>
     public async Task<WaiterStatus> WaitForHeadAsync(OwnedKey waiter, CancellationToken cancellationToken)
     {
+        using var local = permits == 1 ? null : LocalWaiters.Enter(store.ClientIdentity, Rules, permits, waiter.Revision);
+        await (local?.Turn.WaitAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
         while (true)
         {
-            // With one permit the last key ahead is enough: when it is deleted, the keys before it are read again.
-            var (before, revision, marker) = await ReadAsync(waiter, permits == 1 ? 1 : 0, cancellationToken).ConfigureAwait(false);
+            var (before, revision, marker) = await ReadAsync(waiter, _departures.KeysNeeded, cancellationToken).ConfigureAwait(false);
             if (before.Count < permits)
             {
                 return new WaiterStatus(true, marker, revision);
@@ -141,7 +144,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
 
             try
             {
-                await AwaitDeletionsAsync(before, revision + 1, cancellationToken).ConfigureAwait(false);
+                await _departures.WaitAsync(before, revision + 1, cancellationToken).ConfigureAwait(false);
             }
             catch (CompactedException)
             {
@@ -163,10 +166,10 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     {
         try
         {
-            await AwaitDeletionsAsync([predecessor], revision + 1, cancellationToken).ConfigureAwait(false);
+            await _departures.WaitAsync([predecessor], revision + 1, cancellationToken).ConfigureAwait(false);
 
             // The read needs no majority: a waiter that was at the head at any revision stays there until its key is deleted.
-            var read = store.KeyValues.When().Then(CreateStatusReads(waiter, limit: 1, FromMember));
+            var read = store.KeyValues.When().Then(CreateStatusReads(waiter, ahead, limit: 1, FromMember));
             return FindHead(waiter, await read.CommitAsync(cancellationToken).ConfigureAwait(false));
         }
         catch (Exception failure) when (failure is CompactedException or UnavailableException)
@@ -186,7 +189,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     public async Task<WaiterStatus?> HandOverAsync(OwnedKey waiter, OwnedKey? successor, CancellationToken cancellationToken)
     {
         var leave = store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key));
-        leave = successor is null ? leave : leave.Then(CreateStatusReads(successor.Value, limit: 1, WithoutValues));
+        leave = successor is null ? leave : leave.Then(CreateStatusReads(successor.Value, ahead, limit: 1, WithoutValues));
         var left = await leave.CommitRepeatablyAsync(onRetry: null, cancellationToken).ConfigureAwait(false);
         return successor is { } next && left.Succeeded ? FindHead(next, left with { Results = [.. left.Results.Skip(1)] }) : null;
     }
@@ -219,7 +222,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     private async Task<(IReadOnlyList<KeyValue> Before, long Revision, KeyValue? DelayMarker)> ReadAsync(
         OwnedKey waiter, int limit, CancellationToken cancellationToken, bool retriesOutages = true)
     {
-        var near = await ReadKeysAsync(waiter, limit, retriesOutages, cancellationToken).ConfigureAwait(false);
+        var near = await ReadKeysAsync(waiter, ahead, limit, retriesOutages, cancellationToken).ConfigureAwait(false);
         if (near.Before.All(IsWaiter))
         {
             return near;
@@ -228,15 +231,16 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         // No waiter can join ahead of this one, so its key and the marker can be read at a later revision.
         var (all, revision) = await Retry.SendAsync(
             retriesOutages, token => WaiterKeys.ReadAsync(store, ahead.Start, token), cancellationToken).ConfigureAwait(false);
-        var (_, _, marker) = await ReadKeysAsync(waiter, limit: 1, retriesOutages, cancellationToken).ConfigureAwait(false);
+        var (_, _, marker) = await ReadKeysAsync(waiter, KeyRange.Of(waiter.Key), limit: 1, retriesOutages, cancellationToken)
+            .ConfigureAwait(false);
         var before = all.Where(other => other.CreateRevision < waiter.Revision).Reverse();
         return ([.. before.Take(limit > 0 ? limit : int.MaxValue)], revision, marker);
     }
 
     private async Task<(IReadOnlyList<KeyValue> Before, long Revision, KeyValue? DelayMarker)> ReadKeysAsync(
-        OwnedKey waiter, int limit, bool retriesOutages, CancellationToken cancellationToken)
+        OwnedKey waiter, KeyRange range, int limit, bool retriesOutages, CancellationToken cancellationToken)
     {
-        var read = store.KeyValues.When().Then(CreateStatusReads(waiter, limit, WithoutValues));
+        var read = store.KeyValues.When().Then(CreateStatusReads(waiter, range, limit, WithoutValues));
         var answer = await Retry.SendAsync(retriesOutages, read.CommitAsync, cancellationToken).ConfigureAwait(false);
         return ((GetResult)answer.Results[0]).KeyValue is { } own && own.CreateRevision == waiter.Revision
             ? (((RangeResult)answer.Results[1]).KeyValues, answer.Revision, FindDelayMarker(answer))
@@ -244,10 +248,10 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     }
 
     /// <summary>Returns the reads of a waiter's own key, of the keys ahead with the last one first, and of the delay marker.</summary>
-    private Operation[] CreateStatusReads(OwnedKey waiter, int limit, ReadOptions options)
+    private Operation[] CreateStatusReads(OwnedKey waiter, KeyRange range, int limit, ReadOptions options)
     {
         var own = Operation.Get(waiter.Key, options);
-        var before = Operation.GetRange(ahead, new RangeOptions
+        var before = Operation.GetRange(range, new RangeOptions
         {
             Read = options,
             MaxCreateRevision = waiter.Revision - 1,
@@ -263,21 +267,6 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         ((GetResult)answer.Results[0]).KeyValue?.CreateRevision == waiter.Revision && ((RangeResult)answer.Results[1]).KeyValues.Count == 0
             ? new WaiterStatus(true, FindDelayMarker(answer), answer.Revision)
             : null;
-
-    private async Task AwaitDeletionsAsync(IReadOnlyList<KeyValue> before, long from, CancellationToken cancellationToken)
-    {
-        HashSet<Key> left = [.. before.Select(key => key.Key)];
-        var watch = store.Watches.WatchRangeAsync(
-            left.Count == 1 ? KeyRange.Of(before[0].Key) : ahead, new WatchOptions { StartRevision = from }, cancellationToken);
-        await foreach (var batch in watch.ConfigureAwait(false))
-        {
-            left.ExceptWith(batch.Events.Where(change => change.Kind == WatchEventKind.Delete).Select(change => change.KeyValue.Key));
-            if (left.Count < permits)
-            {
-                return;
-            }
-        }
-    }
 
     private bool IsWaiter(KeyValue key) => CountsAllKeys || WaiterKeys.IsWaiter(ahead.Start, key);
 

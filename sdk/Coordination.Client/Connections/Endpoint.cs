@@ -36,6 +36,7 @@ internal sealed class Endpoint : IDisposable
         Maintenance = new Etcd.Maintenance.MaintenanceClient(calls);
         Leases = new Etcd.Lease.LeaseClient(calls);
         Watches = new Etcd.Watch.WatchClient(calls);
+        WatchProbe = new WatchProbe(Cluster, options.AttemptTimeout / 3);
         _servesBatches = _channel is not null || options.CallInvokersServeBatches;
     }
 
@@ -55,6 +56,8 @@ internal sealed class Endpoint : IDisposable
     public Etcd.Maintenance.MaintenanceClient Maintenance { get; }
 
     public Etcd.Watch.WatchClient Watches { get; }
+
+    public WatchProbe WatchProbe { get; }
 
     /// <summary>Returns the sender of a partition's writes, which may share a call.</summary>
     public WriteBatcher WritesOf(uint partition) =>

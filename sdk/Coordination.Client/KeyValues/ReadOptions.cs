@@ -19,4 +19,10 @@ public sealed record ReadOptions
     /// <summary>Gets a value that indicates whether the response omits the values.</summary>
     /// <value>The default is false.</value>
     public bool KeysOnly { get; init; }
+
+    /// <summary>
+    /// Gets a value that indicates whether the server may leave out the keys of a range that have no lease. Transactions, etcd and earlier
+    /// releases return them, so the caller must check the leases, too.
+    /// </summary>
+    internal bool LeasedOnly { get; init; }
 }

@@ -30,6 +30,7 @@ internal static class Translation
             Revision = options.Read.Revision,
             Serializable = options.Read.AllowStale,
             KeysOnly = options.Read.KeysOnly,
+            LeasedOnly = options.Read.LeasedOnly,
             MaxCreateRevision = options.MaxCreateRevision,
             SortTarget = (Etcd.RangeRequest.Types.SortTarget)options.SortBy,
 

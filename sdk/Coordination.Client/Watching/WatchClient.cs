@@ -20,6 +20,8 @@ public sealed class WatchClient
 
     private static readonly RangeOptions OneKey = new() { Limit = 1, Read = new ReadOptions { KeysOnly = true } };
 
+    private static readonly Etcd.WatchCreateRequest.Types.FilterType[] WithoutPuts = [Etcd.WatchCreateRequest.Types.FilterType.Noput];
+
     private readonly EndpointPool _endpoints;
     private readonly ZoneLocator? _zones;
     private readonly Authenticator _authenticator;
@@ -89,6 +91,11 @@ public sealed class WatchClient
             var request = Request(range, options, progress.NextRevision);
             var (stream, reason) = await OpenStreamAsync(endpoint, request, cancellationToken).ConfigureAwait(false);
             using var opened = stream;
+            if (options.IsUrgent && _endpoints.All.Count > 1)
+            {
+                stream?.StartProbing();
+            }
+
             CoordinationException? refusal = null;
             while (stream is not null && await stream.ReadNextAsync().ConfigureAwait(false) is { } response)
             {
@@ -252,6 +259,7 @@ public sealed class WatchClient
             StartRevision = startRevision,
             PrevKv = options.WithPrevious,
             Fragment = true,
+            Filters = { options.DeletionsOnly ? WithoutPuts : [] },
 
             // Advances the revision to resume from while the keys do not change, so that it stays ahead of compactions. Progress requests
             // would be faster, but etcd before 3.4.25 and 3.5.8 can answer them ahead of pending events (etcd issue 15220), which a resumed

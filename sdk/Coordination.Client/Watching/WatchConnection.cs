@@ -2,14 +2,17 @@ using Grpc.Core;
 
 namespace Coordination.Client;
 
-/// <summary>One stream of a watch to one endpoint. Used only by the loop of its watch.</summary>
+/// <summary>One stream of a watch to one endpoint. Used only by the loop of its watch, except for <see cref="Abandon"/>.</summary>
 internal sealed class WatchConnection : IDisposable
 {
     private readonly TimeProvider _time;
     private readonly CancellationToken _cancellationToken;
     private readonly CancellationTokenSource _ended;
     private readonly AsyncDuplexStreamingCall<Etcd.WatchRequest, Etcd.WatchResponse> _call;
+    private readonly WatchProbe _probe;
     private Task<bool>? _opening;
+    private bool _isProbed;
+    private volatile bool _isAbandoned;
 
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="headers">The headers of the call.</param>
@@ -18,6 +21,7 @@ internal sealed class WatchConnection : IDisposable
     public WatchConnection(Endpoint endpoint, CallHeaders headers, TimeProvider time, CancellationToken cancellationToken)
     {
         Headers = headers;
+        _probe = endpoint.WatchProbe;
         _time = time;
         _cancellationToken = cancellationToken;
         _ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -60,8 +64,34 @@ internal sealed class WatchConnection : IDisposable
         return await moving.ConfigureAwait(false) ? _call.ResponseStream.Current : null;
     }
 
+    /// <summary>Ends the stream as soon as its server stops responding.</summary>
+    public void StartProbing()
+    {
+        _isProbed = true;
+        _probe.Add(this);
+    }
+
+    /// <summary>Ends the stream, so that the watch resumes on another endpoint. Any thread.</summary>
+    public void Abandon()
+    {
+        _isAbandoned = true;
+        try
+        {
+            _ = _ended.CancelAsync();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The watch has ended in the meantime.
+        }
+    }
+
     public void Dispose()
     {
+        if (_isProbed)
+        {
+            _probe.Remove(this);
+        }
+
         _ended.Cancel();
         _call.Dispose();
         _ended.Dispose();
@@ -81,7 +111,7 @@ internal sealed class WatchConnection : IDisposable
         catch (Exception broken) when (CallFailure.IsBrokenStream(broken))
         {
             _cancellationToken.ThrowIfCancellationRequested();
-            Failure = CallFailure.ReasonOf(broken);
+            Failure = _isAbandoned ? "no response in time" : CallFailure.ReasonOf(broken);
             IsTokenRejected = broken is RpcException error && CallFailure.IsTokenRejected(error.Status);
             return false;
         }

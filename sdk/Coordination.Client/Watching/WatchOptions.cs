@@ -19,6 +19,12 @@ public sealed record WatchOptions
     /// <summary>Gets a value that indicates whether the watch returns an empty batch for each progress notification.</summary>
     internal bool ShowsProgress { get; init; }
 
+    /// <summary>Gets a value that indicates whether the watch returns only deletions.</summary>
+    internal bool DeletionsOnly { get; init; }
+
+    /// <summary>Gets a value that indicates whether the watch quickly leaves a frozen server; see <see cref="WatchProbe"/>.</summary>
+    internal bool IsUrgent { get; init; }
+
     /// <summary>
     /// Gets a function that returns whether the store has the history that the caller knows, up to a revision. A broken watch calls it
     /// before it resumes after that revision. Null compares only the ids of the clusters and their revisions.

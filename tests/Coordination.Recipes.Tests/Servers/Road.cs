@@ -13,12 +13,19 @@ public sealed class Road : Interceptor, IDisposable
 {
     private readonly List<GrpcChannel> _channels = [];
     private readonly TaskCompletionSource _watching = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _probed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentQueue<string> _calls = new();
     private HeldWrite? _wanted;
     private volatile bool _isCut;
 
     /// <summary>Gets a task that completes when the client opens its first watch.</summary>
     public Task Watching => _watching.Task;
+
+    /// <summary>Gets a task that completes when the client first checks the server of an open watch.</summary>
+    public Task Probed => _probed.Task;
+
+    /// <summary>Gets or sets a function that is called when the client sends the request for a lease.</summary>
+    public Action? OnGrant { get; set; }
 
     /// <summary>Delays the next transaction that writes a key whose name contains the text.</summary>
     public HeldWrite Hold(string text) => _wanted = new HeldWrite(text);
@@ -27,7 +34,7 @@ public sealed class Road : Interceptor, IDisposable
     public HeldWrite HoldDeletion(string text) => _wanted = new HeldWrite(text, isDeletion: true);
 
     /// <summary>
-    /// Returns the methods of the calls since the last time. It leaves out renewals and the descriptions of holders, which depend on time.
+    /// Returns the methods of the calls since the last time. It leaves out those that depend on time: renewals, probes, descriptions.
     /// </summary>
     public List<string> TakeCalls()
     {
@@ -70,7 +77,16 @@ public sealed class Road : Interceptor, IDisposable
                 () => { });
         }
 
-        if (request is not TxnRequest { Success: [{ RequestPut: not null }] })
+        if (request is LeaseGrantRequest)
+        {
+            OnGrant?.Invoke();
+        }
+
+        if (request is MemberListRequest)
+        {
+            _probed.TrySetResult();
+        }
+        else if (request is not TxnRequest { Success: [{ RequestPut: not null }] })
         {
             _calls.Enqueue(context.Method.Name);
         }

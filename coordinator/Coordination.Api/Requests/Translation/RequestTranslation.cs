@@ -30,6 +30,10 @@ internal static class RequestTranslation
         MaxCreateRevision = request.MaxCreateRevision,
     };
 
+    /// <summary>Translates a read outside of a transaction. It never enters the log, so it can have filters that the log lacks.</summary>
+    public static RangeOperation ToRead(Proto.RangeRequest request) =>
+        request.LeasedOnly ? ToOperation(request) with { LeasedOnly = true } : ToOperation(request);
+
     public static TxnOperation ToOperation(Proto.TxnRequest request)
     {
         var comparisons = new Comparison[request.Compare.Count];

@@ -1,0 +1,82 @@
+using Grpc.Core;
+
+namespace Coordination.Client;
+
+/// <summary>
+/// Ends the urgent watches of an endpoint whose server is frozen. To a watch, such a server looks like one without changes, and servers do
+/// not allow frequent pings. So one small request per second checks the server for all these watches. Thread-safe.
+/// </summary>
+/// <param name="cluster">The service of the endpoint that the probe calls. A member lists the members from its own memory.</param>
+/// <param name="timeout">The time for a response.</param>
+internal sealed class WatchProbe(Etcd.Cluster.ClusterClient cluster, TimeSpan timeout)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<WatchConnection> _streams = [];
+    private bool _isRunning;
+
+    public void Add(WatchConnection stream)
+    {
+        lock (_lock)
+        {
+            _streams.Add(stream);
+            if (_isRunning)
+            {
+                return;
+            }
+
+            _isRunning = true;
+        }
+
+        _ = RunAsync();
+    }
+
+    public void Remove(WatchConnection stream)
+    {
+        lock (_lock)
+        {
+            _streams.Remove(stream);
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        while (true)
+        {
+            // Use the system clock, because tests can stop the injected one.
+            await Task.Delay(Interval, TimeProvider.System).ConfigureAwait(false);
+            WatchConnection[] streams;
+            lock (_lock)
+            {
+                streams = [.. _streams];
+                if (streams.Length == 0)
+                {
+                    _isRunning = false;
+                    return;
+                }
+            }
+
+            if (await IsSilentAsync(streams[^1].Headers).ConfigureAwait(false))
+            {
+                Array.ForEach(streams, static stream => stream.Abandon());
+            }
+        }
+    }
+
+    private async Task<bool> IsSilentAsync(CallHeaders headers)
+    {
+        using var limit = new CancellationTokenSource(timeout, TimeProvider.System);
+        try
+        {
+            using var call = cluster.MemberListAsync(new Etcd.MemberListRequest(), new CallOptions(headers.Any, null, limit.Token));
+            await call.ResponseAsync.ConfigureAwait(false);
+            return false;
+        }
+        catch (Exception failure) when (CallFailure.IsBrokenStream(failure))
+        {
+            // A refusal is a response, and the streams notice a broken connection themselves.
+            return limit.IsCancellationRequested;
+        }
+    }
+}
