@@ -12,8 +12,6 @@ namespace Coordination.Ctl.Leases;
 /// </summary>
 internal static class LockedProgram
 {
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
-
     /// <summary>Returns when the program has exited, or was stopped with all its descendants.</summary>
     /// <exception cref="CommandException">The program has failed, or the lock was lost.</exception>
     public static async Task<int> RunAsync(IReadOnlyList<string> command, LockHandle handle, CancellationToken cancellationToken)
@@ -59,7 +57,7 @@ internal static class LockedProgram
         _ = Libc.prctl(Libc.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
         if (!handle.IsLost && tree.Send(Libc.SIGTERM))
         {
-            await ProcessTree.WaitWhileAsync(() => !handle.IsLost && tree.Read().Count > 0, StopTimeout);
+            await ProcessTree.WaitWhileAsync(() => !handle.IsLost && tree.Read().Count > 0, OwnedWork.StopTimeout);
         }
 
         await ProcessTree.KillAsync(() => tree.Send(Libc.SIGKILL));

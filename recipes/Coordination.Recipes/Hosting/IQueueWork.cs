@@ -16,8 +16,8 @@ public interface IQueueWork<in T>
     /// itself, for example with <see cref="Delivery.RejectAsync"/> if no retry can help.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancelled when the host stops and when another consumer can get the message. A message whose work ends for that reason is delivered
-    /// again, and the delivery does not count.
+    /// Cancelled when the host stops and when another consumer can get the message. The message is then delivered again, also if the
+    /// work returns normally, and the delivery does not count. Work that completes anyway calls <see cref="Delivery.AcknowledgeAsync"/>.
     /// </param>
     Task RunAsync(T message, Delivery delivery, CancellationToken cancellationToken);
 }

@@ -47,6 +47,7 @@ public static class JobServiceCollectionExtensions
             provider.GetRequiredService<ILogger<ScheduledRun>>())
         {
             HostStopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None,
+            Application = settings.Job is null ? provider.GetService<IHostEnvironment>()?.ApplicationName : null,
         }).Configure(settings => settings.Schedule = schedule);
     }
 

@@ -10,8 +10,10 @@ public sealed class LeaderElectionBuilder
 {
     private readonly List<Func<IServiceProvider, IHostedService>> _factories = [];
 
-    internal LeaderElectionBuilder(IServiceCollection services, string name) =>
-        Settings = services.AddLeaderService(name, (provider, _, token) => new LeaderHostedServices(_factories).RunAsync(provider, token));
+    internal LeaderElectionBuilder(IServiceCollection services, string name) => Settings = services.AddLeaderService(
+        name,
+        (provider, leadership, token) =>
+            new LeaderHostedServices(_factories, TimeProvider.System).RunAsync(provider, leadership.LostToken, token));
 
     /// <summary>Gets the settings of the election, to configure them in code or bind them to configuration.</summary>
     public OptionsBuilder<LeaderServiceSettings> Settings { get; }

@@ -3,27 +3,35 @@ using Microsoft.Extensions.Hosting;
 namespace Coordination.Recipes;
 
 /// <summary>The hosted services of one leadership.</summary>
-internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IHostedService>> factories)
+/// <param name="factories">The functions that create the services.</param>
+/// <param name="time">The clock of <see cref="OwnedWork.StopTimeout"/>.</param>
+internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IHostedService>> factories, TimeProvider time)
 {
     private readonly Stack<IHostedService> _started = new();
 
-    /// <summary>Runs the services until the token is cancelled or one of them fails. Stops them in reverse order.</summary>
-    public async Task RunAsync(IServiceProvider provider, CancellationToken cancellationToken)
+    /// <summary>Runs the services until the token is cancelled or one of them fails. Returns when all have ended.</summary>
+    /// <param name="provider">The services of the leadership's scope.</param>
+    /// <param name="lost">Cancelled when another process can lead, so that there is no time for an orderly stop.</param>
+    /// <param name="cancellationToken">Stops the services.</param>
+    public async Task RunAsync(IServiceProvider provider, CancellationToken lost, CancellationToken cancellationToken)
     {
+        using var running = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
             foreach (var create in factories)
             {
                 var service = create(provider);
                 _started.Push(service);
-                await service.StartAsync(cancellationToken).ConfigureAwait(false);
+                await service.StartAsync(running.Token).ConfigureAwait(false);
             }
 
             await WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
         {
-            await StopAsync().ConfigureAwait(false);
+            // A background service stops with the token of its start.
+            await running.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await StopAsync(lost).ConfigureAwait(false);
         }
     }
 
@@ -40,30 +48,37 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
         }
     }
 
-    private async Task StopAsync()
+    /// <summary>Stops the services in reverse order while there is time, and then all remaining ones together.</summary>
+    private async Task StopAsync(CancellationToken lost)
     {
+        using var limit = new Deadline(OwnedWork.StopTimeout, time, lost);
         List<Task> steps = [];
         while (_started.TryPop(out var service))
         {
             // Continue after an exception, because all services must stop before the next leader starts.
-            steps.Add(StopAndDisposeAsync(service));
-            await steps[^1].ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            steps.Add(StopAndDisposeAsync(service, limit.Token));
+            await steps[^1].WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        if (Task.WhenAll(steps).Exception is { } failures)
+        var all = Task.WhenAll(steps);
+        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (all.Exception is { } failures)
         {
             throw failures;
         }
     }
 
-    private static async Task StopAndDisposeAsync(IHostedService service)
+    private static async Task StopAndDisposeAsync(IHostedService service, CancellationToken hurry)
     {
         try
         {
-            await service.StopAsync(CancellationToken.None).ConfigureAwait(false);
+            await service.StopAsync(hurry).ConfigureAwait(false);
         }
         finally
         {
+            // The stop of a background service returns with its token, or with an exception, while the work can still run.
+            await ((service as BackgroundService)?.ExecuteTask ?? Task.CompletedTask)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             switch (service)
             {
                 case IAsyncDisposable disposable:

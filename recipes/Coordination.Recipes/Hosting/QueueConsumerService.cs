@@ -77,32 +77,29 @@ internal sealed partial class QueueConsumerService(
         activity?.SetTag("messaging.destination.name", name).SetTag("messaging.message.id", delivery.Sequence);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, delivery.LostToken);
         var began = Stopwatch.GetTimestamp();
-        try
+        var result = await OwnedWork.RunAsync(name, token => work(delivery, token), logger, TimeProvider.System, end.Token)
+            .ConfigureAwait(false);
+
+        // Work that has settled its message is complete, also after a cancellation.
+        result = result.Failure is null && delivery.IsSettled && !delivery.LostToken.IsCancellationRequested ? default : result;
+        RecipeTelemetry.MessageProcessed(name, Stopwatch.GetElapsedTime(began), result.Outcome);
+        if (result.IsInterrupted)
         {
-            end.Token.ThrowIfCancellationRequested();
-            await work(delivery, end.Token).ConfigureAwait(false);
-            RecipeTelemetry.MessageProcessed(name, Stopwatch.GetElapsedTime(began), "succeeded");
-        }
-        catch (Exception) when (end.IsCancellationRequested)
-        {
-            // Cancelled work ends with exceptions of any type, such as those of database drivers.
-            RecipeTelemetry.MessageProcessed(name, Stopwatch.GetElapsedTime(began), "interrupted");
             await delivery.ReturnAsync().ConfigureAwait(false);
             var reason = stoppingToken.IsCancellationRequested ? "the host stops" : "its lease was lost";
             Log.Interrupted(logger, delivery.Sequence, name, reason);
-            return;
         }
-        catch (Exception failure)
+        else if (result.Failure is { } failure)
         {
-            // Any exception of the work: the message is delivered again, or becomes a dead letter.
+            // The message is delivered again, or becomes a dead letter.
             activity?.SetTag("error.type", failure.GetType().FullName).SetStatus(ActivityStatusCode.Error, failure.Message);
-            RecipeTelemetry.MessageProcessed(name, Stopwatch.GetElapsedTime(began), "failed");
             Log.Failed(logger, delivery.Attempt, delivery.Sequence, name, failure);
             await delivery.FailAsync(failure).ConfigureAwait(false);
-            return;
         }
-
-        await AcknowledgeAsync(delivery).ConfigureAwait(false);
+        else
+        {
+            await AcknowledgeAsync(delivery).ConfigureAwait(false);
+        }
     }
 
     private async Task AcknowledgeAsync(Delivery delivery)

@@ -34,6 +34,8 @@ internal sealed partial class ScheduledJobService : BackgroundService
 
     /// <summary>A process stores its schedule only once, because processes with two schedules run during a deployment.</summary>
     private bool _isScheduleStored;
+    private bool _isApplicationStored;
+    private string? _otherApplication;
 
     public ScheduledJobService(
         CoordinationNamespace store,
@@ -56,6 +58,9 @@ internal sealed partial class ScheduledJobService : BackgroundService
 
     /// <summary>Gets a token that is cancelled when the host begins to stop, which can be long before it stops this service.</summary>
     public CancellationToken HostStopping { get; init; }
+
+    /// <summary>Gets the name of the host's application; null if the job may be shared with others.</summary>
+    public string? Application { get; init; }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -92,6 +97,7 @@ internal sealed partial class ScheduledJobService : BackgroundService
     private async Task StepAsync(CancellationToken stoppingToken)
     {
         var state = await _runs.ReadAsync(stoppingToken).ConfigureAwait(false);
+        await CheckApplicationAsync(state, stoppingToken).ConfigureAwait(false);
         var now = _time.GetUtcNow();
         var schedule = $"{_settings.Schedule.Trim()}\n{_settings.TimeZone}";
         _isScheduleStored |= state.Schedule == schedule;
@@ -126,6 +132,31 @@ internal sealed partial class ScheduledJobService : BackgroundService
         {
             await StartAsync(state, run, stoppingToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>
+    /// Reports another application that has a job with this name. The keys cannot contain the application's name instead: processes of the
+    /// previous release would not see them, and every run would start twice during an upgrade.
+    /// </summary>
+    private async Task CheckApplicationAsync(JobState state, CancellationToken stoppingToken)
+    {
+        if (Application is not { Length: > 0 } own)
+        {
+            return;
+        }
+
+        if (state.Application is { } other && other != own && other != _otherApplication)
+        {
+            _otherApplication = other;
+            Log.SharedWithOther(_logger, _name, other, own);
+        }
+
+        if (!_isApplicationStored && state.Application != own)
+        {
+            await _runs.SetApplicationAsync(own, stoppingToken).ConfigureAwait(false);
+        }
+
+        _isApplicationStored = true;
     }
 
     /// <summary>Returns an interrupted, a requested or a scheduled run, in this order. A pause allows only requested ones.</summary>
@@ -212,30 +243,22 @@ internal sealed partial class ScheduledJobService : BackgroundService
         using var activity = RecipeTelemetry.Activities.StartActivity($"run {_name}");
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, session.LostToken);
         Log.Started(_logger, run.ScheduledTime, _name);
-        try
-        {
-            await _work(run, end.Token).ConfigureAwait(false);
-
-            // Work that checks the token and returns has not finished.
-            end.Token.ThrowIfCancellationRequested();
-            return (JobRunDocument.Succeeded, null);
-        }
-        catch (Exception failure) when (end.IsCancellationRequested)
+        var result = await OwnedWork.RunAsync(_name, token => _work(run, token), _logger, TimeProvider.System, end.Token)
+            .ConfigureAwait(false);
+        if (result.IsInterrupted)
         {
             var reason = stoppingToken.IsCancellationRequested ? "the host stops" : "its lease or key was lost";
             Log.Interrupted(_logger, run.ScheduledTime, _name, reason, run.Attempt <= _settings.RepeatsMax ? "will be" : "is not");
-            return (JobRunDocument.Interrupted, failure is OperationCanceledException ? null : Describe(failure));
         }
-        catch (Exception failure)
+        else if (result.Failure is { } failure)
         {
-            // Any exception of the work ends the run. The job continues at its next time.
+            // The job continues at its next time.
             activity?.SetTag("error.type", failure.GetType().FullName).SetStatus(ActivityStatusCode.Error, failure.Message);
             Log.Failed(_logger, run.ScheduledTime, _name, failure);
-            return (JobRunDocument.Failed, Describe(failure));
         }
-    }
 
-    private static string Describe(Exception failure) => $"{failure.GetType().Name}: {failure.Message}";
+        return (result.Outcome, result.Failure is { } thrown ? $"{thrown.GetType().Name}: {thrown.Message}" : null);
+    }
 
     private static partial class Log
     {
@@ -256,6 +279,12 @@ internal sealed partial class ScheduledJobService : BackgroundService
             "The job {Job} runs only when both days of '{Schedule}' match: that of the month and that of the week. In crontab, either is "
                 + "enough; for that, add two jobs.")]
         public static partial void BothDays(ILogger logger, string job, string schedule);
+
+        [LoggerMessage(
+            7306, LogLevel.Error,
+            "The application {Other} also has the job {Job}, so each run starts either there or in {Application}. Give one of the jobs "
+                + "another name. If they are the same job, set its setting Job to {Job}.")]
+        public static partial void SharedWithOther(ILogger logger, string job, string other, string application);
 
         [LoggerMessage(7352, LogLevel.Information, "The next times of the job {Job}: {Times}.")]
         public static partial void NextTimes(ILogger logger, string job, string times);

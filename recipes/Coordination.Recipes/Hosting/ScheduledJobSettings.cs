@@ -4,7 +4,7 @@ namespace Coordination.Recipes;
 public sealed class ScheduledJobSettings
 {
     /// <summary>Gets or sets the name of the job in the store. Processes with the same name share the runs.</summary>
-    /// <value>The default is null: <c>jobs/</c> and the name in the host.</value>
+    /// <value>The default is null: <c>jobs/</c> and the name in the host, with an error in the log if two applications use it.</value>
     public string? Job { get; set; }
 
     /// <summary>

@@ -20,13 +20,14 @@ internal sealed class JobRuns(CoordinationNamespace store, Key name, TimeProvide
     private readonly Key _requested = name.Append(StoredJob.Requested);
     private readonly Key _unfinished = name.Append("/unfinished");
     private readonly Key _schedule = name.Append("/schedule");
+    private readonly Key _application = name.Append("/application");
     private readonly Key _running = name.Append(JobRun.Running);
     private readonly Key _runs = name.Append(JobRun.Runs);
 
     /// <summary>Reads the state of the job.</summary>
     public async Task<JobState> ReadAsync(CancellationToken cancellationToken)
     {
-        Key[] keys = [_last, _running, _paused, _requested, _unfinished, _schedule];
+        Key[] keys = [_last, _running, _paused, _requested, _unfinished, _schedule, _application];
         var read = store.KeyValues.When().Then([
             .. keys.Select(static key => Operation.Get(key)),
             Operation.GetRange(KeyRange.Prefix(_runs), new RangeOptions { Read = new ReadOptions { KeysOnly = true } })]);
@@ -35,13 +36,14 @@ internal sealed class JobRuns(CoordinationNamespace store, Key name, TimeProvide
         {
             Last = ReadTime(Find(_last)?.Value.ToString()),
             Schedule = Find(_schedule)?.Value.ToString(),
+            Application = Find(_application)?.Value.ToString(),
             IsRunning = Find(_running) is not null,
             IsPaused = Find(_paused) is not null,
             IsRequested = Find(_requested) is not null,
             Unfinished = PendingRun.Find(Find(_unfinished)?.Value.ToString()),
             Unchanged =
             [
-                .. keys.Where(key => key != _running)
+                .. keys.Where(key => key != _running && key != _application)
                     .Select(key => Condition.ModRevision(key, Comparison.Equal, Find(key)?.ModRevision ?? 0)),
             ],
         };
@@ -55,6 +57,10 @@ internal sealed class JobRuns(CoordinationNamespace store, Key name, TimeProvide
         var beginning = WhenUnchanged(state).Then(Operation.Put(_last, StoredTime.Write(last)), Operation.Put(_schedule, schedule));
         return (await Retry.UntilAnsweredAsync(beginning.CommitAsync, cancellationToken).ConfigureAwait(false)).Succeeded;
     }
+
+    /// <summary>Stores the name of the application that has started the job last.</summary>
+    public Task SetApplicationAsync(string application, CancellationToken cancellationToken) => Retry.UntilAnsweredAsync(
+        token => store.KeyValues.PutAsync(_application, application, cancellationToken: token), cancellationToken);
 
     /// <summary>Skips a run.</summary>
     public async Task<bool> TrySkipAsync(JobState state, DateTimeOffset due, CancellationToken cancellationToken)

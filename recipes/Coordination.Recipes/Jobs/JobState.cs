@@ -11,6 +11,9 @@ internal sealed record JobState(long Revision, IReadOnlyList<Key> Runs)
     /// <summary>Gets the schedule and the time zone of the process that started last, in two lines; null if they are unknown.</summary>
     public string? Schedule { get; init; }
 
+    /// <summary>Gets the application of the process that started last; null if it is unknown.</summary>
+    public string? Application { get; init; }
+
     public bool IsRunning { get; init; }
 
     public bool IsPaused { get; init; }

@@ -44,6 +44,7 @@ public sealed partial class QueueConsumerTests(SharedServers servers)
 
         Order[] orders = [await Next(processed), await Next(processed), await Next(processed)];
         Assert.Equal([1, 2, 3], orders.Select(order => order.Number).Order());
+        await Eventually.Equal(0, () => queue.Queue.GetLengthAsync(Cancelled));
         await host.StopAsync(Cancelled);
         Assert.Equal(new QueueCounts(0, 0, 0, 0), await queue.Queue.GetCountsAsync(Cancelled));
         var left = await client.KeyValues.GetRangeAsync(KeyRange.Prefix("shop/orders/"), cancellationToken: Cancelled);
@@ -102,7 +103,10 @@ public sealed partial class QueueConsumerTests(SharedServers servers)
             {
                 begun.SetResult(delivery.Attempt);
                 await new TaskCompletionSource().Task.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                throw new InvalidOperationException("Drivers of databases throw their own exceptions.");
+                if (round != 2)
+                {
+                    throw new InvalidOperationException("Drivers of databases throw their own exceptions.");
+                }
             }).Configure(settings => settings.DeliveriesMax = 1);
             using var host = builder.Build();
             await host.StartAsync(Cancelled);

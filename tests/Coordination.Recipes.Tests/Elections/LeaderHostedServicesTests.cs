@@ -14,9 +14,9 @@ public sealed class LeaderHostedServicesTests
     {
         List<string> steps = [];
         await using var provider = new ServiceCollection().BuildServiceProvider();
-        var services = new LeaderHostedServices([_ => new Service("a", Take), _ => new Service("b", Take)]);
+        var services = new LeaderHostedServices([_ => new Service("a", Take), _ => new Service("b", Take)], new FakeTimeProvider());
 
-        var failure = await Record.ExceptionAsync(() => services.RunAsync(provider, new CancellationToken(canceled: true)));
+        var failure = await Record.ExceptionAsync(() => services.RunAsync(provider, CancellationToken.None, new(canceled: true)));
 
         Assert.Equal(["stop b", "dispose b", "stop a", "dispose a"], steps);
         Assert.True(isCancellation ? failure is OperationCanceledException : failure?.InnerException is IOException, $"{failure}");
@@ -28,6 +28,62 @@ public sealed class LeaderHostedServicesTests
             {
                 throw isCancellation ? new OperationCanceledException() : new IOException();
             }
+        }
+    }
+
+    [Fact]
+    public async Task A_service_that_hangs_delays_the_stop_of_others_for_a_limited_time_and_is_still_awaited()
+    {
+        var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var time = new FakeTimeProvider();
+        using var stubborn = new Stubborn();
+        using var stop = new CancellationTokenSource();
+        await using var provider = new ServiceCollection().BuildServiceProvider();
+        var running = new LeaderHostedServices([_ => new Service("a", _ => stopped.TrySetResult()), _ => stubborn], time)
+            .RunAsync(provider, CancellationToken.None, stop.Token);
+        await stubborn.Started.Task.WaitAsync(TestContext.Current.CancellationToken);
+
+        await stop.CancelAsync();
+
+        await Eventually.Holds(() =>
+        {
+            time.Advance(OwnedWork.StopTimeout);
+            return stopped.Task.IsCompleted;
+        });
+        Assert.False(running.IsCompleted);
+        stubborn.End.SetResult();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
+    [Fact]
+    public async Task Work_that_ignores_its_cancellation_is_reported_and_counts_as_interrupted()
+    {
+        var end = new TaskCompletionSource();
+        var time = new FakeTimeProvider();
+        using var log = new CategoryLog<LeaderService>();
+        using var stop = new CancellationTokenSource();
+        var running = OwnedWork.RunAsync("elections/mail", _ => end.Task, log, time, stop.Token);
+
+        await stop.CancelAsync();
+        time.Advance(OwnedWork.StopTimeout);
+
+        var message = await log.Messages.Reader.ReadAsync(TestContext.Current.CancellationToken);
+        Assert.StartsWith("The work of elections/mail is still running 10 s after", message, StringComparison.Ordinal);
+        Assert.False(running.IsCompleted);
+        end.SetResult();
+        Assert.Equal(new WorkResult(IsInterrupted: true, Failure: null), await running);
+    }
+
+    private sealed class Stubborn : BackgroundService
+    {
+        public TaskCompletionSource Started { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource End { get; } = new();
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            Started.SetResult();
+            return End.Task;
         }
     }
 
