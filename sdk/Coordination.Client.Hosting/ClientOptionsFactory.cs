@@ -47,6 +47,7 @@ internal static class ClientOptionsFactory
         options.ConnectTimeout = settings.ConnectTimeout ?? options.ConnectTimeout;
         options.KeepAlivePingDelay = settings.KeepAlivePingDelay ?? options.KeepAlivePingDelay;
         options.KeepAlivePingTimeout = settings.KeepAlivePingTimeout ?? options.KeepAlivePingTimeout;
+        options.SessionDirectory = settings.SessionDirectory ?? options.SessionDirectory;
         settings.ConfigureClient?.Invoke(options);
         return options;
     }

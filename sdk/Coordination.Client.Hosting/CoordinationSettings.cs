@@ -60,6 +60,10 @@ public sealed class CoordinationSettings
     /// <value>The default is null.</value>
     public TimeSpan? KeepAlivePingTimeout { get; set; }
 
+    /// <summary>See <see cref="CoordinationClientOptions.SessionDirectory"/>.</summary>
+    /// <value>The default is null.</value>
+    public string? SessionDirectory { get; set; }
+
     /// <summary>
     /// Gets or sets a function that changes the options after the settings were applied, for options without a setting here.
     /// </summary>

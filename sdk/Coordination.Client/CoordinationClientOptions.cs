@@ -117,6 +117,14 @@ public sealed class CoordinationClientOptions
     /// <value>The default is 5 seconds. Not less than <see cref="EndpointBackoffMin"/>.</value>
     public TimeSpan EndpointBackoffMax { get; set; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>
+    /// Gets or sets a local directory in which the client records its sessions, on Linux. When a client with the same directory opens its
+    /// first session, it revokes those of processes that have ended. So a restarted process need not wait until the locks, leaderships and
+    /// registrations of its predecessor expire. Use one directory per cluster, which only the application's user can write.
+    /// </summary>
+    /// <value>The default is the variable <c>COORDINATION_SESSION_DIRECTORY</c>, which <c>coordctl run</c> sets; null for none.</value>
+    public string? SessionDirectory { get; set; } = Environment.GetEnvironmentVariable(CrashRecovery.Variable);
+
     /// <summary>Gets or sets the clock of timeouts, back-offs and lease deadlines.</summary>
     /// <value>
     /// The default is <see cref="TimeProvider.System"/>. Lease deadlines then include the time for which the machine was suspended.

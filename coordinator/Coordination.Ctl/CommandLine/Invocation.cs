@@ -35,6 +35,9 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
                 _ = Output;
                 _options = ConnectionSettings.Read(parsed);
                 _options.LoggerFactory = Loggers;
+
+                // The end of coordctl does not prove that the program under its lock or leadership has ended.
+                _options.SessionDirectory = null;
                 foreach ((_, var address) in ReadAddresses(_options))
                 {
                     _options.Endpoints.Add(address);

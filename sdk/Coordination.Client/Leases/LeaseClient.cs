@@ -47,7 +47,7 @@ public sealed class LeaseClient
     /// <exception cref="UnavailableException">No server responded in time; nothing was changed.</exception>
     public async Task<LeaseGrant> GrantAsync(TimeSpan timeToLive, LeaseId id = default, CancellationToken cancellationToken = default)
     {
-        var (grant, _, _) = await GrantAsync(Rpc.Grant, timeToLive, id, cancellationToken).ConfigureAwait(false);
+        var (grant, _, _) = await GrantAsync(Rpc.Grant, timeToLive, () => id, cancellationToken).ConfigureAwait(false);
         return grant;
     }
 
@@ -123,7 +123,7 @@ public sealed class LeaseClient
     /// The time after which the lease expires without renewal, for example after a crash of this process, up to 9,000,000,000 seconds.
     /// Rounded up to whole seconds; servers raise it to their minimum, 2 seconds by default.
     /// </param>
-    /// <param name="cancellationToken">Cancels the call; a lease that was still granted expires without renewal.</param>
+    /// <param name="cancellationToken">Cancels the wait; a lease that is still granted is revoked in the background.</param>
     /// <exception cref="ArgumentOutOfRangeException">The time to live is not above zero, or too long. Nothing was granted.</exception>
     /// <exception cref="RequestRefusedException">The store is full.</exception>
     /// <exception cref="UnavailableException">No server responded in time.</exception>
@@ -172,13 +172,40 @@ public sealed class LeaseClient
     private async Task<LeaseSession> OpenAsync(TimeSpan timeToLive, ClientScope scope, CancellationToken cancellationToken)
     {
         scope.ThrowIfEnded();
-        var (grant, sentAt, header) = await GrantAsync(Rpc.GrantToSession, timeToLive, LeaseId.None, cancellationToken)
-            .ConfigureAwait(false);
+        await _keeper.Crashes.StartAsync(this, _keeper.Stopping).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var (grant, sentAt, header) = await GrantToSessionAsync(timeToLive, cancellationToken).ConfigureAwait(false);
+        _keeper.Crashes.Add(grant.Id);
         var session = new LeaseSession(this, _keeper, scope, grant, sentAt) { RequestedTimeToLive = timeToLive };
         _keeper.Add(session, header);
         _keeper.Telemetry.Instruments.Sessions.Add(1);
         scope.Add(session);
         return session;
+    }
+
+    /// <summary>Grants the lease of a session. If the caller cancels, the request continues, so that its lease can be revoked.</summary>
+    private async Task<(LeaseGrant Grant, long SentAt, Etcd.ResponseHeader? Header)> GrantToSessionAsync(
+        TimeSpan timeToLive, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var granting = GrantAsync(Rpc.GrantToSession, timeToLive, _keeper.Crashes.CreateId, CancellationToken.None);
+        try
+        {
+            return await granting.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            _ = RevokeIfGrantedAsync();
+            throw;
+        }
+
+        async Task RevokeIfGrantedAsync()
+        {
+            await ((Task)granting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (granting.IsCompletedSuccessfully)
+            {
+                await LeaseRevocation.StartAsync(this, _keeper, (await granting.ConfigureAwait(false)).Grant.Id).ConfigureAwait(false);
+            }
+        }
     }
 
     /// <summary>Presents a stream with one renewal as a unary call.</summary>
@@ -211,10 +238,10 @@ public sealed class LeaseClient
     }
 
     private async Task<(LeaseGrant Grant, long SentAt, Etcd.ResponseHeader? Header)> GrantAsync(
-        Rpc rpc, TimeSpan timeToLive, LeaseId id, CancellationToken cancellationToken)
+        Rpc rpc, TimeSpan timeToLive, Func<LeaseId> createId, CancellationToken cancellationToken)
     {
         Durations.ThrowIfNoTimeToLive(timeToLive, nameof(timeToLive));
-        var request = new Etcd.LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds), ID = id.Value };
+        var seconds = (long)Math.Ceiling(timeToLive.TotalSeconds);
         var sentAt = 0L;
         var response = await _caller.CallAsync(
             rpc,
@@ -222,7 +249,7 @@ public sealed class LeaseClient
             {
                 // Each attempt grants another lease, so only the last attempt counts.
                 sentAt = _keeper.Time.GetTimestamp();
-                return endpoint.Leases.LeaseGrantAsync(request, call);
+                return endpoint.Leases.LeaseGrantAsync(new Etcd.LeaseGrantRequest { TTL = seconds, ID = createId().Value }, call);
             },
             cancellationToken).ConfigureAwait(false);
         return (new LeaseGrant(new LeaseId(response.ID), TimeSpan.FromSeconds(response.TTL)), sentAt, response.Header);

@@ -37,6 +37,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         EndpointPool endpoints, Authenticator authenticator, ZoneLocator? zones, CoordinationClientOptions options, Telemetry telemetry)
     {
         Telemetry = telemetry;
+        Crashes = new CrashRecovery(options.SessionDirectory, telemetry.Logger);
         Stopping = _stop.Token;
         _endpoints = endpoints;
         _zones = zones;
@@ -50,6 +51,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     public TimeProvider Time { get; }
 
     public Telemetry Telemetry { get; }
+
+    public CrashRecovery Crashes { get; }
 
     /// <summary>Gets a token that is cancelled when the client is disposed.</summary>
     public CancellationToken Stopping { get; }
@@ -77,7 +80,11 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         _changed.Release();
     }
 
-    public void Remove(LeaseSession session) => _leases.TryRemove(session.Id, out _);
+    public void Remove(LeaseSession session)
+    {
+        _leases.TryRemove(session.Id, out _);
+        Crashes.Remove(session.Id);
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -99,6 +106,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             lease.Session.End(LeaseLossCause.Disposed);
         }
 
+        Crashes.Close();
         _watchdog?.Dispose();
         _stop.Dispose();
         _changed.Dispose();
