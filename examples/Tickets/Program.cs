@@ -2,17 +2,16 @@
 // usage: dotnet run --project examples/Tickets -- --Instance:Id=a --urls=http://127.0.0.1:5001
 using System.Globalization;
 using Coordination.Client;
-using Coordination.Recipes;
 
 var builder = WebApplication.CreateBuilder(args);
 var name = builder.Configuration["Instance:Id"] ?? Environment.MachineName;
 
-builder.Services.AddCoordination(settings => settings.Endpoints.Add(new Uri("http://127.0.0.1:2379")));
-builder.Services.AddServiceRegistration("tickets").BindConfiguration("Instance");
+var coordination = builder.Services.AddCoordination("127.0.0.1:2379");
+coordination.AddServiceRegistration("tickets").BindConfiguration("Instance");
 
-builder.Services.AddLeaderService("manager", async (services, leadership, token) =>
+coordination.AddLeaderService("manager", async (services, leadership, token) =>
 {
-    await leadership.WriteAsync([Operation.Put("tickets/manager", name)], token);
+    await leadership.PutAsync("tickets/manager", name, token);
     await Task.Delay(Timeout.Infinite, token);            // the leader's work, until the token is cancelled
 }).Configure(election => election.TimeToLive = TimeSpan.FromSeconds(5));
 
@@ -20,8 +19,7 @@ var app = builder.Build();
 app.MapGet("/", () => $"Hello from {name}\n");
 app.MapPost("/sell", async (CoordinationClient client) =>
 {
-    var mutex = new DistributedMutex(client.Root, "locks/tickets");
-    await using var handle = await mutex.AcquireAsync();
+    await using var handle = await client.Locks.AcquireAsync("tickets");
 
     var sold = await client.KeyValues.GetAsync("tickets/sold");
     var number = int.Parse(sold.KeyValue?.Value.ToString() ?? "0", CultureInfo.InvariantCulture) + 1;

@@ -75,6 +75,9 @@ public sealed class CoordinationClient : IAsyncDisposable
     /// <summary>Gets the timeout of one attempt; see <see cref="CoordinationClientOptions.AttemptTimeout"/>.</summary>
     internal TimeSpan AttemptTimeout => _connections.Options.AttemptTimeout;
 
+    /// <summary>Gets the options that the client was created with.</summary>
+    internal CoordinationClientOptions Options => _connections.Options;
+
     /// <summary>Gets the client for partitions.</summary>
     internal PartitionClient Partitions => new(_connections.UnaryCaller);
 

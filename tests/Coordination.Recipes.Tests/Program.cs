@@ -1,4 +1,5 @@
 using Coordination.Recipes.Tests.Languages;
+using Coordination.Recipes.Tests.Locks;
 using Coordination.Recipes.Tests.Locks.Torture;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
@@ -12,6 +13,7 @@ internal static class Program
     {
         [LockWorkload.Argument, var name, .. var endpoints] => LockWorkload.RunUntilInputEndsAsync(name, endpoints),
         [DotNetWorker.Argument, var settings] => DotNetWorker.RunAsync(settings),
+        [LockHolderProgram.Argument, var endpoint, var prefix] => LockHolderProgram.RunAsync(endpoint, prefix),
         _ when arguments.Contains("--server") =>
             TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions),
         _ => ConsoleRunner.Run(arguments),

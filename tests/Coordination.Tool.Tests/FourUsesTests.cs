@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Threading.Channels;
 using Coordination.Client;
-using Coordination.Recipes;
+using Coordination.Client.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -21,7 +21,7 @@ public sealed class FourUsesTests
     public async Task Registration_routing_locks_and_elections_continue_when_a_member_and_an_instance_are_lost()
     {
         await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 3, Token);
-        Uri[] endpoints = [.. cluster.Urls.Select(static url => new Uri(url))];
+        var endpoints = string.Join(',', cluster.Urls);
         await using var proxy = await StartProxyAsync(endpoints);
         await using var first = await StartInstanceAsync("a", endpoints);
         var before = await _leaders.Reader.ReadAsync(Token);
@@ -55,6 +55,8 @@ public sealed class FourUsesTests
             Enumerable.Range(firstNumber, 10), tickets.Select(static text => int.Parse(text, CultureInfo.InvariantCulture)).Order());
     }
 
+    private static void UseNamespace(CoordinationSettings settings) => settings.Namespace = "shop/";
+
     private static WebApplicationBuilder CreateBuilder()
     {
         var builder = WebApplication.CreateSlimBuilder();
@@ -63,24 +65,24 @@ public sealed class FourUsesTests
         return builder;
     }
 
-    private static async Task<WebApplication> StartProxyAsync(Uri[] endpoints)
+    private static async Task<WebApplication> StartProxyAsync(string endpoints)
     {
         var builder = CreateBuilder();
-        builder.Services.AddCoordinationProxy(options => Array.ForEach(endpoints, options.Coordinators.Add));
+        builder.Services.AddCoordination(endpoints).Configure(UseNamespace).AddProxy();
         var proxy = builder.Build();
         proxy.MapCoordinationProxy();
         await proxy.StartAsync(Token);
         return proxy;
     }
 
-    private async Task<WebApplication> StartInstanceAsync(string id, Uri[] endpoints)
+    private async Task<WebApplication> StartInstanceAsync(string id, string endpoints)
     {
         var builder = CreateBuilder();
-        builder.Services.AddCoordination(settings => Array.ForEach(endpoints, settings.Endpoints.Add));
-        builder.Services.AddServiceRegistration("tickets", instance => instance.Id = id);
-        builder.Services.AddLeaderService("manager", async (_, leadership, token) =>
+        var coordination = builder.Services.AddCoordination(endpoints).Configure(UseNamespace);
+        coordination.AddServiceRegistration("tickets").Configure(instance => instance.Id = id);
+        coordination.AddLeaderService("manager", async (_, leadership, token) =>
         {
-            await _leaders.Writer.WriteAsync((id, leadership.Epoch.Value), token);
+            await _leaders.Writer.WriteAsync((id, leadership.FencingToken.Value), token);
             await new TaskCompletionSource().Task.WaitAsync(token);
         });
 
@@ -89,7 +91,7 @@ public sealed class FourUsesTests
         instance.MapGet("/id", context => context.Response.WriteAsync(id, context.RequestAborted));
         instance.MapGet("/next", async context =>
         {
-            await using var handle = await new DistributedMutex(client.Root, "locks/tickets").AcquireAsync(Token);
+            await using var handle = await client.Locks.AcquireAsync("tickets", cancellationToken: Token);
             var sold = await client.KeyValues.GetAsync("tickets/sold", cancellationToken: Token);
             var number = $"{int.Parse(sold.KeyValue?.Value.ToString() ?? "0", CultureInfo.InvariantCulture) + 1}";
             await handle.PutAsync("tickets/sold", number, Token);

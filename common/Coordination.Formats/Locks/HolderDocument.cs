@@ -18,6 +18,10 @@ internal sealed record HolderDocument(string? Host, string? Process, int? Pid, s
         ? AppDomain.CurrentDomain.FriendlyName
         : Path.GetFileNameWithoutExtension(Environment.ProcessPath)!;
 
+    /// <summary>Returns whether a waiter's value is that of a lock, rather than the proposal of a candidate.</summary>
+    public static bool IsOfLock(ReadOnlySpan<byte> value) =>
+        value.IsEmpty || (value[0] == '{' && StoredJson.Find(value.ToArray(), StoredJson.Default.HolderDocument) is { Since: not null });
+
     /// <summary>Returns the description of this process, which joins the queue now.</summary>
     public static byte[] Describe(TimeProvider time, string? attempt = null) => Describe(time.GetUtcNow(), attempt: attempt);
 

@@ -1,5 +1,6 @@
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Keys;
+using Coordination.Ctl.Running;
 using Coordination.Protocol.Etcd;
 using Coordination.Recipes;
 using Google.Protobuf;
@@ -66,6 +67,8 @@ internal static class ElectCommand
 
     private static async Task LeadAsync(Invocation invocation, Election election, string proposal, CancellationToken stop)
     {
+        using var log = new RunLog();
+        _ = election.WarnOfNamesakeAsync(log, stop);
         await using var leadership = await election.CampaignAsync(proposal, stop);
         await ShowAsync(invocation, leadership.Candidate);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leadership.LostToken, leadership.HandoverToken);

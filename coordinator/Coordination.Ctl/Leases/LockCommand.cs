@@ -1,5 +1,6 @@
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Keys;
+using Coordination.Ctl.Running;
 using Coordination.Protocol.Etcd;
 using Coordination.Recipes;
 using Google.Protobuf;
@@ -20,8 +21,10 @@ internal static class LockCommand
         var parsed = invocation.Parsed.Require(1, int.MaxValue, "lock takes a lock name argument and an optional command to execute");
         using var signals = new ProcessSignals();
         var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(Math.Max(1, parsed.Number("ttl"))), CountsAllKeys = true };
+        using var log = new RunLog();
         try
         {
+            _ = ShortNames.WarnOfNamesakeAsync(invocation.Client.Root, ShortNames.Locks, parsed[0], log, signals.Stopping);
             await using var handle = await new DistributedMutex(invocation.Client.Root, parsed[0], options)
                 .AcquireAsync(signals.Stopping);
             return parsed.Count == 1

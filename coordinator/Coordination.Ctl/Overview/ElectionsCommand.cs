@@ -13,7 +13,8 @@ internal static class ElectionsCommand
         IsAddition = true,
         Arguments = "[prefix]",
         ArgumentsMax = 1,
-        Description = "Without a prefix, it shows the elections whose names begin with elections/. To change a leader:\n"
+        Description = "Without a prefix, it shows all elections, or those below elections/ if the user may not read all keys.\n"
+            + "To change a leader:\n"
             + "  coordctl elections elections/orders --hand-over orders-2",
         Flags =
         [
@@ -31,6 +32,7 @@ internal static class ElectionsCommand
 
         var prefix = invocation.Parsed.Count > 0 ? invocation.Parsed[0] : "elections/";
         var keys = await StoredKeys.ReadAsync(invocation, prefix);
+        keys = invocation.Parsed.Count > 0 ? keys : [.. keys, .. await StoredKeys.ReadOtherQueuesAsync(invocation, elections: true)];
         var listing = new Listing("election", "state", "proposal", "host", "process", "pid", "since", "lease", "priority");
         foreach (var waiter in Waiter.Group(keys, hasProposals: true).SelectMany(static queue => queue))
         {
@@ -70,7 +72,7 @@ internal static class ElectionsCommand
         {
             var leader = await new Election(invocation.Client.Root, name).HandOverAsync(parsed.Text("hand-over"), wait, signals.Stopping);
             var listing = new Listing("election", "state", "proposal", "token");
-            listing.Add(name, new Cell("leader", CellColor.Green), leader.Proposal.ToString(), leader.Epoch.Value);
+            listing.Add(name, new Cell("leader", CellColor.Green), leader.Proposal.ToString(), leader.FencingToken.Value);
             invocation.Output.Write(listing.ToReply(string.Empty));
             return ExitCode.Success;
         }

@@ -11,13 +11,15 @@ internal static class LocksCommand
         IsAddition = true,
         Arguments = "[prefix]",
         ArgumentsMax = 1,
-        Description = "Without a prefix, it shows the locks whose names begin with locks/. A dash means that the time is unknown.",
+        Description = "Without a prefix, it shows all locks, or those below locks/ if the user may not read all keys.\n"
+            + "A dash means that the time is unknown.",
     };
 
     private static async Task<int> RunAsync(Invocation invocation)
     {
         var prefix = invocation.Parsed.Count > 0 ? invocation.Parsed[0] : "locks/";
         var keys = await StoredKeys.ReadAsync(invocation, prefix);
+        keys = invocation.Parsed.Count > 0 ? keys : [.. keys, .. await StoredKeys.ReadOtherQueuesAsync(invocation, elections: false)];
         var listing = new Listing("lock", "state", "host", "process", "pid", "since", "lease");
         foreach (var waiter in Waiter.Group(keys, hasProposals: false).SelectMany(static queue => queue))
         {

@@ -4,12 +4,12 @@ using Microsoft.Extensions.Logging;
 namespace Coordination.Ctl.Running;
 
 /// <summary>Logs the actions of coordctl and the warnings of its client to standard error, which the program also uses.</summary>
-internal sealed class RunLog(SystemdNotifier systemd) : ILoggerFactory, ILogger
+internal sealed class RunLog(SystemdNotifier? systemd = null) : ILoggerFactory, ILogger
 {
     /// <summary>Writes a line, which is also the status in systemd.</summary>
     public void Write(string text)
     {
-        systemd.Status(text);
+        systemd?.Status(text);
         try
         {
             Console.Error.WriteLine($"coordctl: {text}");

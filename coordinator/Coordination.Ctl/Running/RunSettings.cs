@@ -87,7 +87,7 @@ internal sealed class RunSettings
 
     private static string ReadElection(string name) => name.Length == 0
         ? throw Invalid("--leader needs the name of an election")
-        : name.Contains('/', StringComparison.Ordinal) ? name : $"elections/{name}";
+        : name.Contains('/', StringComparison.Ordinal) ? name : ShortNames.Elections + name;
 
     private ServiceInstance ReadInstance(ParsedArguments parsed) => new()
     {

@@ -18,6 +18,7 @@ internal sealed class Supervisor(
     public async Task<int> RunAsync()
     {
         using var stopping = signals.Stopping.Register(() => systemd.Stopping("stopping"));
+        using var sessions = new ProgramSessions();
         while (true)
         {
             Leadership? leadership = null;
@@ -27,7 +28,7 @@ internal sealed class Supervisor(
                 await group.AwaitGuardAsync();
                 leadership = settings.Election is { } election ? await CampaignAsync(election) : null;
                 signals.Stopping.ThrowIfCancellationRequested();
-                if (await RunOnceAsync(group, leadership) is { } exitCode)
+                if (await RunOnceAsync(group, leadership, sessions) is { } exitCode)
                 {
                     return exitCode;
                 }
@@ -38,7 +39,7 @@ internal sealed class Supervisor(
             }
             finally
             {
-                await (leadership?.DisposeAsync() ?? ValueTask.CompletedTask);
+                await Task.WhenAll(sessions.EndAsync(client, log), leadership?.DisposeAsync().AsTask() ?? Task.CompletedTask);
             }
         }
     }
@@ -53,13 +54,15 @@ internal sealed class Supervisor(
         systemd.Ready(text);
         var election = new Election(
             client.Root, name, new ElectionOptions { TimeToLive = settings.TimeToLive, Priority = settings.Priority });
+        _ = election.WarnOfNamesakeAsync(log, signals.Stopping);
         return log.RetryAsync($"take part in {name}", token => election.CampaignAsync(settings.Id, token), signals.Stopping);
     }
 
     /// <summary>Returns the exit code; null if the program was stopped to end the leadership.</summary>
-    private async Task<int?> RunOnceAsync(ProgramGroup group, Leadership? leadership)
+    private async Task<int?> RunOnceAsync(ProgramGroup group, Leadership? leadership, ProgramSessions sessions)
     {
         var variables = EnvironmentVariables.Read();
+        variables[CrashRecovery.Variable] = sessions.Path;
         if (leadership is not null)
         {
             // After an outage, a lease can be granted with little time left. The program would be stopped before its first renewal.
@@ -73,9 +76,9 @@ internal sealed class Supervisor(
                 return null;
             }
 
-            variables[RunCommand.TokenVariable] = leadership.Epoch.Value.ToString(CultureInfo.InvariantCulture);
+            variables[RunCommand.TokenVariable] = leadership.FencingToken.Value.ToString(CultureInfo.InvariantCulture);
             variables[RunCommand.KeyVariable] = leadership.Candidate.ToString();
-            log.Write($"leading {settings.Election} with the token {leadership.Epoch.Value}; starting the program");
+            log.Write($"leading {settings.Election} with the token {leadership.FencingToken}; starting the program");
         }
 
         var program = await group.StartAsync(settings.Path, settings.Arguments, variables);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 
 namespace Coordination.Recipes;
 
@@ -171,6 +172,10 @@ public sealed class Election
         }
     }
 
+    /// <inheritdoc cref="ShortNames.WarnOfNamesakeAsync"/>
+    internal Task WarnOfNamesakeAsync(ILogger logger, CancellationToken cancellationToken) =>
+        ShortNames.WarnOfNamesakeAsync(_store, ShortNames.Elections, Name.ToString(), logger, cancellationToken);
+
     /// <summary>Like <see cref="CampaignForLeaseAsync"/>; also returns the revision at which the candidate became the leader.</summary>
     internal async Task<(Leader Leader, long Revision)> LeadForLeaseAsync(
         LeaseId lease, Value proposal, CancellationToken cancellationToken) =>
@@ -258,5 +263,5 @@ public sealed class Election
 
     private bool IsCandidate(KeyValue key) => _countsAllKeys || WaiterKeys.IsWaiter(_prefix, key);
 
-    private static OwnedKey KeyOf(Leader leader) => new(leader.Candidate, leader.Epoch.Value);
+    private static OwnedKey KeyOf(Leader leader) => new(leader.Candidate, leader.FencingToken.Value);
 }

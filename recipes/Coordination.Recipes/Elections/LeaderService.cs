@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -74,6 +75,7 @@ public sealed partial class LeaderService : BackgroundService
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, _election.Scope.Ending);
         stoppingToken = stop.Token;
+        _ = _election.WarnOfNamesakeAsync(_logger, stoppingToken);
         while (!stoppingToken.IsCancellationRequested)
         {
             try
@@ -101,7 +103,7 @@ public sealed partial class LeaderService : BackgroundService
     {
         var leadership = await CampaignAsync(stoppingToken).ConfigureAwait(false);
         await using var disposal = leadership.ConfigureAwait(false);
-        Log.Leads(_logger, _election.Name, leadership.Epoch.Value);
+        Log.Leads(_logger, _election.Name, leadership.FencingToken.Value);
         using var end = Traffic is null
             ? CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, leadership.LostToken, leadership.HandoverToken)
             : CancellationTokenSource.CreateLinkedTokenSource(leadership.LostToken);
@@ -126,13 +128,19 @@ public sealed partial class LeaderService : BackgroundService
         {
             await end.CancelAsync().ConfigureAwait(false);
             await Task.WhenAll(cancelling, serving).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            Log.LeadsNoMore(_logger, _election.Name, leadership.Epoch.Value);
+            Log.LeadsNoMore(_logger, _election.Name, leadership.FencingToken.Value);
         }
 
         async Task<bool> WorkAsync(CancellationToken token)
         {
-            await _work(leadership, token).ConfigureAwait(false);
-            return !end.IsCancellationRequested;
+            var result = await OwnedWork.RunAsync(
+                _election.Name.ToString(), stop => _work(leadership, stop), _logger, TimeProvider.System, token).ConfigureAwait(false);
+            if (result.Failure is { } failure)
+            {
+                ExceptionDispatchInfo.Throw(failure);
+            }
+
+            return !result.IsInterrupted;
         }
     }
 

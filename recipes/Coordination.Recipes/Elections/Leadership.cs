@@ -7,12 +7,12 @@ namespace Coordination.Recipes;
 /// <para>
 /// <b>Guaranteed:</b> while <see cref="IsLost"/> is false, no other process is the leader. The lease is renewed in the background, and
 /// counts as lost locally before any server can let it expire. <b>Not guaranteed:</b> a process that is paused between the check and an
-/// action may act too late. Use <see cref="WriteAsync"/>, or a resource that checks <see cref="Epoch"/>, for actions that only the leader
-/// may take. If the leader's key is deleted by hand or lost in a restore, the leadership is lost as soon as a server reports that, but the
-/// next leader does not wait for it.
+/// action may act too late. Use <see cref="WriteAsync"/>, or a resource that checks the <see cref="FencingToken"/>, for actions that only
+/// the leader may take. If the leader's key is deleted by hand or lost in a restore, the leadership is lost as soon as a server reports
+/// that, but the next leader does not wait for it.
 /// </para>
 /// </summary>
-public sealed class Leadership : IAsyncDisposable
+public sealed class Leadership : ILeadership
 {
     private readonly CoordinationNamespace _store;
     private readonly LockHandle _handle;
@@ -34,7 +34,11 @@ public sealed class Leadership : IAsyncDisposable
     public Key Candidate => _handle.Key;
 
     /// <summary>Gets the fencing token of this leadership. It is greater than those of all earlier leaders.</summary>
-    public FencingToken Epoch => _handle.FencingToken;
+    public FencingToken FencingToken => _handle.FencingToken;
+
+    /// <summary>Gets the <see cref="FencingToken"/>, by its earlier name.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public FencingToken Epoch => FencingToken;
 
     /// <summary>
     /// Gets a token that is cancelled when the leadership may be lost, before another process can lead; after a pause of this process, as
@@ -65,6 +69,9 @@ public sealed class Leadership : IAsyncDisposable
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Condition IsLeader => LeaderCondition;
 
+    /// <inheritdoc/>
+    Condition ILockHandle.HeldCondition => LeaderCondition;
+
     /// <summary>Gets the name of the election.</summary>
     internal Key Election { get; }
 
@@ -94,8 +101,16 @@ public sealed class Leadership : IAsyncDisposable
             .ConfigureAwait(false);
         return result.Succeeded
             ? result
-            : throw new LockLostException($"This process is not the leader any more; its epoch was {Epoch}. Nothing was written.");
+            : throw new LockLostException($"This process is not the leader any more; its token was {FencingToken}. Nothing was written.");
     }
+
+    /// <summary>Writes a key if this process is still the leader; see <see cref="WriteAsync"/>.</summary>
+    /// <param name="key">The key, in the namespace of the election.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="cancellationToken">Cancels the wait; the operation may still take effect.</param>
+    /// <exception cref="LockLostException">This process is not the leader any more. Nothing was changed.</exception>
+    public Task PutAsync(Key key, Value value, CancellationToken cancellationToken = default) =>
+        WriteAsync([Operation.Put(key, value)], cancellationToken);
 
     /// <summary>
     /// Resigns, so that the next candidate can lead. If no server responds, the resignation is repeated in the background until one does

@@ -26,7 +26,7 @@ public sealed class DistributedQueueSettings
     /// <inheritdoc cref="QueueOptions.ConsumerTimeToLive"/>
     public TimeSpan ConsumerTimeToLive { get; set; } = QueueOptions.Default.ConsumerTimeToLive;
 
-    internal string NameOf(string name) => Queue ?? $"queues/{name}";
+    internal string NameOf(string name) => Queue ?? ShortNames.Queues + name;
 
     internal QueueOptions ToOptions(TimeProvider? time) => new()
     {

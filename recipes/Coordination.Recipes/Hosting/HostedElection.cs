@@ -45,7 +45,7 @@ internal sealed class HostedElection(string name)
     ];
 
     /// <summary>Returns the name of the election in the store.</summary>
-    public string GetKey(LeaderServiceSettings settings) => settings.Election ?? $"elections/{name}";
+    public string GetKey(LeaderServiceSettings settings) => settings.Election ?? ShortNames.Elections + name;
 
     private LeaderService Create(IServiceProvider provider, LeaderServiceSettings settings) => new(
         new Election(

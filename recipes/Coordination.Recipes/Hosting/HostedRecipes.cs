@@ -41,6 +41,6 @@ internal static class HostedRecipes
     /// <summary>Returns the namespace of the host's client.</summary>
     public static CoordinationNamespace StoreOf(IServiceProvider services) =>
         (services.GetService<CoordinationClient>() ?? throw new InvalidOperationException(
-            $"The host has no {nameof(CoordinationClient)}: add one with services.AddCoordination(...) of Coordination.Client.Hosting."))
+            $"The host has no {nameof(CoordinationClient)}: add one with services.AddCoordination()."))
         .Root;
 }

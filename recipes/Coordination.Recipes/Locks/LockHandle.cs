@@ -12,7 +12,7 @@ namespace Coordination.Recipes;
 /// hand or lost in a restore, the handle is lost as soon as a server reports that, but the next holder does not wait for it.
 /// </para>
 /// </summary>
-public sealed class LockHandle : IAsyncDisposable
+public sealed class LockHandle : ILockHandle
 {
     private readonly CoordinationNamespace _store;
     private readonly KeyOwnership _ownership;

@@ -8,7 +8,7 @@ namespace Coordination.Recipes;
 /// of these returns it to the queue after <see cref="QueueOptions.RedeliveryDelay"/>, or after the last delivery to the dead letters.
 /// Thread-safe.
 /// </summary>
-public sealed class Delivery : IAsyncDisposable
+public sealed class Delivery : IQueueDelivery, IAsyncDisposable
 {
     private readonly QueueClaim _claim;
     private readonly LeaseSession _session;

@@ -8,7 +8,7 @@ namespace Coordination.Recipes;
 /// the instance is registered again if its lease is lost. If another registration uses the same service and id, it replaces this one: this
 /// object stops updating the registry, cancels <see cref="ReplacedToken"/> and logs a warning. Thread-safe.
 /// </summary>
-public sealed partial class ServiceRegistration : IAsyncDisposable
+public sealed partial class ServiceRegistration : IInstanceRegistration
 {
     private readonly Lock _lock = new();
     private readonly KeptKey _key;

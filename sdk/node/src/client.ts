@@ -45,7 +45,7 @@ export class Client implements AsyncDisposable {
     setMaxListeners(0, this.#closed.signal);
   }
 
-  /** Waits in FIFO order until the lock is acquired. It is `locks/NAME` in .NET and etcdctl. */
+  /** Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl. */
   async lock(name: string, options: AcquireOptions = {}): Promise<Lock> {
     return (await this.#acquire(`/v1/locks/${segment(name)}`, "acquire", describeProcess(), Infinity, options))!;
   }
@@ -60,7 +60,7 @@ export class Client implements AsyncDisposable {
     return isHeld ? null : this.#acquire(path, "acquire", describeProcess(), waitMs, options);
   }
 
-  /** Waits in FIFO order until this process leads. Others see the value. The election is `elections/NAME` in .NET and etcdctl. */
+  /** Waits in FIFO order until this process leads. Others see the value. The election is `elections/NAME` in etcdctl. */
   async campaign(name: string, value: string, options: AcquireOptions = {}): Promise<Lock> {
     return (await this.#acquire(`/v1/elections/${segment(name)}`, "campaign", value, Infinity, options))!;
   }

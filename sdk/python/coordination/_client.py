@@ -55,7 +55,7 @@ class Client:
         self._registrations: set[Registration] = set()
 
     def lock(self, name: str, *, ttl: float | None = None, cancel: Cancellation | None = None) -> Lock:
-        """Waits in FIFO order until the lock is acquired. It is `locks/NAME` in .NET and etcdctl."""
+        """Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl."""
         lock = self.try_lock(name, wait=math.inf, ttl=ttl, cancel=cancel)
         assert lock is not None
         return lock
@@ -70,7 +70,7 @@ class Client:
         return self._acquire(path, "acquire", _describe_process(), now() + wait, ttl, cancel)
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, cancel: Cancellation | None = None) -> Lock:
-        """Waits in FIFO order until this process leads. Others see the value. The election is `elections/NAME` in .NET and etcdctl."""
+        """Waits in FIFO order until this process leads. Others see the value. The election is `elections/NAME` in etcdctl."""
         leadership = self._acquire(f"/v1/elections/{segment(name)}", "campaign", value, math.inf, ttl, cancel)
         assert leadership is not None
         return leadership

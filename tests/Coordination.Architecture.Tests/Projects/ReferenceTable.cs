@@ -164,7 +164,7 @@ internal static class ReferenceTable
             "sdk", ["Coordination.Client", "Coordination.Certificates"],
             ["Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Hosting]),
         ["Coordination.Recipes"] = new(
-            "recipes", ["Coordination.Client", "Coordination.Formats", "Coordination.Recipes.Generators"],
+            "recipes", ["Coordination.Client", "Coordination.Client.Hosting", "Coordination.Formats", "Coordination.Recipes.Generators"],
             ["Cronos", "System.Text.Json", "Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Grpc, .. Hosting]),
 
         // Offers the registry in other programs' protocols, in the server and in the proxy.

@@ -288,6 +288,34 @@ public sealed class ScheduledJobTests(SharedServers servers)
         await host.StopAsync(Cancelled);
     }
 
+    [Fact]
+    public async Task Two_applications_with_the_same_job_both_log_an_error()
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        using var shopLog = new ListLoggerProvider();
+        using var mailLog = new ListLoggerProvider();
+        using var shop = Create("Shop", shopLog);
+        using var mail = Create("Mail", mailLog);
+        await shop.StartAsync(Cancelled);
+        await AwaitKeyAsync(client, "jobs/cleanup/last");
+        Assert.False(Has(shopLog, "also has the job"));
+
+        await mail.StartAsync(Cancelled);
+
+        await Eventually.Holds(() => Has(mailLog, "The application Shop also has the job jobs/cleanup"));
+        await Eventually.Holds(() => Has(shopLog, "The application Mail also has the job jobs/cleanup"));
+        await Task.WhenAll(shop.StopAsync(Cancelled), mail.StopAsync(Cancelled));
+
+        IHost Create(string application, ListLoggerProvider log)
+        {
+            var builder = BuilderWith(client, new JobClock(Noon));
+            builder.Environment.ApplicationName = application;
+            builder.Logging.AddProvider(log);
+            builder.Services.AddCoordination().AddScheduledJob("cleanup", "0 2 * * *", static (_, _, _) => Task.CompletedTask);
+            return builder.Build();
+        }
+    }
+
     private static bool Has(ListLoggerProvider log, string text) => log.Lines.Any(line => line.Contains(text, StringComparison.Ordinal));
 
     private static HostApplicationBuilder BuilderWith(CoordinationClient client, TimeProvider clock)

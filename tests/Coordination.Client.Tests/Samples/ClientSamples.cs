@@ -6,7 +6,8 @@ using Microsoft.Extensions.Hosting;
 namespace Coordination.Client.Tests.Samples;
 
 /// <summary>
-/// The samples of docs/client.md, between the marks. <see cref="SampleTests"/> runs them, and checks that the document has the same code.
+/// The samples of docs/client.md and docs/locks.md, between the marks. <see cref="SampleTests"/> runs them, and checks that the documents
+/// have the same code.
 /// </summary>
 public static class ClientSamples
 {
@@ -18,31 +19,31 @@ public static class ClientSamples
         // end
     }
 
-    public static void Host(IHostApplicationBuilder builder)
+    public static CoordinationBuilder Host(IHostApplicationBuilder builder)
     {
         // sample
-        builder.Services.AddCoordination(builder.Configuration.GetSection("Coordination"));
+        var coordination = builder.Services.AddCoordination();
         builder.Services.AddHealthChecks().AddCoordination(failureStatus: HealthStatus.Degraded, tags: "ready");
 
         // end
+        return coordination;
     }
 
     public static async Task<string> Register(CoordinationClient client)
     {
         // sample
-        var registry = new ServiceRegistry(client.Root);
-        await using var registration = await registry.RegisterAsync(
-            new ServiceInstance { Service = "orders", Address = "10.0.0.7", Port = 8080 });
+        await using var registration = await client.Services.RegisterAsync(
+            new() { Service = "orders", Address = "10.0.0.7", Port = 8080 });
 
         // end
-        return await Find(registry);
+        return await Find(client);
     }
 
-    public static void HostRegistration(IHostApplicationBuilder builder)
+    public static void HostRegistration(CoordinationBuilder coordination)
     {
         // sample
-        builder.Services.AddServiceRegistration("orders").WithHealthChecks();
-        builder.Services.AddServiceRegistration("orders-admin").BindConfiguration("Registrations:Admin");
+        coordination.AddServiceRegistration("orders").WithHealthChecks();
+        coordination.AddServiceRegistration("orders-admin").BindConfiguration("Registrations:Admin");
 
         // end
     }
@@ -50,8 +51,7 @@ public static class ClientSamples
     public static async Task<bool> Lock(CoordinationClient client)
     {
         // sample
-        var mutex = new DistributedMutex(client.Root, "locks/report");
-        await using var handle = await mutex.TryAcquireAsync(TimeSpan.FromSeconds(5));
+        await using var handle = await client.Locks.TryAcquireAsync("report", TimeSpan.FromSeconds(5));
         if (handle is not null)
         {
             await handle.PutAsync("report/state", "running");     // fails if the lock was lost
@@ -61,10 +61,10 @@ public static class ClientSamples
         return handle is not null;
     }
 
-    public static void Lead(IHostApplicationBuilder builder)
+    public static void Lead(CoordinationBuilder coordination)
     {
         // sample
-        builder.Services.AddLeaderService("cleanup", async (services, leadership, token) =>
+        coordination.AddLeaderService("cleanup", async (services, leadership, token) =>
         {
             using var timer = new PeriodicTimer(TimeSpan.FromHours(1));
             while (await timer.WaitForNextTickAsync(token))
@@ -72,29 +72,27 @@ public static class ClientSamples
                 await services.GetRequiredService<Archive>().CleanUpAsync(leadership, token);
             }
         });
-        builder.Services.AddLeaderService<NightlyReport>("report")          // class NightlyReport : ILeaderWork
+        coordination.AddLeaderService<NightlyReport>("report")    // class NightlyReport : ILeaderWork
             .Configure(settings => settings.TimeToLive = TimeSpan.FromSeconds(30));
-        builder.Services.AddLeaderElection("mail")
-            .AddHostedService<MailWorker>();                                // any IHostedService, such as a BackgroundService
 
         // end
     }
 
-    public static void Schedule(IHostApplicationBuilder builder)
+    public static void Schedule(CoordinationBuilder coordination)
     {
         // sample
-        builder.Services.AddScheduledJob("invoices", "0 2 * * *", (services, run, token) =>
+        coordination.AddScheduledJob("invoices", "0 2 * * *", (services, run, token) =>
                 services.GetRequiredService<Invoices>().SendAsync(run.ScheduledTime, token))
             .Configure(job => job.TimeZone = "Europe/Berlin");
 
         // end
     }
 
-    public static void Consume(IHostApplicationBuilder builder)
+    public static void Consume(CoordinationBuilder coordination)
     {
         // sample
-        builder.Services.AddDistributedQueue<Order>("orders");
-        builder.Services.AddQueueConsumer<Order>("orders", (services, order, token) =>
+        coordination.AddDistributedQueue<Order>("orders");
+        coordination.AddQueueConsumer<Order>("orders", (services, order, token) =>
             services.GetRequiredService<Shipping>().ShipAsync(order, token));
 
         // end
@@ -103,17 +101,17 @@ public static class ClientSamples
     public static async Task<long> Queue(CoordinationClient client)
     {
         // sample
-        using var queue = new DistributedQueue(client.Root, "queues/thumbnails");
-        await queue.EnqueueAsync("photo-1.jpg");
+        await client.Queues.EnqueueAsync("thumbnails", "photo-1.jpg");
 
-        await using var consumer = queue.OpenConsumer();
-        await using (var delivery = await consumer.ReceiveAsync())
+        await foreach (var delivery in client.Queues.ReceiveAsync("thumbnails"))
         {
             Console.WriteLine($"Creating the thumbnail of {delivery.Body}.");
             await delivery.AcknowledgeAsync();
+            break;                                                // normally runs until it is cancelled
         }
 
         // end
+        using var queue = new DistributedQueue(client.Root, "queues/thumbnails");
         return await queue.GetLengthAsync();
     }
 
@@ -181,12 +179,12 @@ public static class ClientSamples
         return withPut.Count + latest.Count + (maybe is null ? 0 : 0);
     }
 
-    private static async Task<string> Find(ServiceRegistry registry)
+    private static async Task<string> Find(CoordinationClient client)
     {
         // sample
-        var instances = await registry.GetInstancesAsync("orders");
+        var instances = await client.Services.GetInstancesAsync("orders");
 
-        await foreach (var current in registry.WatchAsync("orders"))
+        await foreach (var current in client.Services.WatchAsync("orders"))
         {
             Console.WriteLine($"Send requests to {string.Join(", ", current.Select(instance => instance.Address))}.");
             break;                                                // normally runs until it is cancelled
@@ -201,7 +199,7 @@ public static class ClientSamples
     {
         private readonly Key _state = "archive";
 
-        public Task CleanUpAsync(Leadership leadership, CancellationToken cancellationToken) =>
+        public Task CleanUpAsync(ILeadership leadership, CancellationToken cancellationToken) =>
             leadership.WriteAsync([Operation.Put(_state, "clean")], cancellationToken);
     }
 
@@ -220,11 +218,6 @@ public static class ClientSamples
     {
         public Task SendAsync(DateTimeOffset day, CancellationToken cancellationToken) =>
             client.KeyValues.PutAsync("invoiced", $"{day:d}", cancellationToken: cancellationToken);
-    }
-
-    private sealed class MailWorker : BackgroundService
-    {
-        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.CompletedTask;
     }
 
     private sealed class NightlyReport : ILeaderWork

@@ -32,11 +32,11 @@ public sealed class SampleTests(SharedServers servers)
         builder.Configuration["Coordination:Namespace"] = client.Root.Prefix.ToString();
         builder.Configuration["urls"] = "http://127.0.0.1:8080";
         builder.Configuration["Registrations:Admin:Address"] = "10.0.0.7";
-        ClientSamples.Host(builder);
-        ClientSamples.HostRegistration(builder);
-        ClientSamples.Lead(builder);
-        ClientSamples.Consume(builder);
-        ClientSamples.Schedule(builder);
+        var coordination = ClientSamples.Host(builder);
+        ClientSamples.HostRegistration(coordination);
+        ClientSamples.Lead(coordination);
+        ClientSamples.Consume(coordination);
+        ClientSamples.Schedule(coordination);
         builder.Services.AddSingleton<ClientSamples.Shipping>();
         using var host = builder.Build();
 
@@ -68,7 +68,7 @@ public sealed class SampleTests(SharedServers servers)
     {
         var root = FindRepository(new DirectoryInfo(AppContext.BaseDirectory));
         var source = File.ReadAllText(Path.Combine(root, "tests/Coordination.Client.Tests/Samples/ClientSamples.cs"));
-        var document = File.ReadAllText(Path.Combine(root, "docs/client.md"));
+        var document = File.ReadAllText(Path.Combine(root, "docs/client.md")) + File.ReadAllText(Path.Combine(root, "docs/locks.md"));
 
         Assert.Equal(
             FindBlocks(source, "// sample\n", "// end\n").Select(Unindent).Order(StringComparer.Ordinal),

@@ -100,6 +100,19 @@ public sealed class LineTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    public async Task A_call_that_is_cancelled_during_the_grant_leaves_no_lease(ServerKind kind)
+    {
+        using var road = new Road();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
+        await using var client = servers.Connect(kind, road);
+        road.OnGrant = stop.Cancel;
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => client.Locks.AcquireAsync("lock", null, stop.Token));
+
+        await Eventually.Holds(() => road.TakeCalls().Contains("LeaseRevoke"));
+    }
+
+    [Theory, EveryServer]
     public async Task An_entry_that_arrives_late_does_not_block_the_queue(ServerKind kind)
     {
         using var road = new Road();

@@ -48,6 +48,33 @@ public sealed class LockFaultTests(BreakableClusters clusters) : IClassFixture<B
         Assert.True(next.FencingToken > held.FencingToken);
     }
 
+    [Fact]
+    public async Task A_waiter_gets_the_lock_although_its_member_is_frozen()
+    {
+        var cluster = await clusters.Whole(ServerKind.Coordinator);
+        using var road = new Road();
+        var options = new LockOptions { TimeToLive = TimeSpan.FromMinutes(10) };
+        await using var holder = cluster.Connect("frozen/", 1, 2);
+
+        // No ping and no renewal is due during the test.
+        await using var waiter = cluster.ConnectWith(new CoordinationClientOptions { Namespace = "frozen/", CallInvokers = road.Open });
+        var held = await holder.Locks.AcquireAsync("report", options, Cancelled);
+        var waiting = waiter.Locks.AcquireAsync("report", options, Cancelled);
+        await road.Probed.WaitAsync(Cancelled);
+
+        cluster.Send(0, Signal.Stop);
+        try
+        {
+            await held.DisposeAsync();
+            await using var next = await waiting.WaitAsync(TimeSpan.FromSeconds(60), Cancelled);
+            Assert.True(next.FencingToken > held.FencingToken);
+        }
+        finally
+        {
+            cluster.Send(0, Signal.Continue);
+        }
+    }
+
     [Theory, EveryServer]
     public async Task A_holder_is_told_before_a_silent_server_can_have_ended_its_lease(ServerKind kind)
     {

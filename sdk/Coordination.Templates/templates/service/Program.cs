@@ -2,8 +2,8 @@ using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddCoordination(builder.Configuration.GetSection("Coordination"));
-builder.Services.AddServiceRegistration("service-name").BindConfiguration("Registration").WithHealthChecks();
+var coordination = builder.Services.AddCoordination();
+coordination.AddServiceRegistration("service-name").BindConfiguration("Registration").WithHealthChecks();
 
 // Without the coordinator, this service is degraded, and still gets requests. If it cannot serve them then, remove the failureStatus.
 builder.Services.AddHealthChecks().AddCoordination(failureStatus: HealthStatus.Degraded, tags: "ready");

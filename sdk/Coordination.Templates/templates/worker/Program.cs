@@ -1,7 +1,7 @@
 using Worker1;
 
 var builder = Host.CreateApplicationBuilder(args);
-builder.Services.AddCoordination(builder.Configuration.GetSection("Coordination"));
-builder.Services.AddLeaderService<Worker>("election-name");
+var coordination = builder.Services.AddCoordination();
+coordination.AddLeaderService<Worker>("election-name");
 
 builder.Build().Run();
