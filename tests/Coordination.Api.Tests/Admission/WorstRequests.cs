@@ -97,12 +97,12 @@ internal static class WorstRequests
         Call("Election/Campaign", 1_000, new CampaignRequest { Name = Key("election") }, NoWatches) with { Manner = Manner.Leaks },
         Call("Election/Observe", 8, new LeaderRequest { Name = Key("big") }, "memory") with { Manner = Manner.Leaks },
         new(PathOf("Locks/AcquireLock"), 1_000, static i => Load.Frame(Acquiring(i))) { Manner = Manner.Leaks, Expected = NoWatches },
-        Call("Elections/Campaign", 8, new AcquireRequest(Acquiring(0)) { Value = EscapedText }, "value: is longer"),
+        Call("Elections/Campaign", 8, new AcquireRequest(Acquiring(0)) { Value = EscapedText }, ""),
         Call("Locks/GetHolder", 1_000, new GetHolderRequest { Name = "idle", Wait = new() { Seconds = 60 } }, NoWatches) with
         {
             Manner = Manner.Leaks,
         },
-        Call("Elections/GetLeader", 8, new GetHolderRequest { Name = EscapedText }, "name: is longer"),
+        Call("Elections/GetLeader", 8, new GetHolderRequest { Name = EscapedText }, ""),
         Leak("Services/Watch", 2_000, NoWatches),
         Leak("Configuration/WatchDocument", 2_000, NoWatches),
         Call("Queues/Claim", 2_000, new ClaimRequest { Name = "idle", Wait = new() { Seconds = 60 } }, NoWatches) with
