@@ -76,6 +76,9 @@ internal sealed record ProxyDocument(
         }
     }
 
+    public IEnumerable<(string Service, IReadOnlyList<SplitShare> Shares)> GetSplits() =>
+        Services.Where(static service => service.Value.Split is not null).Select(static service => (service.Key, service.Value.Split!));
+
     private static string SourceOf(StoredDocument document) =>
         string.Create(CultureInfo.InvariantCulture, $"version {document.Version} of {document.Key ?? "the configuration document"}");
 

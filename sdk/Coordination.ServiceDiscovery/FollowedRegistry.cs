@@ -25,6 +25,8 @@ internal sealed class FollowedRegistry(
     private readonly Lock _lock = new();
     private readonly Dictionary<string, FollowedService> _services = new(StringComparer.Ordinal);
     private readonly FollowedSites _sites = new(client, prefix, options ?? new(), logger, time);
+    private readonly CancellationTokenSource _stopping = new();
+    private SplitFollower? _splits;
 
     /// <summary>Gets the function that returns how long the process has compiled code.</summary>
     public Func<TimeSpan> GetCompilationTime { get; init; } = static () => JitInfo.GetCompilationTime();
@@ -40,7 +42,8 @@ internal sealed class FollowedRegistry(
         {
             if (!_services.TryGetValue(name, out var service))
             {
-                service = new FollowedService(client.Root, prefix, name, _sites, logger, time, GetCompilationTime);
+                _splits ??= FollowSplits();
+                service = new FollowedService(client.Root, prefix, name, _sites, _splits, logger, time, GetCompilationTime);
                 _services.Add(name, service);
             }
 
@@ -135,6 +138,7 @@ internal sealed class FollowedRegistry(
     public void Dispose()
     {
         _sites.Dispose();
+        _stopping.Cancel();
         lock (_lock)
         {
             foreach (var service in _services.Values)
@@ -144,6 +148,13 @@ internal sealed class FollowedRegistry(
 
             _services.Clear();
         }
+    }
+
+    private SplitFollower FollowSplits()
+    {
+        var splits = new SplitFollower(client.Root, prefix, time, logger);
+        _ = Task.Run(() => splits.RunAsync(_stopping.Token));
+        return splits;
     }
 
     /// <summary>Returns the service of a host name such as <c>leader.orders</c>, if a provider has resolved that name by role.</summary>

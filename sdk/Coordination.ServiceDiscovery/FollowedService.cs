@@ -49,8 +49,8 @@ internal sealed class FollowedService : IDisposable
     private volatile ServiceState _state = ServiceState.Of(instances: null);
 
     public FollowedService(
-        CoordinationNamespace store, string prefix, string name, FollowedSites sites, ILogger logger, TimeProvider time,
-        Func<TimeSpan> getCompilationTime)
+        CoordinationNamespace store, string prefix, string name, FollowedSites sites, SplitFollower splits, ILogger logger,
+        TimeProvider time, Func<TimeSpan> getCompilationTime)
     {
         _sites = sites;
         (_getCompilationTime, _compiledBefore) = (getCompilationTime, getCompilationTime());
@@ -61,7 +61,8 @@ internal sealed class FollowedService : IDisposable
         _findSpelling = token => ServiceSpelling.FindAsync(store, prefix, name, token);
         var selection = new RetryLoop($"update the endpoints of {name}", advice: "", logger, time);
         sites.Changed += OnSitesChanged;
-        _ = Task.Run(() => Task.WhenAll(FollowAsync(store, logger), SearchAsync(), selection.RunAsync(SelectAsync, _stopping.Token)));
+        _ = Task.Run(() => Task.WhenAll(
+            FollowAsync(store, splits, logger), SearchAsync(), selection.RunAsync(SelectAsync, _stopping.Token)));
     }
 
     public string Name { get; }
@@ -109,12 +110,12 @@ internal sealed class FollowedService : IDisposable
         _stopping.Cancel();
     }
 
-    private async Task FollowAsync(CoordinationNamespace store, ILogger logger)
+    private async Task FollowAsync(CoordinationNamespace store, SplitFollower splits, ILogger logger)
     {
         while (!_stopping.IsCancellationRequested)
         {
             _following = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-            var follower = new RegistryFollower(_copy, store, _time, logger) { Service = _spelling };
+            var follower = new RegistryFollower(_copy, store, _time, logger) { Service = _spelling, Splits = splits };
             await follower.RunAsync(_following.Token).ConfigureAwait(false);
         }
     }
@@ -227,7 +228,7 @@ internal sealed class FollowedService : IDisposable
     private IReadOnlyList<ServiceInstance> SelectLocked(IReadOnlyList<ServiceInstance> instances, IEnumerable<ServiceInstance> registered)
     {
         IReadOnlyList<ServiceInstance> usable = [.. instances.Where(instance => !_failed.Contains(instance))];
-        return InstanceWeights.PreferZone(usable.Count > 0 ? usable : instances, registered, _sites.Zone);
+        return InstanceWeights.Weigh(usable.Count > 0 ? usable : instances, registered, _copy.Current.Splits.Find(Name), _sites.Zone);
     }
 
     private IReadOnlyList<ServiceInstance> AddRemoteLocked(IReadOnlyList<ServiceInstance> local)

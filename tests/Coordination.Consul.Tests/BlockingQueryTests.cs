@@ -35,6 +35,25 @@ public sealed class BlockingQueryTests(SharedCluster shared)
     }
 
     [Fact]
+    public async Task A_query_with_a_hash_waits_for_a_change_of_the_definition()
+    {
+        await _reader.PutAsync("agent/service/register", """{"Name":"hashed","Port":1,"Check":{"TTL":"1h"}}""");
+        var first = await _reader.GetAsync("agent/service/hashed");
+        var hash = first.Headers["X-Consul-ContentHash"];
+        Assert.Equal(hash, (string?)first.Json["ContentHash"]);
+        var waiting = _reader.GetAsync($"agent/service/hashed?hash={hash}&wait=10m");
+
+        await _reader.PutAsync("agent/check/pass/service:hashed");
+        Assert.Equal(hash, (await _reader.GetAsync($"agent/service/hashed?hash={hash}&wait=50ms")).Headers["X-Consul-ContentHash"]);
+        Assert.False(waiting.IsCompleted);
+
+        await _reader.PutAsync("agent/service/register", """{"Name":"hashed","Port":2}""");
+        Assert.Equal(2, (int?)(await waiting).Json["Port"]);
+        Assert.Equal(2, (int?)(await _reader.GetAsync($"agent/service/hashed?hash={hash}&wait=10m")).Json["Port"]);
+        await _reader.PutAsync("agent/service/deregister/hashed");
+    }
+
+    [Fact]
     public async Task A_change_ends_the_wait_of_a_client_with_an_index_from_Consul()
     {
         var waiting = _reader.GetAsync("kv/moved?index=99999999999&wait=10m");

@@ -15,10 +15,14 @@ namespace Coordination.Formats;
 /// <param name="DocumentSplits">
 /// The split of the service at the start, by the name of the configuration document. Proxies add it, in order to detect changes.
 /// </param>
+/// <param name="Deadline">When it is rolled back unless it has ended, by the clock of any proxy; null for never.</param>
 internal sealed record Rollout(
     string Id, string From, string To, RolloutSettings Settings, string State, int Step, string? Changed = null, string? Reason = null,
-    IReadOnlyDictionary<string, string>? DocumentSplits = null)
+    IReadOnlyDictionary<string, string>? DocumentSplits = null, string? Deadline = null)
 {
+    /// <summary>The default time that a rollout has in addition to the minimum time of its steps.</summary>
+    public static readonly TimeSpan DelayDefault = TimeSpan.FromHours(24);
+
     [JsonIgnore]
     public bool IsRunning => State == RolloutState.Running;
 
@@ -32,8 +36,17 @@ internal sealed record Rollout(
         _ => 0,
     };
 
-    public static Rollout Start(string from, string to, RolloutSettings settings, DateTimeOffset now) =>
-        new(Guid.NewGuid().ToString("N"), from, to, settings, RolloutState.Running, 0, StoredTime.Write(now));
+    /// <summary>Creates a rollout at its first step.</summary>
+    /// <param name="from">The old version.</param>
+    /// <param name="to">The new version.</param>
+    /// <param name="settings">The steps and margins.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="limit">The time until the deadline; null for the default, and zero for none.</param>
+    public static Rollout Start(string from, string to, RolloutSettings settings, DateTimeOffset now, TimeSpan? limit = null) =>
+        new(Guid.NewGuid().ToString("N"), from, to, settings, RolloutState.Running, 0, StoredTime.Write(now))
+        {
+            Deadline = limit == TimeSpan.Zero ? null : StoredTime.Write(now + (limit ?? (settings.GetMinimumTime() + DelayDefault))),
+        };
 
     /// <summary>Reads a value. Returns null if it is invalid.</summary>
     public static Rollout? Find(ReadOnlySpan<byte> value) =>
@@ -60,12 +73,16 @@ internal sealed record Rollout(
 
     public Rollout Abort(DateTimeOffset now) => End(RolloutState.Aborted, $"An operator sent all requests back to version {From}.", now);
 
+    public Rollout Promote(DateTimeOffset now) => End(RolloutState.Completed, $"An operator sent all requests to version {To}.", now);
+
     /// <summary>Returns the rollout after a verdict; null if the step continues.</summary>
     public Rollout? After(RolloutVerdict verdict, DateTimeOffset now) => verdict.Action switch
     {
         RolloutAction.RollBack => End(RolloutState.RolledBack, verdict.Text, now),
         RolloutAction.Advance when Step == Settings.Steps.Count - 1 => End(RolloutState.Completed, verdict.Text, now),
         RolloutAction.Advance => this with { Step = Step + 1, Changed = StoredTime.Write(now) },
+        _ when now >= StoredTime.Find(Deadline) =>
+            End(RolloutState.RolledBack, $"It did not complete by its deadline, {Deadline}. {verdict.Text}", now),
         _ => null,
     };
 

@@ -20,6 +20,9 @@ internal static class RolloutJudge
     /// <summary>The proportion of the requests that may exceed the latency margin.</summary>
     private const double SlowRequestsMargin = 0.05;
 
+    /// <summary>The least margin for client errors. It is wide, because a single client can cause many of them.</summary>
+    private const double ClientErrorMargin = 0.1;
+
     /// <summary>Added to the latency margin, so that the jitter of very fast services does not count.</summary>
     private const double JitterMilliseconds = 5;
 
@@ -33,13 +36,22 @@ internal static class RolloutJudge
     {
         var settings = rollout.Settings;
 
-        // Errors and latency each have half of a step's part of the false alarms. Latency has one test for each bucket.
+        // Errors have half of a step's part of the false alarms. Client errors and the 64 limits of latency share the other half.
         var evidenceMin = Math.Log(2 * settings.Steps.Count / FalseAlarmsMax);
         var errors = SequentialTest.Compare(counts.Old.Failed(), counts.New.Failed(), settings.ErrorMargin / 100);
         var failed = $"Version {rollout.To} failed {counts.New.Failed()}, and version {rollout.From} failed {counts.Old.Failed()}.";
         if (errors.Evidence >= evidenceMin)
         {
             return new(RolloutAction.RollBack, $"The new version has more errors. {failed}");
+        }
+
+        var refusals = SequentialTest.Compare(
+            counts.Old.Refused(), counts.New.Refused(), Math.Max(ClientErrorMargin, settings.ErrorMargin / 100));
+        var refused = $"Version {rollout.To} responded with a status from 400 to 499 to {counts.New.Refused()}, "
+            + $"and version {rollout.From} to {counts.Old.Refused()}.";
+        if (refusals.Evidence >= evidenceMin + Math.Log(VersionCounts.Buckets))
+        {
+            return new(RolloutAction.RollBack, $"The new version refuses more requests. {refused}");
         }
 
         var latency = counts.Seconds >= settings.StepSeconds * LatencyBegin ? CompareLatency(rollout, counts) : default;
@@ -62,7 +74,10 @@ internal static class RolloutJudge
         }
 
         var extended = settings.Requests * ExtensionFactor;
-        var doubt = errors.Suspicion >= SuspicionMin ? failed : latency.Suspicion >= SuspicionMin ? latency.Text : null;
+        var doubt = errors.Suspicion >= SuspicionMin ? failed
+            : refusals.Suspicion >= SuspicionMin ? refused
+            : latency.Suspicion >= SuspicionMin ? latency.Text
+            : null;
         return doubt is not null && requests < extended
             ? Wait($"The new version may be worse, so this step waits for up to {extended} requests to each version. {doubt}")
             : new(RolloutAction.Advance, $"The new version has passed. {failed}");

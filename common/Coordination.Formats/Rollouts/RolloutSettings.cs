@@ -10,6 +10,8 @@ internal sealed record RolloutSettings(IReadOnlyList<int> Steps, double StepSeco
 {
     public static RolloutSettings Default { get; } = new([5, 25, 50], 60, 200, 0.1, 50);
 
+    public TimeSpan GetMinimumTime() => TimeSpan.FromSeconds(Steps.Count * StepSeconds);
+
     /// <summary>Returns why the settings are invalid; null if they are valid.</summary>
     public string? FindError() =>
         Steps.Count == 0 || Steps[0] < 1 || Steps[^1] > 99 || Steps.Zip(Steps.Skip(1)).Any(static pair => pair.First >= pair.Second)

@@ -7,7 +7,7 @@ using Coordination.Ctl.Printing;
 namespace Coordination.Ctl.Rollouts;
 
 /// <summary>
-/// The command <c>rollout</c>: starts, shows and aborts rollouts; see docs/rollouts.md. The proxies drive a rollout, so it does not depend
+/// The command <c>rollout</c>: starts, shows and ends rollouts; see docs/rollouts.md. The proxies drive a rollout, so it does not depend
 /// on this process.
 /// </summary>
 internal static class RolloutCommand
@@ -17,7 +17,7 @@ internal static class RolloutCommand
     /// <summary>The time between two lines about the same step.</summary>
     private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);
 
-    private static readonly string[] Actions = ["to", "wait", "abort", "clear"];
+    private static readonly string[] Actions = ["to", "wait", "promote", "abort", "clear"];
 
     public static readonly Command Command = new(
         "rollout", "Shifts the requests of a service to a new version in steps, and back if it is worse", RunAsync)
@@ -32,6 +32,7 @@ internal static class RolloutCommand
         [
             Flag.Text("to", "start a rollout to this version"),
             Flag.Switch("wait", "show the progress of a rollout until it ends"),
+            Flag.Switch("promote", "send all requests to the new version now, also after a rollback"),
             Flag.Switch("abort", "send all requests back to the old version, also after the rollout has completed"),
             Flag.Switch("clear", "remove a rollout that has ended, so that the proxy's configuration document applies again"),
             Flag.Text("from", "with --to: the old version, if the service has several others"),
@@ -40,6 +41,7 @@ internal static class RolloutCommand
             Flag.Number("requests", "with --to: the minimum requests to each version in a step", RolloutSettings.Default.Requests),
             Flag.Text("error-margin", "with --to: the tolerated rise of the error rate", Percent(RolloutSettings.Default.ErrorMargin)),
             Flag.Text("latency-margin", "with --to: the tolerated rise of the latency", Percent(RolloutSettings.Default.LatencyMargin)),
+            Flag.Duration("deadline", "with --to: roll back after this time; 0 for never. The default adds the time of the steps", "24h"),
             Flag.Switch("detach", "with --to: do not wait for the end"),
         ],
     };
@@ -59,10 +61,14 @@ internal static class RolloutCommand
         {
             case "to":
                 var from = parsed.Has("from") ? ReadVersion(parsed, "from") : null;
-                var started = await service.StartAsync(from, ReadVersion(parsed, "to"), ReadSettings(parsed), Console.Error.WriteLine);
+                var (to, settings) = (ReadVersion(parsed, "to"), ReadSettings(parsed));
+                var started = await service.StartAsync(from, to, settings, Console.Error.WriteLine, ReadDeadline(parsed, settings));
                 return parsed.Is("detach") ? await ShowAsync(invocation, [service.Name]) : await WaitAsync(invocation, service, started);
             case "wait":
                 return await WaitAsync(invocation, service, await service.GetAsync());
+            case "promote":
+                await service.PromoteAsync();
+                break;
             case "abort":
                 await service.AbortAsync();
                 break;
@@ -113,6 +119,12 @@ internal static class RolloutCommand
             ? percent
             : throw CommandException.BadArguments($"--{flag} needs a percentage such as 0.5%, not '{parsed.Text(flag)}'");
     }
+
+    private static TimeSpan? ReadDeadline(ParsedArguments parsed, RolloutSettings settings) =>
+        !parsed.Has("deadline") ? null
+        : parsed.Duration("deadline") is var limit && (limit == TimeSpan.Zero || limit > settings.GetMinimumTime()) ? limit
+        : throw CommandException.BadArguments(FormattableString.Invariant(
+            $"--deadline must be 0, or longer than the {settings.GetMinimumTime().TotalSeconds}s that the steps need"));
 
     private static double? FindPercent(string text) =>
         double.TryParse(text.Trim().TrimEnd('%', ' '), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percent)

@@ -29,7 +29,7 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
     }
 
     /// <summary>Starts a rollout. One to the same version that is running or completed is kept, so that scripts can be repeated.</summary>
-    public async Task<Rollout> StartAsync(string? from, string to, RolloutSettings settings, Action<string> warn)
+    public async Task<Rollout> StartAsync(string? from, string to, RolloutSettings settings, Action<string> warn, TimeSpan? limit = null)
     {
         var instances = name.Length == 0 || name.Contains('/', StringComparison.Ordinal)
             ? []
@@ -50,7 +50,7 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
 
             return previous is { IsRunning: true }
                 ? throw Refuse($"A rollout of '{name}' to version {previous.To} is running. Wait for it, or end it with --abort.")
-                : Rollout.Start(ChooseOld(previous, versions, from, to), to, settings, DateTimeOffset.UtcNow);
+                : Rollout.Start(ChooseOld(previous, versions, from, to), to, settings, DateTimeOffset.UtcNow, limit);
         });
         if (!versions.Contains(to))
         {
@@ -60,18 +60,22 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
         return started!;
     }
 
-    public Task AbortAsync() => ChangeAsync((key, rollout) => rollout switch
-    {
-        null => throw Missing(key),
-        { Percent: null } => throw Refuse($"The rollout of '{name}' no longer applies. Change the split in the proxy's document."),
-        { Percent: 0 } => rollout,
-        _ => rollout.Abort(DateTimeOffset.UtcNow),
-    });
+    public Task AbortAsync() => EndAsync(0, static rollout => rollout.Abort(DateTimeOffset.UtcNow));
+
+    public Task PromoteAsync() => EndAsync(100, static rollout => rollout.Promote(DateTimeOffset.UtcNow));
 
     public Task ClearAsync() => ChangeAsync((_, rollout) =>
         rollout is { IsRunning: true } ? throw Refuse($"The rollout of '{name}' is running. End it with --abort first.") : null);
 
     private static CommandException Refuse(string message) => new(ExitCode.Error, message);
+
+    /// <summary>Ends the rollout, unless the new version already has this percentage.</summary>
+    private Task<Rollout?> EndAsync(int percent, Func<Rollout, Rollout> end) => ChangeAsync((key, rollout) => rollout switch
+    {
+        null => throw Missing(key),
+        { Percent: null } => throw Refuse($"The rollout of '{name}' no longer applies. Change the split in the proxy's document."),
+        _ => rollout.Percent == percent ? rollout : end(rollout),
+    });
 
     private CommandException Missing(KeyValue? key) => Refuse(key is null
         ? $"The service '{name}' has no rollout. 'coordctl rollout' lists all rollouts."

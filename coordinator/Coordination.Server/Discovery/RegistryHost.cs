@@ -19,11 +19,22 @@ internal sealed class RegistryHost(
 
     /// <summary>Gets the current content. While the user may not read the registry, the clients of this member may not either.</summary>
     public RegistryContent Content => Copy.Current is { IsLive: true, Failure: not RequestRefusedException } state
-        ? new RegistryContent(state.Services, IsComplete: true)
+        ? new RegistryContent(state.WeightedServices, IsComplete: true)
         : RegistryContent.Unknown;
 
     /// <inheritdoc/>
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new RegistryFollower(Copy, Client.Root, time, logger) { Advice = Advice, Limits = () => new RegistryLimit(memory, logger) }
-            .RunAsync(stoppingToken);
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // Health checks alone need no splits.
+        var splits = options.Dns.Listen.Count + options.ListsListen.Count + options.ConsulListen.Count > 0
+            ? new SplitFollower(Client.Root, ServiceRegistry.PrefixDefault, time, logger)
+            : null;
+        var follower = new RegistryFollower(Copy, Client.Root, time, logger)
+        {
+            Advice = Advice,
+            Limits = () => new RegistryLimit(memory, logger),
+            Splits = splits,
+        };
+        return Task.WhenAll(follower.RunAsync(stoppingToken), splits?.RunAsync(stoppingToken) ?? Task.CompletedTask);
+    }
 }

@@ -7,7 +7,6 @@ internal static class PolicyReader
 {
     public const string RoleProblem = "is not 'leader', 'follower' or 'any'";
 
-    private const int WeightMax = 1_000_000;
     private const int EjectAfterMax = 1_000;
     private const int RetriesMax = 10;
     private const string BalancingProblem = "is not 'power-of-two', 'round-robin', 'least-requests', 'random' or 'hash'";
@@ -124,9 +123,9 @@ internal static class PolicyReader
 
         foreach (var share in shares)
         {
-            if (share is not { Weight: >= 0 and <= WeightMax })
+            if (share is not { Weight: >= 0 and <= SplitShare.WeightMax })
             {
-                fields.Refuse("split", $"{share}", $"has a share without a weight from 0 to {WeightMax}");
+                fields.Refuse("split", $"{share}", $"has a share without a weight from 0 to {SplitShare.WeightMax}");
                 return null;
             }
         }

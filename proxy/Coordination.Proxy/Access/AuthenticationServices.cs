@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Yarp.ReverseProxy;
 using Yarp.ReverseProxy.Configuration;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -7,8 +6,7 @@ namespace Coordination.Proxy;
 
 /// <summary>The clients of all authentication services. Routes share them, and they outlast changes of the document. Any thread.</summary>
 internal sealed class AuthenticationServices(
-    IProxyStateLookup state, ServiceBalancer balancer, IForwarderHttpClientFactory clients, TimeProvider time,
-    ILogger<AuthenticationServices> logger)
+    AuthenticationInstances instances, IForwarderHttpClientFactory clients, TimeProvider time, ILogger<AuthenticationServices> logger)
 {
     private readonly ConcurrentDictionary<string, AuthenticationService> _services = new(StringComparer.OrdinalIgnoreCase);
 
@@ -17,7 +15,7 @@ internal sealed class AuthenticationServices(
         var url = forward.Url is null ? null : new Uri(forward.Url);
         return _services.GetOrAdd(
             url?.GetLeftPart(UriPartial.Authority) ?? forward.Service!.Trim(),
-            name => new AuthenticationService(name, url is null ? null : CreateClient(url), state, balancer, time, logger));
+            name => new AuthenticationService(name, url is null ? null : CreateClient(url), instances, time, logger));
     }
 
     /// <summary>Creates a client like those for instances. It never shares a connection that has signed in by NTLM or Negotiate.</summary>

@@ -35,7 +35,7 @@ internal sealed class ServiceBalancer(
         }
 
         var policy = ClusterPolicy.Of(cluster.Model.Config);
-        return Pick(cluster, policy, availableDestinations, FindKey(policy, context));
+        return Pick(cluster, policy, availableDestinations, policy.FindHashKey(context));
     }
 
     /// <summary>The middleware that chooses the site. It runs before the traffic split, which then applies within that site.</summary>
@@ -45,7 +45,7 @@ internal sealed class ServiceBalancer(
         if (ClusterPolicy.Of(proxied.Cluster.Config) is { Sites: not null } policy)
         {
             proxied.AvailableDestinations = SelectSite(
-                proxied.Route.Cluster!, policy, proxied.AvailableDestinations, FindKey(policy, context));
+                proxied.Route.Cluster!, policy, proxied.AvailableDestinations, policy.FindHashKey(context));
         }
 
         return next(context);
@@ -88,9 +88,6 @@ internal sealed class ServiceBalancer(
             _ => DestinationPicker.PowerOfTwo(candidates, random),
         };
     }
-
-    private static string? FindKey(ServicePolicy policy, HttpContext context) =>
-        policy.Balancing == BalancingAlgorithm.Hash ? policy.Hash?.Of(context) : null;
 
     private ZonedCandidates CandidatesOf(ClusterState cluster, ServicePolicy policy, IReadOnlyList<DestinationState> available)
     {

@@ -1,15 +1,18 @@
 using System.Runtime.CompilerServices;
+using Coordination.Discovery;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Splits the requests of a service by version or tag: it draws a share at random and keeps only the instances of that share. An instance
-/// belongs to the first share that matches. Instances without a share, and shares with weight 0, get no requests while others are
-/// available. Draining instances are used as a last resort. Any thread.
+/// Splits the requests of a service by version or tag: it draws a share and keeps only the instances of that share. The draw is random, or
+/// follows from the key of a request that is balanced by hash. <see cref="ServiceSplit"/> has the rule for the shares. Any thread.
 /// </summary>
 internal sealed class TrafficSplit(Random random)
 {
+    /// <summary>Makes the share of a key independent of its site, zone and instance, which come from the same hash.</summary>
+    private const ulong Salt = 0x5851_F42D_4C95_7F2D;
+
     private static readonly IReadOnlyList<SplitShare> NoShares = [];
 
     /// <summary>The groups for each list of destinations. YARP creates a new list when something changes.</summary>
@@ -21,8 +24,9 @@ internal sealed class TrafficSplit(Random random)
         var proxied = context.GetReverseProxyFeature();
         if (proxied.AvailableDestinations.Count > 1)
         {
-            var shares = ClusterPolicy.Of(proxied.Cluster.Config).Split ?? NoShares;
-            proxied.AvailableDestinations = Choose(shares, proxied.AvailableDestinations);
+            var policy = ClusterPolicy.Of(proxied.Cluster.Config);
+            proxied.AvailableDestinations = Choose(
+                policy.Split ?? NoShares, proxied.AvailableDestinations, policy.Split is null ? null : policy.FindHashKey(context));
         }
 
         return next(context);
@@ -33,12 +37,13 @@ internal sealed class TrafficSplit(Random random)
         IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available)
     {
         var groups = Groups.Of(shares, available);
-        return groups.Members.Count > 0 ? groups.Members.Select(static member => member.Destinations) : [groups.Others];
+        return groups.Members.Count > 0 ? groups.Members.Select(static member => member.Members) : [groups.Others];
     }
 
-    /// <summary>Returns the destinations of a random share.</summary>
-    public IReadOnlyList<DestinationState> Choose(IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available) =>
-        Choose(shares, available, random.NextDouble());
+    /// <summary>Returns the destinations of the share for a key; of a random share without a key.</summary>
+    public IReadOnlyList<DestinationState> Choose(
+        IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available, string? hashed = null) =>
+        Choose(shares, available, hashed is null ? random.NextDouble() : StableHash.ToUnit(StableHash.Mix(StableHash.Of(hashed) ^ Salt)));
 
     /// <summary>Returns the destinations of a share.</summary>
     /// <param name="shares">The shares.</param>
@@ -53,58 +58,29 @@ internal sealed class TrafficSplit(Random random)
             _groups.AddOrUpdate(available, groups);
         }
 
-        var left = draw * groups.Total;
-        foreach (var (weight, members) in groups.Members)
+        for (var i = 0; i < groups.Members.Count; i++)
         {
-            left -= weight;
-            if (left < 0)
+            draw -= groups.Members[i].Part;
+            if (draw < 0)
             {
-                return members;
+                return groups.Members[i].Members;
             }
         }
 
-        return groups.Members.Count > 0 ? groups.Members[^1].Destinations : groups.Others;
+        return groups.Members.Count > 0 ? groups.Members[^1].Members : groups.Others;
     }
 
     /// <param name="Shares">The shares.</param>
-    /// <param name="Members">The shares that have destinations, with their weights.</param>
+    /// <param name="Members">The shares that get requests.</param>
     /// <param name="Others">The destinations to use if no share has any.</param>
     private sealed record Groups(
-        IReadOnlyList<SplitShare> Shares, IReadOnlyList<(int Weight, IReadOnlyList<DestinationState> Destinations)> Members,
-        IReadOnlyList<DestinationState> Others)
+        IReadOnlyList<SplitShare> Shares, IReadOnlyList<SplitGroup<DestinationState>> Members, IReadOnlyList<DestinationState> Others)
     {
-        public double Total { get; } = Members.Sum(member => (double)member.Weight);
-
-        public static Groups Of(IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available)
-        {
-            var others = DrainingReserve.Preferred(available);
-            var members = MembersOf(shares, others);
-            return new Groups(shares, members.Count > 0 ? members : MembersOf(shares, available), others);
-        }
-
-        private static IReadOnlyList<(int Weight, IReadOnlyList<DestinationState> Destinations)> MembersOf(
-            IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available)
-        {
-            var members = shares.Select(_ => new List<DestinationState>()).ToArray();
-            foreach (var destination in available)
-            {
-                var traits = DestinationTraits.Read(destination.Model.Config.Metadata);
-                for (var i = 0; i < shares.Count; i++)
-                {
-                    if (traits.IsIn(shares[i]))
-                    {
-                        members[i].Add(destination);
-                        break;
-                    }
-                }
-            }
-
-            return
-            [
-                .. shares.Zip(members)
-                    .Where(pair => pair.Second.Count > 0 && pair.First.Weight > 0)
-                    .Select(pair => (pair.First.Weight, (IReadOnlyList<DestinationState>)pair.Second)),
-            ];
-        }
+        public static Groups Of(IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available) => new(
+            shares,
+            ServiceSplit.Divide(
+                shares, available, static (one, share) => DestinationTraits.Read(one.Model.Config.Metadata).IsIn(share),
+                DrainingReserve.IsDraining),
+            DrainingReserve.Preferred(available));
     }
 }

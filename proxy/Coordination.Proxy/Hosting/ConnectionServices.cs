@@ -16,6 +16,7 @@ internal static class ConnectionServices
         services.AddSingleton<ConnectionCounts>();
         services.AddSingleton<OutlierEjection>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ServiceBalancer>(provider, Random.Shared));
+        services.AddSingleton<InstancePicker>();
         services.AddSingleton<ConnectionCloser>();
         services.AddHostedService(provider => provider.GetRequiredService<ConnectionCloser>());
         services.AddSingleton<Func<TcpSelection, ITargetSource>>(

@@ -18,6 +18,7 @@ internal sealed class RouteMiddleware(HttpsRedirect https, RouteAccess access, I
         services.AddSingleton<RouteAccess>();
         services.AddSingleton<MatcherPolicy, HostPrecedence>();
         services.AddSingleton<Issuers>();
+        services.AddSingleton<AuthenticationInstances>();
         services.AddSingleton<AuthenticationServices>();
     }
 

@@ -7,7 +7,7 @@ namespace Coordination.Proxy;
 /// <summary>
 /// Copies a share of the requests to another service or version. Errors are counted and never affect the original request. Any thread.
 /// </summary>
-internal sealed class Mirroring(IProxyStateLookup state, ServiceBalancer balancer, MirrorSender sender, ProxyMetrics metrics, Random random)
+internal sealed class Mirroring(IProxyStateLookup state, InstancePicker picker, MirrorSender sender, ProxyMetrics metrics, Random random)
 {
     /// <summary>The header that marks copies.</summary>
     public const string MarkHeader = "x-coordination-mirror";
@@ -92,10 +92,13 @@ internal sealed class Mirroring(IProxyStateLookup state, ServiceBalancer balance
 
     private DestinationState? Choose(HttpContext context, ClusterState target, MirrorRule rule)
     {
-        var available = target.DestinationsState.AvailableDestinations;
-        return balancer.PickDestination(context, target, rule.Version is null
-            ? available
-            : [.. available.Where(member => DestinationTraits.Read(member.Model.Config.Metadata).Version == rule.Version)]);
+        var (available, policy) = (target.DestinationsState.AvailableDestinations, ClusterPolicy.Of(target.Model.Config));
+        if (rule.Version is not null)
+        {
+            available = [.. available.Where(member => DestinationTraits.FindVersion(member) == rule.Version)];
+        }
+
+        return picker.Pick(target, policy, available, policy.FindHashKey(context));
     }
 
     /// <summary>Returns whether a request becomes a tunnel, which cannot be copied.</summary>

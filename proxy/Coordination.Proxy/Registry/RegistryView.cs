@@ -27,6 +27,8 @@ internal sealed class RegistryView
     private bool _isDocumentKept;
     private bool _isComplete;
     private SiteSet _sites;
+    private ServiceSplits _splits = ServiceSplits.None;
+    private (StoredDocument? Stored, ProxyDocument Parsed) _splitSource = (null, ProxyDocument.Empty);
 
     /// <summary>The splits in the store while those that it has lost are kept in addition; otherwise null.</summary>
     private RolloutSplit[]? _rolloutsAfterLoss;
@@ -82,7 +84,7 @@ internal sealed class RegistryView
             lock (_lock)
             {
                 _isComplete = _isComplete || _registries.Values.All(registry => registry.IsSettled);
-                return new RegistryContent(_snapshot.Services, _isComplete) { Sites = _sites };
+                return new RegistryContent(_splits.Weigh(_snapshot.Services), _isComplete) { Sites = _sites };
             }
         }
     }
@@ -130,6 +132,7 @@ internal sealed class RegistryView
             _snapshot = _snapshot with { Document = _snapshot.Document ?? snapshot.Document, IsDocumentKnown = true };
             _snapshot = _snapshot.WithRollouts(snapshot.Rollouts.Values);
             _snapshot = _snapshot with { Protection = new([.. snapshot.Protection.Marks.Where(one => _copies.ContainsKey(one.Registry))]) };
+            UpdateSplitsLocked();
         }
     }
 
@@ -150,6 +153,7 @@ internal sealed class RegistryView
                 snapshot = snapshot.WithRemovedServices(_snapshot, isOwn[true], _time.GetUtcNow() + _routeKeep);
             }
 
+            var rollouts = snapshot.Rollouts;
             if (_rolloutsAfterLoss is { } stored && _copies[RegistryNames.First].Current.KeepsUntil is null)
             {
                 (snapshot, _rolloutsAfterLoss) = (snapshot.WithRollouts(stored), null);
@@ -161,6 +165,11 @@ internal sealed class RegistryView
             _registries = _registries.SetItem(state.Name, state);
             _snapshot = endsDocument ? snapshot with { Document = null } : snapshot;
             _isDocumentKept &= !endsDocument;
+            if (endsDocument || rollouts != snapshot.Rollouts)
+            {
+                UpdateSplitsLocked();
+            }
+
             SetProtectionLocked(_snapshot.Protection.With(state, _copies[state.Name].Prefix.ToString()));
             if (update.IsReload || update.Services.Count > 0 || state.KeepsUntil != before.KeepsUntil || endsDocument
                 || state.Status != before.Status)
@@ -211,6 +220,7 @@ internal sealed class RegistryView
                 UnreadableDocument = null,
                 IsDocumentKnown = true,
             };
+            UpdateSplitsLocked();
         }
 
         _changed.Writer.TryWrite(true);
@@ -276,6 +286,7 @@ internal sealed class RegistryView
             {
                 LacksRollouts = false,
             };
+            UpdateSplitsLocked();
         }
 
         _changed.Writer.TryWrite(true);
@@ -290,6 +301,18 @@ internal sealed class RegistryView
         }
 
         _changed.Writer.TryWrite(true);
+    }
+
+    /// <summary>Gives DNS, the lists and Consul's API the splits by which this proxy routes.</summary>
+    private void UpdateSplitsLocked()
+    {
+        if (_splitSource.Stored != _snapshot.Document)
+        {
+            _splitSource = (_snapshot.Document, ProxyDocument.ReadInForce(_snapshot.Document));
+        }
+
+        var splits = _splits = _splits.With(_splitSource.Parsed.GetSplits(), _snapshot.Rollouts.Values);
+        _copies[RegistryNames.First].UpdateSplits(_ => splits);
     }
 
     private void SetProtectionLocked(KnownProtection protection)

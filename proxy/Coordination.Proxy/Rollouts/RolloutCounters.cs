@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.AspNetCore.Http.Features;
 using Yarp.ReverseProxy.Forwarder;
+using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
@@ -30,31 +31,47 @@ internal sealed class RolloutCounters(TimeProvider time)
             ? next(context)
             : MeasureAsync(context, next);
 
-    private static bool HasFailed(HttpContext context)
+    /// <summary>Counts an attempt for the step in which it ends, so that timeouts longer than a step are not lost.</summary>
+    public void Count(string service, DestinationState instance, AttemptResult result, TimeSpan elapsed)
+    {
+        if (Find(service) is { } counter && !RemoteInstances.IsRemote(instance))
+        {
+            counter.Count(DestinationTraits.FindVersion(instance), result, elapsed);
+        }
+    }
+
+    /// <summary>Returns the result for the status of a response; null stands for no response.</summary>
+    public static AttemptResult ResultOf(int? status) => status switch
+    {
+        < StatusCodes.Status400BadRequest => AttemptResult.Succeeded,
+        < StatusCodes.Status500InternalServerError => AttemptResult.ClientError,
+        _ => AttemptResult.Failed,
+    };
+
+    private static AttemptResult ResultOf(HttpContext context)
     {
         if (InstanceResponse.Find(context) is not { } response)
         {
-            return AttemptOutcome.IsFailed(context) is true;
+            return AttemptOutcome.IsFailed(context) is true ? AttemptResult.Failed : AttemptResult.Succeeded;
         }
 
         // The gRPC codes are UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE and DATA_LOSS, which correspond to 5xx.
         var grpc = (string?)context.Response.Headers[GrpcStatus]
             ?? context.Features.Get<IHttpResponseTrailersFeature>()?.Trailers?[GrpcStatus];
-        return response.Status >= StatusCodes.Status500InternalServerError || grpc is "2" or "4" or "12" or "13" or "14" or "15"
-            || context.Features.Get<IForwarderErrorFeature>() is { Error: ForwarderError.ResponseBodyDestination };
+        var isBroken = context.Features.Get<IForwarderErrorFeature>() is { Error: ForwarderError.ResponseBodyDestination };
+        return isBroken || grpc is "2" or "4" or "12" or "13" or "14" or "15" ? AttemptResult.Failed
+            : response.Status == StatusCodes.Status200OK && grpc is not (null or "0" or "1") ? AttemptResult.ClientError
+            : ResultOf(response.Status);
     }
 
     private async Task MeasureAsync(HttpContext context, RequestDelegate next)
     {
         var begin = time.GetTimestamp();
         await next(context);
-
-        // A request counts for the step in which it ends, so that timeouts longer than a step are not lost.
         var proxied = context.GetReverseProxyFeature();
-        if (proxied.ProxiedDestination is { } instance && !RemoteInstances.IsRemote(instance)
-            && Find(proxied.Cluster.Config.ClusterId) is { } counter)
+        if (proxied.ProxiedDestination is { } instance)
         {
-            counter.Count(DestinationTraits.FindVersion(instance), HasFailed(context), time.GetElapsedTime(begin));
+            Count(proxied.Cluster.Config.ClusterId, instance, ResultOf(context), time.GetElapsedTime(begin));
         }
     }
 }

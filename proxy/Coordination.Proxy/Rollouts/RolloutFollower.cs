@@ -61,8 +61,7 @@ internal sealed partial class RolloutFollower(RegistryView view, RolloutCounters
             }
         }
 
-        view.SetRollouts(rollouts.Where(static stored => stored.Rollout.Percent is not null).Select(static stored =>
-            new RolloutSplit(stored.Service, stored.Rollout.From, stored.Rollout.To, stored.Rollout.Percent!.Value)));
+        view.SetRollouts(rollouts.Select(static stored => RolloutSplit.Find(stored.Service, stored.Rollout)).OfType<RolloutSplit>());
         counters.Update(rollouts);
         _current = rollouts;
         Changed.Raise();

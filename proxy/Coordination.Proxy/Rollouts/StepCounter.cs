@@ -20,7 +20,7 @@ internal sealed class StepCounter(Rollout rollout, TimeProvider time)
 
     public bool IsFor(Rollout other) => (other.Id, other.Step) == (rollout.Id, rollout.Step);
 
-    public void Count(string? version, bool hasFailed, TimeSpan elapsed)
+    public void Count(string? version, AttemptResult result, TimeSpan elapsed)
     {
         if ((version == rollout.To ? _new : version == rollout.From ? _old : null) is not { } tally)
         {
@@ -32,7 +32,8 @@ internal sealed class StepCounter(Rollout rollout, TimeProvider time)
         {
             _origin ??= tally == _new ? (time.GetTimestamp(), 0) : null;
             tally.Requests++;
-            if (hasFailed)
+            tally.ClientErrors += result == AttemptResult.ClientError ? 1 : 0;
+            if (result == AttemptResult.Failed)
             {
                 tally.Errors++;
             }
@@ -66,8 +67,10 @@ internal sealed class StepCounter(Rollout rollout, TimeProvider time)
 
         public long Errors { get; set; }
 
+        public long ClientErrors { get; set; }
+
         public long[] Durations { get; } = new long[VersionCounts.Buckets];
 
-        public VersionCounts Read() => new(Requests, Errors, Durations[..(Durations.AsSpan().LastIndexOfAnyExcept(0) + 1)]);
+        public VersionCounts Read() => new(Requests, Errors, Durations[..(Durations.AsSpan().LastIndexOfAnyExcept(0) + 1)], ClientErrors);
     }
 }

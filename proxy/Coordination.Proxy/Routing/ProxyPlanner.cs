@@ -116,7 +116,11 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
 
         // A route of SERVICE@SITE would bypass the access rules of the local service, and would lead to the other site's leader.
         policy = options?.Value.DocumentRoutesOnly == true || names.IsSite(origin.Registry) ? policy with { Expose = false } : policy;
-        policy = _rollouts.GetValueOrDefault(name)?.ApplyTo(policy) ?? policy;
+        if (_rollouts.GetValueOrDefault(name) is { } rollout)
+        {
+            policy = policy with { Split = rollout.GetShares(), RolledBack = rollout.Percent == 0 ? rollout.To : null };
+        }
+
         var sites = remote.Length == 0 ? null : new SiteInstances(_sites.LocalStatus, isDeparted ? [] : instances, remote);
         if (instances.Count == 0 && remote is [var first, ..])
         {

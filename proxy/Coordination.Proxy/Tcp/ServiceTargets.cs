@@ -11,8 +11,7 @@ namespace Coordination.Proxy;
 internal sealed class ServiceTargets(
     TcpSelection selection,
     IProxyStateLookup state,
-    TrafficSplit split,
-    ServiceBalancer balancer,
+    InstancePicker picker,
     OutlierEjection outliers,
     ServiceLeaders leaders,
     ConnectionCloser closer,
@@ -47,13 +46,7 @@ internal sealed class ServiceTargets(
         var leaderId = (selection.Role ?? policy.Role) == InstanceRole.Follower ? leaders.Find(cluster.ClusterId)?.Id : null;
         var available = Without(InstanceSelection.Select(cluster, selection.Role ?? policy.Role, leaderId, selection.Port), tried);
         var key = policy is { Balancing: BalancingAlgorithm.Hash, Hash: not null } ? TextOf(client) : null;
-        available = balancer.SelectSite(cluster, policy, available, key);
-        if (policy.Split is { Count: > 0 } shares && available.Count > 1)
-        {
-            available = split.Choose(shares, available);
-        }
-
-        return balancer.Pick(cluster, policy, available, key) is { } destination ? FindTarget(cluster, policy, destination, null) : null;
+        return picker.Pick(cluster, policy, available, key) is { } destination ? FindTarget(cluster, policy, destination, null) : null;
     }
 
     private InstanceTarget? FindTarget(ClusterState cluster, ServicePolicy policy, DestinationState destination, LeaderSearch? search) =>

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace Coordination.Consul;
 
 /// <summary>
@@ -9,7 +11,7 @@ internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json, AgentNo
     public Route[] All =>
     [
         Route.Get("agent/services", GetServicesAsync), Route.Get("agent/checks", GetChecksAsync),
-        Route.Get("agent/service/", request => GetByIdAsync(request, one => Reply.Of(json.Service(one)))),
+        Route.Get("agent/service/", GetDefinitionAsync),
         Route.Get("agent/health/service/id/", request => GetByIdAsync(request, one => HealthReply(request, one.Status, Health(one)))),
         Route.Get("agent/health/service/name/", GetHealthByNameAsync),
     ];
@@ -40,6 +42,18 @@ internal sealed class AgentRoutes(CatalogCopy catalog, CatalogJson json, AgentNo
             return Reply.Of(checks);
         });
     }
+
+    /// <summary>With <c>hash</c>, the request waits until the definition has another one. Checks are not part of the definition.</summary>
+    private Task<Reply> GetDefinitionAsync(ConsulRequest request) => GetByIdAsync(request, one =>
+    {
+        var service = json.Service(one);
+        var content = service.DeepClone().AsObject();
+        content.Remove("CreateIndex");
+        content.Remove("ModifyIndex");
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Reply.Of(content).Body.Span).AsSpan(0, 8));
+        service["ContentHash"] = hash;
+        return Reply.Of(service) with { ContentHash = hash };
+    });
 
     private async Task<Reply> GetByIdAsync(ConsulRequest request, Func<Registration, Reply> create)
     {

@@ -59,10 +59,13 @@ internal sealed class CatalogContent
 
     /// <summary>Returns the instances that have these keys.</summary>
     public IEnumerable<Registration> Get(IEnumerable<Key> keys) =>
-        from instance in keys.Select(key => _instances.GetValueOrDefault(key)).OfType<Registration>()
+        WithWeightUnits(keys.Select(key => _instances.GetValueOrDefault(key)).OfType<Registration>());
+
+    public static IEnumerable<Registration> WithWeightUnits(IEnumerable<Registration> instances) =>
+        from instance in instances
         group instance by instance.Instance.Service into service
         let unit = service.Aggregate(
-            Registration.WeightFactor, static (unit, one) => (int)BigInteger.GreatestCommonDivisor(unit, one.Instance.Weight))
+            Registration.WeightFactor, static (unit, one) => (int)BigInteger.GreatestCommonDivisor(unit, one.Weight))
         from one in service
         select unit == one.WeightUnit ? one : one with { WeightUnit = unit };
 

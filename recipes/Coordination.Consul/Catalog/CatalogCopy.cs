@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 
 namespace Coordination.Consul;
@@ -8,6 +9,9 @@ namespace Coordination.Consul;
 /// </summary>
 internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy registry)
 {
+    private volatile KnownSplits _splits = new(
+        ServiceSplits.None, ImmutableDictionary.Create<string, long>(StringComparer.OrdinalIgnoreCase));
+
     public RangeQueries<CatalogContent> Copy { get; } = new(client, registry.Prefix);
 
     public Registrar Registrar { get; } = new(registry.Prefix.ToString());
@@ -19,6 +23,7 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
         {
             await foreach (var (state, _, changed, isReload) in registry.UpdatesAsync(cancellationToken))
             {
+                UpdateSplits(state.Splits);
                 var before = isReload ? null : Copy.Current;
                 if (state.Keys is not { } keys)
                 {
@@ -49,21 +54,14 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
     public Task<Reply> QueryServiceAsync(ConsulRequest request, string service, Func<IEnumerable<Registration>, Reply> create) =>
         QueryServiceAsync(request, service, (instances, index) => (index, () => create(instances)));
 
-    /// <summary>Runs such a query with a function that can change the index.</summary>
-    public Task<Reply> QueryServiceAsync(
-        ConsulRequest request, string service, Func<IEnumerable<Registration>, long, (long Index, Func<Reply> Create)> read)
-    {
-        var prefix = registry.Prefix.Append($"{service}/");
-        return BlockingQuery.RunAsync(request, Copy.Changes, Concerns, async () =>
+    /// <summary>Runs such a query for the instances with their effective weights. The function can change the index.</summary>
+    public Task<Reply> QueryWeightedAsync(
+        ConsulRequest request, string service, Func<IEnumerable<Registration>, long, (long Index, Func<Reply> Create)> read) =>
+        QueryServiceAsync(request, service, (instances, index) =>
         {
-            var range = KeyRange.Prefix(registry.Prefix.Append($"{Copy.Current?.GetSpelling(service) ?? service}/"));
-            var (content, index) = await Copy.ReadAsync(request.Client, range, request.IsStale, request.Aborted);
-            return read(content.GetRange(range).Where(static one => !one.IsOnlyNode), index);
+            var (splits, changes) = _splits;
+            return read(HealthEntries.Weigh(instances, splits.Find(service)), index + changes.GetValueOrDefault(service));
         });
-
-        bool Concerns(Key key) => key.StartsWith(prefix)
-            || (key.Bytes.Length > prefix.Bytes.Length && Ascii.EqualsIgnoreCase(key.Bytes.Span[..prefix.Bytes.Length], prefix.Bytes.Span));
-    }
 
     /// <summary>Returns the instance with the id in a request's path. The caller has to check the permission.</summary>
     /// <exception cref="ConsulException">It does not exist.</exception>
@@ -90,6 +88,37 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
         $"Unknown check ID \"{id}\". Ensure that the check ID is passed, not the check name. "
         + $"CheckID \"{id}\" does not have associated TTL");
 
+    private void UpdateSplits(ServiceSplits splits)
+    {
+        var (before, changes) = _splits;
+        if (splits == before)
+        {
+            return;
+        }
+
+        string[] changed = [.. splits.FindChanged(before)];
+        _splits = new(splits, changes.SetItems(changed.Select(name => KeyValuePair.Create(name, changes.GetValueOrDefault(name) + 1))));
+        foreach (var service in changed)
+        {
+            Copy.Changes.Wake(registry.Prefix.Append($"{service}/"));
+        }
+    }
+
+    private Task<Reply> QueryServiceAsync(
+        ConsulRequest request, string service, Func<IEnumerable<Registration>, long, (long Index, Func<Reply> Create)> read)
+    {
+        var prefix = registry.Prefix.Append($"{service}/");
+        return BlockingQuery.RunAsync(request, Copy.Changes, Concerns, async () =>
+        {
+            var range = KeyRange.Prefix(registry.Prefix.Append($"{Copy.Current?.GetSpelling(service) ?? service}/"));
+            var (content, index) = await Copy.ReadAsync(request.Client, range, request.IsStale, request.Aborted);
+            return read(content.GetRange(range).Where(static one => !one.IsOnlyNode), index);
+        });
+
+        bool Concerns(Key key) => key.StartsWith(prefix)
+            || (key.Bytes.Length > prefix.Bytes.Length && Ascii.EqualsIgnoreCase(key.Bytes.Span[..prefix.Bytes.Length], prefix.Bytes.Span));
+    }
+
     private async Task<Registration?> FindAsync(ConsulRequest request, Func<CatalogContent, Registration?> find)
     {
         if (Copy.Current is { } content && find(content) is { } known)
@@ -101,4 +130,7 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
         await request.CheckUserAsync();
         return find(await Copy.ReadLatestAsync(request.Aborted));
     }
+
+    /// <summary>The splits, and how often that of each service has changed. That number is added to the index of its queries.</summary>
+    private sealed record KnownSplits(ServiceSplits Splits, ImmutableDictionary<string, long> Changes);
 }

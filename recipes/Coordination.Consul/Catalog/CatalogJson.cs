@@ -157,7 +157,7 @@ internal sealed class CatalogJson(string datacenter)
 
     private static JsonObject Weights(Registration registration) => new()
     {
-        ["Passing"] = registration.Instance.Weight / registration.WeightUnit,
+        ["Passing"] = registration.Weight / registration.WeightUnit,
         ["Warning"] = registration.Section?.WarningWeight ?? 1,
     };
 

@@ -61,17 +61,17 @@ internal sealed class CatalogRoutes(CatalogCopy catalog, CatalogJson json, Agent
     private Task<Reply> GetHealthAsync(ConsulRequest request)
     {
         var needsPassing = request.FindSwitch("passing") ?? false;
+        var (service, selects) = (request.RequireName("service name"), ReadSelection(request));
         if (failover is not null && needsPassing && CanFailOver(request))
         {
-            var selects = ReadSelection(request);
-            return failover.QueryAsync(
-                request, request.RequireName("service name"), one => one.Status == InstanceHealth.Passing && selects(one),
-                static (all, datacenter) => Reply.Of(Json.List(all.Select(new CatalogJson(datacenter).HealthEntry))));
+            return failover.QueryAsync(request, service, selects, (all, datacenter) => Create(all, new CatalogJson(datacenter), null));
         }
 
-        return catalog.QueryServiceAsync(
-            request, request.RequireName("service name"),
-            ListOf(request, all => all.Where(one => !needsPassing || one.Status == InstanceHealth.Passing).Select(json.HealthEntry)));
+        var filter = request.Has("filter") ? Filter.Read(request) : null;
+        return catalog.QueryWeightedAsync(request, service, (all, index) => (index, () => Create(all.Where(selects), json, filter)));
+
+        Reply Create(IEnumerable<Registration> selected, CatalogJson writer, Func<JsonNode, bool>? test) =>
+            Reply.Of(Json.List(HealthEntries.List(selected, writer, needsPassing, test)));
     }
 
     /// <summary>A request stays local if it names its datacenter or a role. A filter could select by either of them.</summary>

@@ -16,7 +16,7 @@ internal sealed record Registration
 
     public Registration(KeyValue stored, ServiceInstance instance, IReadOnlyList<KeyValue> timers)
     {
-        (Stored, Instance, Timers) = (stored, instance, timers);
+        (Stored, Instance, Timers, Weight) = (stored, instance, timers, instance.Weight);
         OwnNode = ConsulNode.Find(instance);
         var section = ConsulSection.Find(stored.Value);
         HasExpiredCheck = section?.Checks.Any(IsExpired) ?? false;
@@ -34,7 +34,7 @@ internal sealed record Registration
     public ConsulSection? Section { get; }
 
     /// <summary>Gets the checks that clients see.</summary>
-    public IReadOnlyList<Check> Checks { get; }
+    public IReadOnlyList<Check> Checks { get; init; }
 
     /// <summary>Gets a value that indicates whether a check has expired, and the value of the instance does not say so yet.</summary>
     public bool HasExpiredCheck { get; }
@@ -44,6 +44,9 @@ internal sealed record Registration
 
     /// <summary>Gets a value that indicates whether this is a node without a service.</summary>
     public bool IsOnlyNode => OwnNode is not null && Instance.Service == ConsulNode.Others;
+
+    /// <summary>Gets the registered weight, or the one that follows from a split.</summary>
+    public int Weight { get; init; }
 
     /// <summary>
     /// Gets the registry weight that Consul's clients see as 1: the greatest common divisor of 100 and the service's weights.

@@ -2,7 +2,7 @@ using Coordination.Programs;
 
 namespace Coordination.Consul;
 
-/// <summary>Runs a read with the parameters <c>index</c> and <c>wait</c>. A waiting query has no thread, and makes no calls.</summary>
+/// <summary>Runs a read with the parameters <c>index</c>, <c>hash</c> and <c>wait</c>. A waiting query has no thread.</summary>
 internal static class BlockingQuery
 {
     private static readonly TimeSpan WaitDefault = TimeSpan.FromMinutes(5);
@@ -33,7 +33,11 @@ internal static class BlockingQuery
             // The index of a client can be from Consul, or from before a restore. Then it is too high, and any change ends the wait.
             if (known == 0 || (ulong)index > known || index != first || limit.IsCancellationRequested)
             {
-                return create() with { Index = Math.Max(index, 1) };
+                var reply = create() with { Index = Math.Max(index, 1) };
+                if (reply.ContentHash is null || reply.ContentHash != request.Find("hash") || limit.IsCancellationRequested)
+                {
+                    return reply;
+                }
             }
 
             await subscription.Changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -10,6 +10,9 @@ internal sealed record Reply(ReadOnlyMemory<byte> Body, string? ContentType, int
     /// <summary>Gets the index for the next blocking query; null if the route has none.</summary>
     public long? Index { get; init; }
 
+    /// <summary>Gets the hash for the next blocking query; null if the route has none.</summary>
+    public string? ContentHash { get; init; }
+
     /// <summary>Gets for how long the site that the reply describes has not responded; null if the reply is current.</summary>
     public TimeSpan? StaleFor { get; init; }
 

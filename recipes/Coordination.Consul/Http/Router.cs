@@ -124,6 +124,7 @@ internal sealed partial class Router(Route[] routes, RemoteDatacenter[] datacent
         headers["X-Consul-KnownLeader"] = options.HasLeader() && reply.StaleFor is null ? "true" : "false";
         var silence = Math.Max(0, (long)(reply.StaleFor?.TotalMilliseconds ?? 0));
         headers["X-Consul-LastContact"] = silence.ToString(CultureInfo.InvariantCulture);
+        headers["X-Consul-ContentHash"] = reply.ContentHash;
         if (reply.Index is { } index)
         {
             headers["X-Consul-Index"] = index.ToString(CultureInfo.InvariantCulture);

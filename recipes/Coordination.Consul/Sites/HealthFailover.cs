@@ -30,10 +30,10 @@ internal sealed class HealthFailover(CatalogCopy catalog, ConsulOptions options)
         }
     }
 
-    /// <summary>Runs the blocking query. If the other site has no instance that the request selects, it returns the local ones.</summary>
+    /// <summary>Runs the blocking query. If the other site has no passing instance that is selected, it returns the local ones.</summary>
     public Task<Reply> QueryAsync(
         ConsulRequest request, string service, Func<Registration, bool> selects, Func<IEnumerable<Registration>, string, Reply> create) =>
-        catalog.QueryServiceAsync(request, service, (local, index) =>
+        catalog.QueryWeightedAsync(request, service, (local, index) =>
         {
             var sites = options.GetSites();
             var choice = Update(service, sites);
@@ -41,7 +41,8 @@ internal sealed class HealthFailover(CatalogCopy catalog, ConsulOptions options)
 
             Reply Create()
             {
-                if (choice?.Chosen is not { } chosen || Read(chosen, sites).Where(selects).ToList() is not [_, ..] remote)
+                if (choice?.Chosen is not { } chosen || Read(chosen, sites).Where(selects).ToList() is not { } remote
+                    || !remote.Exists(static one => one.Status == InstanceHealth.Passing))
                 {
                     return create(local.Where(selects), options.Datacenter);
                 }

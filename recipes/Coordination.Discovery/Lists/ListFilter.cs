@@ -119,9 +119,14 @@ internal sealed record ListFilter
     /// </summary>
     private static List<ListedInstance> FindUsable(List<ListedInstance> instances)
     {
-        var healthy = instances.FindAll(static listed => listed.Instance.Health < InstanceHealth.Critical);
-        var preferred = healthy.FindAll(static listed => listed.Instance is { IsDraining: false, Weight: > 0 });
-        return preferred.Count > 0 ? preferred : healthy;
+        instances = instances.FindAll(static listed => listed.Instance.Health < InstanceHealth.Critical);
+        Prefer(static instance => !instance.IsSplitOut);
+        Prefer(static instance => !instance.IsDraining);
+        Prefer(static instance => instance.EffectiveWeight > 0);
+        return instances;
+
+        void Prefer(Func<ServiceInstance, bool> isPreferred) =>
+            instances = instances.FindAll(listed => isPreferred(listed.Instance)) is { Count: > 0 } preferred ? preferred : instances;
     }
 
     private bool Matches(ServiceInstance instance) =>

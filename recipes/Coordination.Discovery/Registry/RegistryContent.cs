@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Coordination.Discovery;
 
 /// <summary>The known part of the registry. Services that have not changed are the same objects as before.</summary>
-/// <param name="Services">The instances of all services by name and id.</param>
+/// <param name="Services">The instances of all services by name and id, with their effective weights.</param>
 /// <param name="IsComplete">Whether there are no other services. Otherwise, a service that is not known can exist.</param>
 internal readonly record struct RegistryContent(
     ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, ServiceInstance>> Services, bool IsComplete)

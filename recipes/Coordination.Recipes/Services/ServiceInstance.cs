@@ -79,4 +79,13 @@ public sealed record ServiceInstance
 
     /// <summary>Gets the revision of the last change; 0 if the instance was not read from the store.</summary>
     public long Revision { get; init; }
+
+    /// <summary>Gets the weight that results from the service's traffic split; 0 if it gets no traffic, and null without a split.</summary>
+    internal int? SplitWeight { get; init; }
+
+    /// <summary>Gets a value that indicates whether the split leaves it only the queries that no other instance matches.</summary>
+    internal bool IsSplitOut => SplitWeight == 0;
+
+    /// <summary>Gets the weight among the instances that have the same <see cref="IsSplitOut"/>.</summary>
+    internal int EffectiveWeight => SplitWeight is > 0 and var weight ? weight : Weight;
 }

@@ -20,6 +20,8 @@ public sealed class RolloutCommandTests(SharedServer server) : IClassFixture<Sha
     [InlineData("a --to=2 --steps=100", "The steps must be rising")]
     [InlineData("a --to=2 --step-time=0s", "The time of a step")]
     [InlineData("a --to=2 --error-margin=0.5", "--error-margin needs a percentage")]
+    [InlineData("a --to=2 --deadline=3m", "--deadline must be 0, or longer than the 180s")]
+    [InlineData("a --promote", "The service 'a' has no rollout")]
     [InlineData("a/b --to=2", "The service 'a/b' has no instances")]
     [InlineData("a --abort", "The service 'a' has no rollout")]
     public async Task Wrong_arguments_are_explained(string arguments, string reason)
@@ -79,6 +81,23 @@ public sealed class RolloutCommandTests(SharedServer server) : IClassFixture<Sha
 
         Assert.Equal("2", (await StartAsync(null, "4")).From);
         Assert.Equal("No instance of 'shop' has the version '4' yet. The rollout waits for one.", warnings[^1]);
+    }
+
+    [Fact]
+    public async Task A_rollout_has_its_deadline_and_can_be_promoted_also_after_a_rollback()
+    {
+        await using var client = new CoordinationClient(server.Url);
+        var service = await RegisterAsync(client, "carts", "1", "2");
+        await CtlProgram.Run(server.Url, "rollout", "carts", "--to=2", "--deadline=1h", "--detach");
+        var started = await service.GetAsync();
+        Assert.Equal(StoredTime.Find(started.Changed)?.AddHours(1), StoredTime.Find(started.Deadline));
+
+        await service.PromoteAsync();
+        Assert.Equal(100, (await service.GetAsync()).Percent);
+        await service.AbortAsync();
+        Assert.StartsWith(
+            "carts\tcompleted\t1\t2\t100", await CtlProgram.Run(server.Url, "rollout", "carts", "--promote"), StringComparison.Ordinal);
+        await service.ClearAsync();
     }
 
     private static async Task RefusedAsync(Func<Task> change, string reason) =>

@@ -28,6 +28,26 @@ public sealed class RolloutJudgeTests
         Assert.Contains(text, verdict.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, 200, "RollBack")]
+    [InlineData(0, 30, "Wait")]
+    [InlineData(0, 20, "Advance")]
+    [InlineData(4_000, 200, "Advance")]
+    public void Client_errors_count_beyond_a_wide_margin_over_those_of_the_old_version(int old, int next, string action) => Assert.Equal(
+        action, $"{RolloutJudge.Decide(Running, new StepCounts(60, new(4_000, 0, [], old), new(200, 0, [], next))).Action}");
+
+    [Fact]
+    public void Only_a_step_that_waits_ends_at_the_deadline()
+    {
+        var (waiting, passed) = (new RolloutVerdict(RolloutAction.Wait, ""), new RolloutVerdict(RolloutAction.Advance, ""));
+        var deadline = DateTimeOffset.UnixEpoch + TimeSpan.FromHours(24, 3);
+
+        Assert.Null(Running.After(waiting, deadline.AddSeconds(-1)));
+        Assert.Equal(RolloutState.RolledBack, Running.After(waiting, deadline)?.State);
+        Assert.Equal(RolloutState.Running, Running.After(passed, deadline)?.State);
+        Assert.Null(Rollout.Start("1", "2", RolloutSettings.Default, default, TimeSpan.Zero).After(waiting, deadline));
+    }
+
     [Fact]
     public void The_statistic_has_its_exact_value_for_small_counts()
     {
@@ -89,13 +109,13 @@ public sealed class RolloutJudgeTests
     {
         var time = new FakeTimeProvider();
         var counter = new StepCounter(Running, time);
-        counter.Count("1", hasFailed: false, TimeSpan.Zero);
-        counter.Count("3", hasFailed: true, TimeSpan.Zero);
+        counter.Count("1", AttemptResult.Succeeded, TimeSpan.Zero);
+        counter.Count("3", AttemptResult.Failed, TimeSpan.Zero);
         time.Advance(TimeSpan.FromHours(1));
         Assert.Equal((0, 1, 0), (counter.Read().Seconds, counter.Read().Old.Requests, counter.Read().New.Requests));
 
         counter.CatchUp(40);
-        counter.Count("2", hasFailed: false, TimeSpan.FromMilliseconds(2));
+        counter.Count("2", AttemptResult.Succeeded, TimeSpan.FromMilliseconds(2));
         time.Advance(TimeSpan.FromSeconds(2));
         counter.CatchUp(41);
 

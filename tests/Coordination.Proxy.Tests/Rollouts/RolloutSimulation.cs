@@ -26,7 +26,8 @@ internal static class RolloutSimulation
                 var (hasFailed, milliseconds) = scenario.Draw(random, version == 1, second);
                 hasFailed |= bursts[version];
                 var elapsed = TimeSpan.FromMilliseconds(milliseconds + (pauses[version] ? 500 : 0));
-                counter.Count(version == 1 ? rollout.To : rollout.From, hasFailed, elapsed);
+                var result = hasFailed ? AttemptResult.Failed : AttemptResult.Succeeded;
+                counter.Count(version == 1 ? rollout.To : rollout.From, result, elapsed);
                 (requests, errors) = (requests + version, errors + (hasFailed ? version : 0));
             }
 

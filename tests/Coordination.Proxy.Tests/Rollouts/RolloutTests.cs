@@ -60,6 +60,81 @@ public sealed class RolloutTests(SharedProxy shared) : IClassFixture<SharedProxy
     }
 
     [Fact]
+    public async Task A_version_that_responds_with_404_to_everything_is_rolled_back()
+    {
+        await using var empty = await Backend.StartAsync(
+            "new", static context => Task.FromResult(context.Response.StatusCode = StatusCodes.Status404NotFound));
+        var rollout = await StartAsync("empty", empty.Port);
+
+        var ended = await rollout.SendUntil(() => shared.Proxy.GetStatus("/empty"), static current => !current.IsRunning);
+
+        Assert.Equal(RolloutState.RolledBack, ended.State);
+        Assert.StartsWith("The new version refuses more requests.", ended.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_rollout_without_requests_is_rolled_back_at_its_deadline()
+    {
+        var late = Rollout.Start("1", "2", Half, DateTimeOffset.UtcNow.AddDays(-3));
+        await shared.Store.Client.KeyValues.PutAsync("services-rollouts/late", late.Write(), cancellationToken: Token);
+
+        var ended = await Eventually.Returns(new TestRollout(shared.Store.Client, "late").ReadAsync, static one => !one.IsRunning);
+
+        Assert.Equal(RolloutState.RolledBack, ended.State);
+        Assert.Matches("^It did not complete by its deadline, .*Too few requests", ended.Reason);
+    }
+
+    [Fact]
+    public async Task Users_that_are_balanced_by_hash_keep_their_version_and_only_move_forward()
+    {
+        await using var next = await Backend.StartAsync("new");
+        var rollout = await StartAsync("hashed", next.Port, "\"proxy.balancing\":\"hash\",\"proxy.hash\":\"header:X-User\"");
+
+        var half = await FindUsersOfNewVersionAsync();
+        Assert.InRange(half.Count, 10, 30);
+        Assert.Equal(half, await FindUsersOfNewVersionAsync());
+
+        await rollout.StartAsync(Half with { Steps = [80] });
+        await rollout.UntilPercent(shared.Proxy, 80);
+        Assert.ProperSuperset(half, await FindUsersOfNewVersionAsync());
+
+        async Task<HashSet<int>> FindUsersOfNewVersionAsync()
+        {
+            var texts = await Task.WhenAll(
+                Enumerable.Range(0, 40).Select(user => shared.Proxy.GetAs("/hashed/", null, ("X-User", $"user-{user}"))));
+            return [.. Enumerable.Range(0, texts.Length).Where(user => texts[user] == "new /")];
+        }
+    }
+
+    [Fact]
+    public async Task Checks_of_forward_authentication_eject_an_instance_and_roll_its_version_back()
+    {
+        await using var aborting = await Backend.StartAsync("new", static context =>
+        {
+            context.Abort();
+            return Task.CompletedTask;
+        });
+        await shared.Store.Put("guarded", "1", shared.Registration);
+        await new ConfigurationDocument(shared.Store.Client.Root, "config/checking").PublishAsync(
+            """{ "routes": [ { "name": "a", "service": "guarded", "path": "/a", "access": { "forward": { "service": "auth" } } } ] }""",
+            Token);
+        var rollout = await StartAsync("auth", aborting.Port, "\"proxy.eject-after\":\"20\"");
+        await using var proxy = await TestProxy.StartAsync(
+            shared.Store.Url, static settings => settings.Proxy.ConfigurationName = "checking");
+
+        var ended = await rollout.SendUntil(() => proxy.Get("/a"), static current => !current.IsRunning);
+        Assert.Equal(RolloutState.RolledBack, ended.State);
+
+        await shared.Store.Client.KeyValues.DeleteAsync("services-rollouts/auth", cancellationToken: Token);
+        await Eventually.Holds(async () =>
+        {
+            await proxy.Get("/a");
+            var instances = (await proxy.Report()).Services.Single(static service => service.Name == "auth").Instances;
+            return instances.Any(static one => one.Reasons.Any(static reason => reason.Contains("in a row", StringComparison.Ordinal)));
+        });
+    }
+
+    [Fact]
     public async Task Failures_count_although_retries_hide_them_from_clients()
     {
         await using var aborting = await Backend.StartAsync("new", static context =>

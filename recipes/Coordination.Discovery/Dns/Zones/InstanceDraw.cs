@@ -39,6 +39,7 @@ internal ref struct InstanceDraw
             }
         }
 
+        Prefer(static (instance, _) => !instance.IsSplitOut);
         Prefer(static (instance, _) => !instance.IsDraining);
         if (!hasWeights)
         {

@@ -15,7 +15,8 @@ internal sealed class InstanceRecords
         AddressData = address?.GetAddressBytes();
         Target = target;
         Port = instance.Port is > 0 and <= ushort.MaxValue ? (ushort)instance.Port : (ushort)0;
-        Weight = Math.Max(instance.Weight, 0);
+        Weight = Math.Max(instance.EffectiveWeight, 0);
+        IsSplitOut = instance.IsSplitOut;
         IsDraining = instance.IsDraining;
         Zone = instance.Zone is { Length: > 0 } zone ? Encoding.UTF8.GetBytes(zone) : null;
         Tags = [.. instance.Tags.OfType<string>().Select(Encoding.UTF8.GetBytes)];
@@ -37,6 +38,9 @@ internal sealed class InstanceRecords
     public ushort Port { get; }
 
     public int Weight { get; }
+
+    /// <inheritdoc cref="ServiceInstance.IsSplitOut"/>
+    public bool IsSplitOut { get; }
 
     /// <summary>Gets a hash of name and port, which is the same on all servers.</summary>
     public ulong Hash { get; }

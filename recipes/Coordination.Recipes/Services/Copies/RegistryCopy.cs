@@ -69,8 +69,18 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
         var valid = instances.Where(static one => HostAddress.Find(one.Address) is not null && one.Port is >= 0 and <= ushort.MaxValue);
         var restored = new RegistryState(name) { IsRestored = true, Store = store, KeepsUntil = keepsUntil }
             .With([.. valid.Select(static instance => (instance.Service, instance.Id, (ServiceInstance?)instance))]);
-        Publish(state => state.IsLive ? null : RegistryUpdate.Reload(restored with { IsDrained = isDrained, StaleSince = staleSince }));
+        Publish(state => state.IsLive
+            ? null
+            : RegistryUpdate.Reload(restored with { IsDrained = isDrained, StaleSince = staleSince, Splits = state.Splits }));
     }
+
+    /// <summary>Replaces the splits with the result of a function. Their services count as changed.</summary>
+    public void UpdateSplits(Func<ServiceSplits, ServiceSplits> change) => Publish(state =>
+    {
+        var splits = change(state.Splits);
+        return splits == state.Splits ? null : new RegistryUpdate(
+            state with { Splits = splits }, [.. state.Services.Keys.Where(one => splits.Find(one) != state.Splits.Find(one))], []);
+    });
 
     /// <summary>Applies an item of the registry's <see cref="PrefixFeed"/>. The first item replaces all earlier instances.</summary>
     public void Apply(PrefixChange change, bool isFirst)

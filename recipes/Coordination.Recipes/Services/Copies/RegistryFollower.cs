@@ -29,6 +29,9 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
     /// <summary>Gets the function that creates the limit for the memory of the copy; null for that of the client.</summary>
     public Func<IFeedLimit>? Limits { get; init; }
 
+    /// <summary>Gets the source of the copy's splits, which its owner runs; null if they are set in another way.</summary>
+    public SplitFollower? Splits { get; init; }
+
     private string Label => Service is null ? $"the registry {copy.Current.Name}".TrimEnd() : $"the service {Service}";
 
     /// <summary>Follows the registry until it is cancelled.</summary>
@@ -85,6 +88,11 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
                 parts.Add(CheckStoreRegularlyAsync(end.Token));
             }
 
+            if (Splits is not null)
+            {
+                parts.Add(Splits.UpdateAsync(copy, end.Token));
+            }
+
             parts.Add(WatchAsync(answered, end.Token));
             await Task.WhenAny(parts).Unwrap().ConfigureAwait(false);
         }
@@ -125,6 +133,11 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
                 Log.LostData(logger, Label, change.Revision);
                 copy.RecordDataLoss();
                 return;
+            }
+
+            if (isFirst && Splits is not null)
+            {
+                await Splits.LoadAsync(copy, cancellationToken).ConfigureAwait(false);
             }
 
             copy.Apply(change, isFirst);

@@ -18,6 +18,12 @@ internal sealed record RegistryState(string Name)
     /// <summary>Gets the valid instances by service and id, including the kept ones.</summary>
     public ImmutableSortedDictionary<string, Instances> Services { get; init; } = NoServices;
 
+    /// <summary>Gets the traffic splits in force, including those of rollouts.</summary>
+    public ServiceSplits Splits { get; init; } = ServiceSplits.None;
+
+    /// <summary>Gets <see cref="Services"/> with the effective weights.</summary>
+    public ImmutableSortedDictionary<string, Instances> WeightedServices => Splits.Weigh(Services);
+
     /// <summary>Gets the registrations that cannot be read, or whose address is invalid.</summary>
     public ImmutableSortedDictionary<Key, UnreadableInstance> Unreadable { get; init; } =
         ImmutableSortedDictionary<Key, UnreadableInstance>.Empty;

@@ -1,4 +1,4 @@
-namespace Coordination.Proxy;
+namespace Coordination.Recipes;
 
 /// <summary>A share of a traffic split.</summary>
 /// <param name="Version">The version of its instances; null for any.</param>
@@ -6,6 +6,8 @@ namespace Coordination.Proxy;
 /// <param name="Weight">The relative share.</param>
 internal sealed record SplitShare(string? Version, string? Tag, int Weight)
 {
+    public const int WeightMax = 1_000_000;
+
     public bool Takes(string? version, IReadOnlyList<string> tags) =>
         (Version is null || version == Version) && (Tag is null || tags.Contains(Tag, StringComparer.Ordinal));
 }

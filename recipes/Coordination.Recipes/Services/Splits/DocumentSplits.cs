@@ -1,0 +1,53 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Coordination.Recipes;
+
+/// <summary>Reads only the splits from the proxy's configuration document, for the readers that are not proxies.</summary>
+internal static partial class DocumentSplits
+{
+    private static readonly DocumentReader Reader = new(Json.Default);
+
+    /// <summary>Returns the valid splits; null if the document is unreadable, which leaves the previous version in force.</summary>
+    public static List<(string Service, IReadOnlyList<SplitShare> Shares)>? Find(ReadOnlyMemory<byte> content)
+    {
+        try
+        {
+            using var document = DocumentReader.Parse(content);
+            return !document.Root.TryGetProperty("services", out var services) || services.ValueKind != JsonValueKind.Object ? [] :
+            [
+                .. from service in services.EnumerateObject()
+                   let shares = FindShares(document, service.Value)
+                   where shares is not null
+                   select (service.Name.Trim(), shares),
+            ];
+        }
+        catch (Exception unreadable) when (unreadable is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    private static IReadOnlyList<SplitShare>? FindShares(ParsedDocument document, JsonElement service)
+    {
+        try
+        {
+            return Reader.Read<ServicePart>(document, service).Split is { } shares
+                && shares.All(static share => share is { Weight: >= 0 and <= SplitShare.WeightMax })
+                ? [.. shares.Select(static share => new SplitShare(share.Version, share.Tag, share.Weight!.Value))]
+                : null;
+        }
+        catch (JsonException)
+        {
+            // The proxy ignores the settings of this service too, and reports the error.
+            return null;
+        }
+    }
+
+    private sealed record ServicePart(IReadOnlyList<SharePart>? Split);
+
+    private sealed record SharePart(string? Version, string? Tag, int? Weight);
+
+    [JsonSerializable(typeof(ServicePart))]
+    private sealed partial class Json : JsonSerializerContext;
+}
