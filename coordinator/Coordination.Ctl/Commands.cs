@@ -11,6 +11,7 @@ using Coordination.Ctl.Migration;
 using Coordination.Ctl.Overview;
 using Coordination.Ctl.Partitioning;
 using Coordination.Ctl.Rollouts;
+using Coordination.Ctl.Routes;
 using Coordination.Ctl.Running;
 using Coordination.Ctl.Sizing;
 using Coordination.Ctl.Ui;
@@ -33,7 +34,8 @@ internal static class Commands
                 ServicesCommand.Command, DoctorCommand.Command, UiCommand.Command),
             .. Section(
                 "RUN AND ROUTE SERVICES",
-                RunCommand.Command, ConfigCommand.Command, SecretCommands.Command, RolloutCommand.Command, SiteCommand.Command),
+                RunCommand.Command, ConfigCommand.Command, RouteCommands.Command, SecretCommands.Command, RolloutCommand.Command,
+                SiteCommand.Command),
             .. Section(
                 "USE LOCKS, ELECTIONS AND QUEUES",
                 LocksCommand.Command, LockCommand.Command, ElectionsCommand.Command, ElectCommand.Command, QueuesCommand.Command,

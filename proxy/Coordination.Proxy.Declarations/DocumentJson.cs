@@ -7,4 +7,5 @@ namespace Coordination.Proxy;
 [JsonSerializable(typeof(RouteEntry))]
 [JsonSerializable(typeof(ServiceEntry))]
 [JsonSerializable(typeof(HttpsEntry))]
+[JsonSerializable(typeof(DocumentEntry))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

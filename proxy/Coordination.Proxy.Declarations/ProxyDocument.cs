@@ -90,6 +90,7 @@ internal sealed record ProxyDocument(
         CertificateSettings? certificates = null;
         var protection = new ProtectedServices(source, refusals);
         HttpsPolicy? https = null;
+        var rules = ReadRules(document, source, refusals);
         foreach (var member in document.Root.EnumerateObject())
         {
             switch (member.Name, member.Value.ValueKind)
@@ -103,7 +104,9 @@ internal sealed record ProxyDocument(
                     ReadServices(document, member.Value, source, services, refusals, protection);
                     break;
                 case ("routes", JsonValueKind.Array):
-                    ReadRoutes(document, member.Value, source, routes, refusals, protection);
+                    ReadRoutes(document, member.Value, source, routes, refusals, protection, rules);
+                    break;
+                case (NamedRules.Section, JsonValueKind.Object) or (DocumentSchema.Field, JsonValueKind.String):
                     break;
                 case ("https", _):
                     https = FindEntry<HttpsEntry>(document, member.Value, member.Name, source, refusals) is { } entry
@@ -112,7 +115,8 @@ internal sealed record ProxyDocument(
                     break;
                 default:
                     refusals.Add(new Refusal(
-                        member.Name, source, "it is not the list 'routes', or the object 'services', 'https' or 'certificates'."));
+                        member.Name, source,
+                        "it is not the list 'routes', or the object 'services', 'https', 'certificates' or 'accessRules'."));
                     protection.NoteRejected(member.Value);
                     break;
             }
@@ -145,6 +149,24 @@ internal sealed record ProxyDocument(
         }
     }
 
+    private static NamedRules ReadRules(ParsedDocument document, string source, List<Refusal> refusals)
+    {
+        var rules = new NamedRules();
+        if (document.Root.TryGetProperty(NamedRules.Section, out var section) && section.ValueKind == JsonValueKind.Object)
+        {
+            foreach (var member in section.EnumerateObject())
+            {
+                var subject = $"access rule {member.Name}";
+                var errors = FindEntry<AccessEntry>(document, member.Value, subject, source, refusals) is { } rule
+                    ? rules.Add(member.Name, rule)
+                    : [];
+                refusals.AddRange(errors.Select(error => new Refusal(subject, source, error)));
+            }
+        }
+
+        return rules;
+    }
+
     private static void ReadServices(
         ParsedDocument document, JsonElement members, string source, ImmutableDictionary<string, ServicePolicy>.Builder services,
         List<Refusal> refusals, ProtectedServices protection)
@@ -167,7 +189,7 @@ internal sealed record ProxyDocument(
 
     private static void ReadRoutes(
         ParsedDocument document, JsonElement members, string source, List<RouteDeclaration> routes, List<Refusal> refusals,
-        ProtectedServices protection)
+        ProtectedServices protection, NamedRules rules)
     {
         HashSet<string> names = new(StringComparer.Ordinal);
         var position = 0;
@@ -178,7 +200,7 @@ internal sealed record ProxyDocument(
             if (FindEntry<RouteEntry>(document, member, subject, source, refusals) is { } entry)
             {
                 var service = entry.Service?.Trim() ?? (entry.Redirect is null ? null : RedirectReader.Service);
-                entry = entry with { Name = entry.Name?.Trim(), Service = service };
+                entry = rules.Resolve(entry) with { Name = entry.Name?.Trim(), Service = service };
                 if (entry is not { Name.Length: > 0, Service.Length: > 0 })
                 {
                     refusals.Add(new Refusal(subject, source, "it has no name or no service."));

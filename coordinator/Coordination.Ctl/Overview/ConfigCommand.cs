@@ -1,8 +1,7 @@
-using System.Text;
-using System.Text.Json;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
+using Coordination.Ctl.Routes;
 using Coordination.Protocol.V1;
 using Coordination.Proxy;
 using Coordination.Recipes;
@@ -27,6 +26,7 @@ internal static class ConfigCommand
             Flag.Text("publish", "a file with the new version; - for the standard input"),
             Flag.Switch("check-proxy", "with --publish: check routes and settings of the proxy; true for the document 'proxy'"),
             Flag.Switch("force", "with --publish: publish a document that the proxy rejects"),
+            Flag.Switch("dry-run", "with --publish: check the document of a proxy, and show what would change"),
             Flag.Number("rollback", "the number of an earlier version that shall be in force again"),
         ],
     };
@@ -44,18 +44,12 @@ internal static class ConfigCommand
         var name = parsed[0];
         if (parsed.Text("publish") is { Length: > 0 } file)
         {
-            var content = Read(file);
-            if ((name == ProxyDocument.NameDefault || parsed.Is("check-proxy")) && !parsed.Is("force"))
-            {
-                CheckForProxy(content);
-            }
+            return await PublishAsync(invocation, name, DocumentFile.Read(file));
+        }
 
-            var response = await invocation.Connection.CallAsync((server, call) =>
-                new Documents(server.Calls).PutDocumentAsync(
-                    new PutDocumentRequest { Name = name, Body = content }, call));
-            invocation.Output.Line($"Version {response.Version} of '{name}' is in force.");
-            await MarkProtectedAsync(invocation, name);
-            return ExitCode.Success;
+        if (parsed.Is("dry-run"))
+        {
+            throw CommandException.BadArguments("--dry-run needs --publish FILE");
         }
 
         if (parsed.Number("rollback") is > 0 and var version)
@@ -63,15 +57,61 @@ internal static class ConfigCommand
             await invocation.Connection.CallAsync((server, call) => new Documents(server.Calls)
                 .RollbackAsync(new RollbackRequest { Name = name, Version = version }, call));
             invocation.Output.Line($"Version {version} of '{name}' is in force.");
-            await MarkProtectedAsync(invocation, name);
+            await MarkProtectedAsync(invocation, name, shown: []);
             return ExitCode.Success;
         }
 
         return parsed.Is("history") ? await ShowHistoryAsync(invocation, name) : await ShowAsync(invocation, name);
     }
 
+    private static async Task<int> PublishAsync(Invocation invocation, string name, ByteString content)
+    {
+        var parsed = invocation.Parsed;
+        var isOfProxy = name == ProxyDocument.NameDefault || parsed.Is("check-proxy") || parsed.Is("dry-run");
+        if (isOfProxy && !parsed.Is("force"))
+        {
+            DocumentFile.CheckForProxy(
+                content, static errors => $"Nothing was published, because the proxy would reject{errors}\nCorrect that, or give --force.");
+        }
+
+        if (parsed.Is("dry-run"))
+        {
+            var changes = await DescribeChangesAsync(invocation, name, content);
+            invocation.Output.Line(string.Join('\n', changes.DefaultIfEmpty("Nothing would change.")));
+            return ExitCode.Success;
+        }
+
+        string[] lines;
+        try
+        {
+            lines = isOfProxy ? await DescribeChangesAsync(invocation, name, content) : [];
+        }
+        catch (CoordinationException failure)
+        {
+            // Publishing needs no access to the registry.
+            lines = [$"warning: the changes cannot be shown. {failure.Message}"];
+        }
+
+        var response = await invocation.Connection.CallAsync((server, call) =>
+            new Documents(server.Calls).PutDocumentAsync(new PutDocumentRequest { Name = name, Body = content }, call));
+
+        // Scripts read the version from the standard output.
+        await Console.Error.WriteAsync(string.Concat(lines.Select(static line => $"{line}\n")));
+        invocation.Output.Line($"Version {response.Version} of '{name}' is in force.");
+        await MarkProtectedAsync(invocation, name, lines);
+        return ExitCode.Success;
+    }
+
+    private static async Task<string[]> DescribeChangesAsync(Invocation invocation, string name, ByteString content)
+    {
+        var sources = await RoutingSources.ReadAsync(invocation.Client.Root, name, CancellationToken.None);
+        var (before, after) = (new RoutePreview(sources), new RoutePreview(sources.WithVersion(content.ToByteArray())));
+        var warnings = DocumentChanges.FindWarnings(before, after).Select(static warning => $"warning: {warning}");
+        return [.. DocumentChanges.Describe(before, after).Concat(warnings).Select(ExplanationText.Clean)];
+    }
+
     /// <summary>Closes the document's protected services for other proxies, even if none of its own proxies is running.</summary>
-    private static async Task MarkProtectedAsync(Invocation invocation, string name)
+    private static async Task MarkProtectedAsync(Invocation invocation, string name, string[] shown)
     {
         try
         {
@@ -79,9 +119,11 @@ internal static class ConfigCommand
             {
                 var mark = await ProtectionMark.UpdateAsync(
                     invocation.Client.Root, ServiceRegistry.PrefixDefault, name, [], CancellationToken.None);
-                foreach (var paths in mark.Paths.Where(static path => path.Refused).GroupBy(static path => path.Service))
+                var warnings = mark.Paths.Where(static path => path.Refused).GroupBy(static path => path.Service)
+                    .Select(static paths => $"warning: service {paths.Key}: {ProtectedPath.DescribeOmitted(paths)}");
+                foreach (var warning in warnings.Except(shown))
                 {
-                    await Console.Error.WriteLineAsync($"warning: service {paths.Key}: {ProtectedPath.DescribeOmitted(paths)}");
+                    await Console.Error.WriteLineAsync(warning);
                 }
             }
         }
@@ -140,40 +182,6 @@ internal static class ConfigCommand
 
         invocation.Output.Write(listing.ToReply("There are no documents. Create one: coordctl config NAME --publish FILE"));
         return ExitCode.Success;
-    }
-
-    private static ByteString Read(string file)
-    {
-        try
-        {
-            using var input = file == "-" ? Console.OpenStandardInput() : File.OpenRead(file);
-            return ByteString.FromStream(input);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            throw CommandException.BadArguments($"{file} cannot be read: {failure.Message}");
-        }
-    }
-
-    private static void CheckForProxy(ByteString content)
-    {
-        string[] errors;
-        try
-        {
-            var document = new StoredDocument(0, Encoding.UTF8.GetString(DocumentText.Decode(content.Memory).Span));
-            errors = [.. ProxyDocument.Read(document).Refusals.Select(static refusal => $"{refusal.Subject}: {refusal.Reason}")];
-        }
-        catch (JsonException unreadable)
-        {
-            errors = [$"the whole document: {unreadable.Message}"];
-        }
-
-        if (errors.Length > 0)
-        {
-            throw new CommandException(
-                ExitCode.Error,
-                $"Nothing was published, because the proxy would reject\n  {string.Join("\n  ", errors)}\nCorrect that, or give --force.");
-        }
     }
 
     private static ByteString ContentOf(DocumentVersion document) =>

@@ -12,13 +12,17 @@ internal static class ListenAddress
     /// <param name="protocols">The protocols of addresses without TLS.</param>
     /// <param name="tls">The TLS settings of <c>https</c> addresses.</param>
     /// <param name="http3">Whether to enable HTTP/3 on <c>https</c> addresses.</param>
-    public static void Listen(KestrelServerOptions kestrel, Uri url, HttpProtocols protocols, ServerTls tls, bool http3 = false)
+    /// <param name="configurePlain">Configures an address without TLS further.</param>
+    public static void Listen(
+        KestrelServerOptions kestrel, Uri url, HttpProtocols protocols, ServerTls tls, bool http3 = false,
+        Action<ListenOptions>? configurePlain = null)
     {
         void Configure(ListenOptions listen)
         {
             if (url.Scheme != Uri.UriSchemeHttps)
             {
                 listen.Protocols = protocols;
+                configurePlain?.Invoke(listen);
                 return;
             }
 

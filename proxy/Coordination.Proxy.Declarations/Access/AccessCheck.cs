@@ -18,6 +18,13 @@ internal static class AccessCheck
             return [];
         }
 
+        if (access.Rule is { } name)
+        {
+            return access == new AccessEntry { Rule = name }
+                ? [$"access.rule '{name}' is not a valid rule in '{NamedRules.Section}'."]
+                : ["access.rule cannot be combined with other fields: add them to the named rule."];
+        }
+
         var hasRules = access is not { Networks: null, Deny: null, Jwt: null, Forward: null };
         return hasRules == (access.Public == true)
             ? ["access needs either \"public\": true, or some of networks, deny, jwt and forward."]

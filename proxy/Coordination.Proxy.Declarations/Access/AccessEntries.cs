@@ -3,6 +3,9 @@ namespace Coordination.Proxy;
 /// <summary>The access rules of a route; see docs/proxy-access.md. A request must pass all of them.</summary>
 internal sealed record AccessEntry
 {
+    /// <summary>Gets the name of a rule in <c>accessRules</c>. <see cref="NamedRules"/> replaces the entry with that rule.</summary>
+    public string? Rule { get; init; }
+
     /// <summary>Gets a value that indicates whether the route is open on purpose.</summary>
     public bool? Public { get; init; }
 

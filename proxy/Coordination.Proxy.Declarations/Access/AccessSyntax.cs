@@ -12,7 +12,7 @@ internal static partial class AccessSyntax
     private const StringSplitOptions WithoutBlanks = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
     /// <summary>The fields of access rules. The inner ones identify rules that are misplaced, or whose "access" is misspelled.</summary>
-    private static readonly string[] AccessFields = ["access", "networks", "deny", "jwt", "forward"];
+    private static readonly string[] AccessFields = ["access", "networks", "deny", "jwt", "forward", "rule"];
 
     /// <summary>The objects in which the user chooses the names. A service that is called "access" is not a rule.</summary>
     private static readonly string[] Maps = ["services", "headers", "set", "append"];
@@ -31,7 +31,7 @@ internal static partial class AccessSyntax
         HashSet<string> names = new(Is(name, "claims") ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase);
         foreach (var (field, value) in ChildrenOf(part))
         {
-            var isInRule = isRule || (Is(field, "access") && !Is(name, Maps));
+            var isInRule = isRule || (Is(field, "access", NamedRules.Section) && !Is(name, Maps));
             if (field.Length > 0 && !names.Add(field))
             {
                 yield return $"line {document.LineOf(value)}: '{field}' appears twice. Remove one of them.";
@@ -94,9 +94,10 @@ internal static partial class AccessSyntax
 
     private static string[] SplitList(string text) => text.Split(['[', ']', '"', '\'', ','], WithoutBlanks);
 
-    /// <summary>A "forward" with a path is a misnamed redirect.</summary>
+    /// <summary>A "forward" with a path is a misnamed redirect, and a "rule" with parentheses is one of Traefik's for matching.</summary>
     private static bool IsRule((string Name, JsonElement Value) field) =>
-        Is(field.Name, AccessFields) && !(Is(field.Name, "forward") && field.Value.GetRawText() is ['"', '/', ..]);
+        Is(field.Name, AccessFields) && !(Is(field.Name, "forward") && field.Value.GetRawText() is ['"', '/', ..])
+        && !(Is(field.Name, "rule") && field.Value.GetRawText().Contains('(', StringComparison.Ordinal));
 
     /// <summary>Returns the prefix that an invalid path such as <c>admin</c> or <c>/admin/*</c> stands for.</summary>
     private static string ToPrefix(string path) => $"/{path.Trim('/', '*')}".TrimEnd('/');
@@ -130,7 +131,7 @@ internal static partial class AccessSyntax
     [GeneratedRegex(@"(?<=^|[\s,{}\[\]])(?://[^\n]*|/\*[^*]*\*/)")]
     private static partial Regex Comment();
 
-    [GeneratedRegex("""\}[\s,]*\{|,\s*\{(?=\s*"name")|"(?:routes|services|https|certificates)"\s*:""")]
+    [GeneratedRegex("""\}[\s,]*\{|,\s*\{(?=\s*"name")|"(?:routes|services|https|certificates|accessRules)"\s*:""")]
     private static partial Regex NextPart();
 
     [GeneratedRegex("""\bforward["']?\s*:\s*\{[^{}]*""", RegexOptions.IgnoreCase)]
@@ -142,7 +143,8 @@ internal static partial class AccessSyntax
     private static partial Regex RouteField();
 
     [GeneratedRegex(
-        """\baccess["']?\s*:[\s{"']*(networks|deny|jwt|forward)\b|(?<![\w-])((networks|deny)["']?\s*:(?!\s*\{)|(jwt|forward)["']?\s*:)""",
+        """\baccess["']?\s*:[\s{"']*(networks|deny|jwt|forward|rule)\b|"""
+            + """(?<![\w-])((networks|deny)["']?\s*:(?!\s*\{)|(jwt|forward)["']?\s*:)""",
         RegexOptions.IgnoreCase)]
     private static partial Regex RuleField();
 }

@@ -130,6 +130,10 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         };
     }
 
+    /// <summary>Returns whether a route is public, or only denies some addresses.</summary>
+    public static bool AdmitsStrangers(RouteDeclaration route) =>
+        route.Rules.Access is null or { Networks: null, Jwt: null, Forward: null };
+
     private List<RouteDeclaration> WithOtherRules(RouteDeclaration route)
     {
         var rule = RuleOf(route);
@@ -172,9 +176,6 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
     /// <summary>A deny list for a whole site does not replace the rule for one of its parts.</summary>
     private static bool Guards(RouteDeclaration route, ProtectedPath path) =>
         route.IsRestricted && (!AdmitsStrangers(route) || AreSame(route.InstancePath, path.Path));
-
-    private static bool AdmitsStrangers(RouteDeclaration route) =>
-        route.Rules.Access is null or { Networks: null, Jwt: null, Forward: null };
 
     private static IGrouping<int, RouteDeclaration>? FindOwners(IEnumerable<RouteDeclaration> candidates, ProtectedPath path) =>
         candidates.Where(route => AreSame(path.Path, route.InstancePath) || IsBelow(path.Path, route.InstancePath))

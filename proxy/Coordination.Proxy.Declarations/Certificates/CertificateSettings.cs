@@ -17,4 +17,13 @@ internal sealed record CertificateSettings(string Authority, IReadOnlyList<strin
     public string? Profile { get; init; }
 
     public ExternalAccount? ExternalAccount { get; init; }
+
+    /// <summary>Reports the wildcard routes that a pattern seems to cover. A pattern only allows the exact hosts of routes.</summary>
+    public IEnumerable<Refusal> FindRefusals(IEnumerable<RouteDeclaration> routes) =>
+        from route in routes
+        from host in route.Hosts
+        where host.StartsWith('*') && Hosts.Contains(CertificateReader.FindName(host.Split(':')[0]) ?? host)
+        select new Refusal(
+            $"the certificate for {host}", route.Source,
+            "wildcard certificates cannot be ordered. List the exact hosts in the route or in 'certificates', or use --tls-cert.");
 }

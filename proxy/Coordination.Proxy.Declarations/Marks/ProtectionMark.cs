@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Coordination.Client;
 
 namespace Coordination.Proxy;
 

@@ -136,4 +136,8 @@ internal sealed record ServicePolicy
         ProtectedPorts = other.ProtectedPorts ?? ProtectedPorts,
         MirrorAccess = other.MirrorAccess ?? MirrorAccess,
     };
+
+    /// <summary>Returns the policy with the split of a rollout, if there is one.</summary>
+    public ServicePolicy With(RolloutSplit? rollout) =>
+        rollout is null ? this : this with { Split = rollout.GetShares(), RolledBack = rollout.Percent == 0 ? rollout.To : null };
 }

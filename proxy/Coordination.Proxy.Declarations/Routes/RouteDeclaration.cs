@@ -64,6 +64,12 @@ internal sealed record RouteDeclaration
 
     public required string Source { get; init; }
 
+    /// <summary>Gets the path as a route pattern of ASP.NET Core.</summary>
+    public string Pattern => Path == "/" ? "/{**rest}" : $"{Path}/{{**rest}}";
+
+    /// <summary>Gets the prefix that is removed before a request is forwarded; empty for none.</summary>
+    public string RemovedPrefix => IsStripped && Path != "/" ? Path : string.Empty;
+
     /// <summary>Gets the prefix of all paths that instances receive by this route; empty if they can receive any path.</summary>
     public string InstancePath => IsStripped ? string.Empty : Path.TrimEnd('/');
 

@@ -12,6 +12,7 @@ namespace Coordination.Proxy;
 internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService service, PublicScheme scheme, TimeProvider time)
 {
     private const int BodyBytesMax = 64 * 1024;
+    private const string Refused = "The authentication service has refused the request.";
 
     private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(5);
 
@@ -22,6 +23,13 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
 
     /// <summary>Authentication services read the original request from headers with these prefixes, so clients must not set them.</summary>
     private static readonly string[] Described = ["X-Forwarded-", "X-Original-", "X-Real-IP", "Forwarded"];
+
+    /// <summary>The endings of the identity headers that the access log may show. Other headers can contain tokens.</summary>
+    private static readonly string[] UserEndings = ["User", "Username", "Email"];
+
+    private readonly string? _userHeader = UserEndings
+        .SelectMany(ending => (forward.Headers ?? []).Where(name => name.EndsWith(ending, StringComparison.OrdinalIgnoreCase)))
+        .FirstOrDefault();
 
     private readonly TimeSpan _timeout = forward.Timeout is null ? TimeoutDefault : Durations.Find(forward.Timeout)!.Value;
     private readonly string _path = new Uri(forward.Url ?? $"http://localhost{forward.Path}").PathAndQuery;
@@ -99,6 +107,11 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
             context.Request.Headers[name] = headers.TryGetValues(name, out var values) ? new StringValues([.. values]) : StringValues.Empty;
         }
 
+        if (_userHeader is not null && LoggedResponse.Find(context) is { } logged)
+        {
+            logged.User ??= context.Request.Headers[_userHeader];
+        }
+
         if (forward.Cookies is { } names && headers.TryGetValues(HeaderNames.SetCookie, out var cookies))
         {
             var copied = cookies.Where(cookie => names.Contains(cookie.Split('=', 2)[0].Trim()));
@@ -112,11 +125,10 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         var status = (int)response.StatusCode;
         if (ErrorResponses.IsGrpc(context.Request))
         {
-            return new AccessRefusal(
-                status == StatusCodes.Status403Forbidden ? status : StatusCodes.Status401Unauthorized,
-                "The authentication service has refused the request.");
+            return new AccessRefusal(status == StatusCodes.Status403Forbidden ? status : StatusCodes.Status401Unauthorized, Refused);
         }
 
+        LoggedResponse.Find(context)?.Reason = Refused;
         context.Response.StatusCode = status;
         InstanceResponse.Set(context, status);
         foreach (var (name, values) in response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated))

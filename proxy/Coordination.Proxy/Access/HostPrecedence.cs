@@ -1,6 +1,4 @@
-using System.Globalization;
 using Microsoft.AspNetCore.Routing.Matching;
-using Yarp.ReverseProxy.Configuration;
 using Yarp.ReverseProxy.Model;
 using Endpoint = Microsoft.AspNetCore.Http.Endpoint;
 
@@ -8,77 +6,67 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// Selects the route with the most specific matching host when a route of a protected service matches. A fixed rank cannot express that:
-/// one route can have several hosts, and wildcards can have any depth. Any thread.
+/// one route can have several hosts, and wildcards can have any depth. It also matches all hosts with a wildcard or a port. Any thread.
 /// </summary>
 internal sealed class HostPrecedence : MatcherPolicy, IEndpointSelectorPolicy
 {
-    /// <summary>More than the length of any wildcard.</summary>
-    private const int Exact = 1_000;
-
     /// <summary>Gets the position after the policies for methods, hosts and headers.</summary>
     public override int Order => 1_000;
 
     /// <summary>
-    /// Takes over the matching of hosts for a route of a protected service. ASP.NET Core's table confuses nested wildcards, and omits
-    /// wildcards for a name that another route has exactly.
+    /// Takes over the matching of a route's hosts if necessary. ASP.NET Core's table confuses nested wildcards, and has only one entry for
+    /// a request: it omits wildcards for a name that another route has exactly, and names for which another route has a port.
     /// </summary>
-    public static void Configure(EndpointBuilder endpoint)
+    public static void Configure(EndpointBuilder endpoint, bool isProtected)
     {
-        if (endpoint.Metadata.OfType<IHostMetadata>().FirstOrDefault() is { } hosts)
+        if (endpoint.Metadata.OfType<IHostMetadata>().FirstOrDefault() is { } hosts
+            && (isProtected || hosts.Hosts.Any(static host => host.AsSpan().ContainsAny('*', ':'))))
         {
             endpoint.Metadata.Remove(hosts);
-            endpoint.Metadata.Add(new ProtectedHosts());
+            endpoint.Metadata.Add(new OwnHosts(isProtected));
         }
     }
 
     /// <inheritdoc/>
-    public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) => endpoints.Any(IsProtected);
+    public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) =>
+        endpoints.Any(static endpoint => endpoint.Metadata.GetMetadata<OwnHosts>() is not null);
 
     /// <inheritdoc/>
     public Task ApplyAsync(HttpContext httpContext, CandidateSet candidates)
     {
-        var (name, port) = (httpContext.Request.Host.Host, httpContext.Request.Host.Port ?? (httpContext.Request.IsHttps ? 443 : 80));
-        List<(int Place, RouteConfig Route, int Specificity)> matching = [];
+        var host = httpContext.Request.Host;
+        var (name, port) = (host.Host, host.Port ?? (httpContext.Request.IsHttps ? 443 : 80));
+        var (best, bestRank, hasProtected) = (-1, default((int, int, int, bool)), false);
         for (var i = 0; i < candidates.Count; i++)
         {
-            if (!candidates.IsValidCandidate(i) || candidates[i].Endpoint.Metadata.GetMetadata<RouteModel>()?.Config is not { } route)
+            if (FindRoute(candidates, i)?.Config is not { } route)
             {
                 continue;
             }
 
-            var specificity = route.Match.Hosts is { Count: > 0 } hosts ? hosts.Max(host => SpecificityOf(host, name, port)) : 0;
+            var specificity = RouteRank.SpecificityOf(route.Match.Hosts, name, port);
             candidates.SetValidity(i, specificity >= 0);
             if (specificity >= 0)
             {
-                matching.Add((i, route, specificity));
+                var rank = RouteRank.WithHost(route.Order ?? 0, specificity, RoutePolicy.Of(route));
+                (best, bestRank) = best < 0 || rank.CompareTo(bestRank) < 0 ? (i, rank) : (best, bestRank);
+                hasProtected |= candidates[i].Endpoint.Metadata.GetMetadata<OwnHosts>() is { IsProtected: true };
             }
         }
 
-        if (matching.Count > 1 && matching.Exists(one => IsProtected(candidates[one.Place].Endpoint)))
+        for (var i = 0; hasProtected && i < candidates.Count; i++)
         {
-            foreach (var (place, _, _) in matching.OrderBy(static one => RankOf(one.Route, one.Specificity)).Skip(1))
+            if (i != best && FindRoute(candidates, i) is not null)
             {
-                candidates.SetValidity(place, false);
+                candidates.SetValidity(i, false);
             }
         }
 
         return Task.CompletedTask;
     }
 
-    private static bool IsProtected(Endpoint endpoint) => endpoint.Metadata.GetMetadata<ProtectedHosts>() is not null;
+    private static RouteModel? FindRoute(CandidateSet candidates, int place) =>
+        candidates.IsValidCandidate(place) ? candidates[place].Endpoint.Metadata.GetMetadata<RouteModel>() : null;
 
-    /// <summary>Returns -1 for a host that does not match. Of equal names, the one with a port is more specific.</summary>
-    private static int SpecificityOf(string declared, string name, int port) =>
-        HostNames.Matches(declared, name) && declared.Split(':') is var parts
-        && (parts.Length == 1 || parts[1] == port.ToString(CultureInfo.InvariantCulture))
-            ? (2 * (declared.StartsWith('*') ? parts[0].Length : Exact)) + parts.Length
-            : -1;
-
-    private static (int Order, int Host, int Request, bool IsOpen) RankOf(RouteConfig route, int specificity)
-    {
-        var (order, rest) = RouteRank.WithoutHost(route.Order ?? 0);
-        return (order, -specificity, rest, !AccessCheck.IsRestricted(RoutePolicy.Of(route).Access));
-    }
-
-    private sealed class ProtectedHosts;
+    private sealed record OwnHosts(bool IsProtected);
 }

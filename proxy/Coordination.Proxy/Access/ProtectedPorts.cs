@@ -10,20 +10,9 @@ internal static class ProtectedPorts
     public static bool Contains(ServicePolicy policy, DestinationState destination, string url) =>
         Contains(policy.ProtectedPorts ?? [], destination.Model.Config, url);
 
-    /// <summary>Closes a route that would bypass a rule, because an instance gives a protected port a second name.</summary>
-    public static RouteDeclaration CloseIfShared(RouteDeclaration route, ClusterConfig? cluster, List<Refusal> refusals)
-    {
-        if (route.Rules.Protection is not { ReservedPorts: [_, ..] reserved } || cluster?.Destinations?.Values.Any(
-            one => DestinationTraits.FindAddress(one, route.Rules.Port) is { } url && Contains(reserved, one, url)) != true)
-        {
-            return route;
-        }
-
-        const string Reason = "it refuses all requests, because its port has the same number as that of a protected route. "
-            + "Set \"strip\": false on it, or use a separate port.";
-        refusals.Add(new Refusal($"route {route.Name}", route.Source, Reason) { Service = route.Service });
-        return route.With(RouteProtection.Closed);
-    }
+    /// <summary>Closes a route that would bypass a rule at one of a service's destinations.</summary>
+    public static RouteDeclaration CloseIfShared(RouteDeclaration route, ClusterConfig? cluster, List<Refusal> refusals) =>
+        SharedPorts.Close(route, cluster?.Destinations?.Values ?? [], DestinationTraits.FindAddress, refusals);
 
     /// <summary>Reports the TCP routes whose connections are refused.</summary>
     public static IEnumerable<Refusal> FindRefusals(ProxyDocument document, IEnumerable<TcpRoute> routes) =>

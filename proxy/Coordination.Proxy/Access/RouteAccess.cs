@@ -6,19 +6,13 @@ namespace Coordination.Proxy;
 internal sealed class RouteAccess(
     Issuers issuers, AuthenticationServices authentication, PublicScheme scheme, RateLimits rates, ProxyMetrics metrics, TimeProvider time)
 {
-    private static readonly AccessRefusal Closed = new(
-        StatusCodes.Status503ServiceUnavailable, "The route is closed because of an error in the proxy's configuration document.")
-    {
-        Error = ProxyError.Configuration,
-    };
-
     private static readonly AccessRefusal OtherNetwork = new(StatusCodes.Status403Forbidden, "Your address may not use this route.");
 
     public RequestDelegate Wrap(AccessEntry? access, RouteProtection protection, RequestDelegate next)
     {
         if (protection.IsClosed || access is null)
         {
-            return context => RefuseAsync(context, Closed);
+            return context => RefuseAsync(context, AccessRefusal.Closed);
         }
 
         var paths = new ReservedPaths(protection.ReservedPaths, protection.ExactPrefix);

@@ -58,6 +58,11 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
         }
 
         var result = await Handler.ValidateTokenAsync(token, RulesWith(issuer, keys));
+        if (result.IsValid && LoggedResponse.Find(context) is { } logged)
+        {
+            logged.User = token.TryGetPayloadValue("sub", out string subject) ? subject : null;
+        }
+
         return result.IsValid ? CheckClaims(token, context.Request.Headers) : Invalid(result.Exception switch
         {
             SecurityTokenInvalidLifetimeException => "has expired, is not valid yet, or has no expiry",

@@ -28,15 +28,6 @@ internal sealed class AllowedHosts(AppliedConfig applied)
         return listed[false].Union(routed).Take(CertificateSettings.HostsMax).ToHashSet();
     }
 
-    /// <summary>Reports the wildcard routes that a pattern seems to cover. A pattern only allows the exact hosts of routes.</summary>
-    public static IEnumerable<Refusal> FindRefusals(CertificateSettings? settings, IEnumerable<RouteDeclaration> routes) =>
-        from route in settings is null ? [] : routes
-        from host in route.Hosts
-        where IsPattern(host) && settings!.Hosts.Contains(CertificateReader.FindName(host.Split(':')[0]) ?? host)
-        select new Refusal(
-            $"the certificate for {host}", route.Source,
-            "wildcard certificates cannot be ordered. List the exact hosts in the route or in 'certificates', or use --tls-cert.");
-
     private static bool IsPattern(string host) => host.StartsWith('*');
 
     private static string ParentOf(string host) => host.Split('.', 2) is [_, var parent] ? parent : string.Empty;

@@ -1,9 +1,11 @@
+using System.Diagnostics;
 using Microsoft.AspNetCore.Http.Features;
+using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
-/// <summary>Writes the program's responses to requests that match no route or exceed a size limit. Any thread.</summary>
-internal sealed class EdgeErrorResponses(ProxySettings settings)
+/// <summary>Responds to requests that match no route or exceed a size limit, and logs and counts them. Any thread.</summary>
+internal sealed class EdgeErrorResponses(ProxySettings settings, AccessLog log, ProxyMetrics metrics)
 {
     /// <summary>The length of the separators in a header line: colon, space and line end.</summary>
     private const int HeaderOverhead = 4;
@@ -11,19 +13,38 @@ internal sealed class EdgeErrorResponses(ProxySettings settings)
     /// <summary>The outermost middleware.</summary>
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
+        var begin = settings.AccessLog ? Stopwatch.GetTimestamp() : 0;
         if ((FindExcess(context) ?? FindInvalidHost(context)) is { } refusal)
         {
             context.Response.StatusCode = refusal.Status;
             await ErrorResponses.WriteAsync(context, refusal);
+            ReportUnrouted(context, refusal.Status, begin);
             return;
         }
 
         await next(context);
-        if (!context.Response.HasStarted && InstanceResponse.Find(context) is null
-            && context.Response.StatusCode >= StatusCodes.Status400BadRequest && context.Response.ContentType is null)
+        var status = context.Response.StatusCode;
+        if (status < StatusCodes.Status400BadRequest)
         {
-            await ErrorResponses.WriteAsync(context, Of(context.Response.StatusCode));
+            return;
         }
+
+        if (!context.Response.HasStarted && InstanceResponse.Find(context) is null && context.Response.ContentType is null)
+        {
+            await ErrorResponses.WriteAsync(context, Of(status));
+        }
+
+        if (context.GetEndpoint()?.Metadata.GetMetadata<RouteModel>() is null)
+        {
+            ReportUnrouted(context, status, begin);
+        }
+    }
+
+    private void ReportUnrouted(HttpContext context, int status, long begin)
+    {
+        metrics.OnUnrouted(status);
+        ClientAddress.Record(context, [.. settings.Proxy.TrustedProxies]);
+        log.WriteUnrouted(context, Stopwatch.GetElapsedTime(begin));
     }
 
     private ErrorResponse? FindExcess(HttpContext context)

@@ -27,3 +27,6 @@ internal sealed record ErrorResponse(int Status, string Error, string Text)
             : ForwarderErrorResponses.Find(context);
     }
 }
+
+/// <summary>Marks a request to which the proxy has sent its own response. The status on the wire is 200 for gRPC.</summary>
+internal sealed record WrittenError(ErrorResponse Response);

@@ -30,6 +30,7 @@ internal static class ErrorResponses
 
     public static Task WriteAsync(HttpContext context, ErrorResponse answer)
     {
+        context.Features.Set(new WrittenError(answer));
         var headers = context.Response.Headers;
         headers[StatusHeader] = $"{ProxyName}; error={answer.Error}";
         if (IsGrpc(context.Request))

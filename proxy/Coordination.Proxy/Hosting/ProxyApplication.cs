@@ -67,7 +67,7 @@ internal static class ProxyApplication
         }
 
         AcmeService.UseChallenges(application);
-        application.Use(new EdgeErrorResponses(settings).InvokeAsync);
+        application.Use(ActivatorUtilities.CreateInstance<EdgeErrorResponses>(application.Services).InvokeAsync);
         application.Use(application.Services.GetRequiredService<RegistryReadiness>().InvokeAsync);
         application.UseRouting();
         application.MapCoordinationProxy();
@@ -89,7 +89,7 @@ internal static class ProxyApplication
         // YARP would log each request and several lines for each failure; the access log covers them.
         logging.AddFilter("Yarp", (LogLevel)Math.Max((int)library, (int)LogLevel.Error));
 
-        logging.AddFilter(RequestObserver.AccessLog, settings.AccessLog ? LogLevel.Information : LogLevel.None);
+        logging.AddFilter(ProxyNames.AccessLog, settings.AccessLog ? LogLevel.Information : LogLevel.None);
 
         // The program prints start errors itself, as one sentence.
         logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
@@ -114,7 +114,9 @@ internal static class ProxyApplication
 
         foreach (var url in settings.Listen)
         {
-            ListenAddress.Listen(kestrel, url, HttpProtocols.Http1, tls, settings.Http3);
+            ListenAddress.Listen(
+                kestrel, url, HttpProtocols.Http1, tls, settings.Http3,
+                static listen => listen.Use(static next => connection => MissingLength.InvokeAsync(connection, next)));
         }
 
         foreach (var url in settings.ListenHttp2)

@@ -18,7 +18,7 @@ internal static class ProxyPipeline
             });
         }
 
-        proxy.Use(ErrorResponses.InvokeAsync);
+        proxy.Use(proxy.ApplicationServices.GetRequiredService<AccessLog>().InvokeAsync);
         proxy.Use(proxy.ApplicationServices.GetRequiredService<RequestObserver>().InvokeAsync);
         proxy.Use(PathTraversalCheck.InvokeAsync);
         proxy.Use(proxy.ApplicationServices.GetRequiredService<RouteMiddleware>().Wrap);

@@ -8,11 +8,13 @@ namespace Coordination.Proxy;
 /// Runs the middleware for redirects, access rules and browsers. Each route gets a pipeline with only the parts that it configures, which
 /// is built for its first request. Any thread.
 /// </summary>
-internal sealed class RouteMiddleware(HttpsRedirect https, RouteAccess access, IServiceProvider services, ILoggerFactory loggers)
+internal sealed class RouteMiddleware(
+    HttpsRedirect https, RouteAccess access, AccessLog log, IServiceProvider services, ILoggerFactory loggers)
 {
     public static void AddTo(IServiceCollection services)
     {
         services.AddSingleton<RouteMiddleware>();
+        services.AddSingleton<AccessLog>();
         services.AddSingleton<PublicScheme>();
         services.AddSingleton<HttpsRedirect>();
         services.AddSingleton<RouteAccess>();
@@ -31,14 +33,10 @@ internal sealed class RouteMiddleware(HttpsRedirect https, RouteAccess access, I
         {
             // YARP's pipeline requires a cluster, and this route has none.
             RequestDelegate respond = new FixedRedirect(route, redirect).InvokeAsync;
-            endpoint.RequestDelegate = context => ErrorResponses.InvokeAsync(context, same => https.InvokeAsync(same, respond));
+            endpoint.RequestDelegate = context => log.InvokeAsync(context, same => https.InvokeAsync(same, respond));
         }
 
-        if (rules.Protection is not null)
-        {
-            HostPrecedence.Configure(endpoint);
-        }
-
+        HostPrecedence.Configure(endpoint, rules.Protection is not null);
         if (route.Match.Methods is { } methods)
         {
             // With CORS, preflight requests match by the method that they announce.

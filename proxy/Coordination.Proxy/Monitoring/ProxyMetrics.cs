@@ -15,6 +15,7 @@ internal sealed class ProxyMetrics : IClusterChangeListener
     private static readonly object[] Codes = [.. Enumerable.Range(0, 600).Select(static code => (object)code)];
 
     private readonly Counter<long> _requests;
+    private readonly Counter<long> _unrouted;
     private readonly UpDownCounter<long> _underWay;
     private readonly Histogram<double> _durations;
     private readonly Counter<long> _retries;
@@ -35,6 +36,7 @@ internal sealed class ProxyMetrics : IClusterChangeListener
                 status.Kept.Count, new KeyValuePair<string, object?>("registry", status.Name))),
             null, "Healthy instances that are kept although their registry lost them.");
         _requests = meter.CreateCounter<long>("coordination_proxy_requests_total", null, "Completed requests.");
+        _unrouted = meter.CreateCounter<long>("coordination_proxy_unrouted_total", null, "Requests that reached no route.");
         _underWay = meter.CreateUpDownCounter<long>("coordination_proxy_requests_under_way", null, "Pending requests.");
         _durations = meter.CreateHistogram(
             "coordination_proxy_request_duration_seconds", null, "Duration of requests with all attempts, to the last byte.", null,
@@ -82,6 +84,8 @@ internal sealed class ProxyMetrics : IClusterChangeListener
         _requests.Add(1, label, new KeyValuePair<string, object?>(Code, status < Codes.Length ? Codes[status] : status));
         _durations.Record(elapsed.TotalSeconds, label);
     }
+
+    public void OnUnrouted(int status) => _unrouted.Add(1, new KeyValuePair<string, object?>(Code, status));
 
     public void OnRetry(string service) => _retries.Add(1, new KeyValuePair<string, object?>(Service, service));
 

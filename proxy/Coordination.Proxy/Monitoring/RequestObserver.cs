@@ -2,17 +2,9 @@ using System.Diagnostics;
 
 namespace Coordination.Proxy;
 
-/// <summary>Counts requests and writes the access log. Any thread.</summary>
-internal sealed partial class RequestObserver(ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ILoggerFactory loggers)
+/// <summary>Counts the requests of services. Any thread.</summary>
+internal sealed class RequestObserver(ProxyMetrics metrics, RequestWindow requests, RequestHistory history)
 {
-    /// <summary>The category of the access log.</summary>
-    public const string AccessLog = ProxyNames.AccessLog;
-
-    /// <summary>The value of a missing instance, trace or client in the access log.</summary>
-    private const string None = "-";
-
-    private readonly ILogger _log = loggers.CreateLogger(AccessLog);
-
     /// <summary>The middleware around all others.</summary>
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
@@ -31,26 +23,6 @@ internal sealed partial class RequestObserver(ProxyMetrics metrics, RequestWindo
             requests.Count(service, proxied.ProxiedDestination?.DestinationId, context.Response.StatusCode, elapsed);
             history.Count(context.Response.StatusCode);
             ProxyTraces.Describe(context, proxied);
-            if (_log.IsEnabled(LogLevel.Information))
-            {
-                var trace = ProxyTraces.FindTraceId(context) ?? None;
-                var client = ClientAddress.Find(context)?.ToString() ?? None;
-                Log.Request(
-                    _log, context.Request.Method, context.Request.Host.Value, context.Request.Path.Value, context.Response.StatusCode,
-                    elapsed.TotalMilliseconds, proxied.Route.Config.RouteId, service,
-                    proxied.ProxiedDestination?.DestinationId ?? None, trace, client);
-            }
         }
-    }
-
-    private static partial class Log
-    {
-        [LoggerMessage(
-            EventId = 7060, Level = LogLevel.Information,
-            Message = "{Method} {Host}{Path} {Status} {Milliseconds:F1}ms "
-                + "route {Route} service {Service} instance {Instance} trace {Trace} client {Client}")]
-        public static partial void Request(
-            ILogger logger, string method, string? host, string? path, int status, double milliseconds, string route, string service,
-            string instance, string trace, string client);
     }
 }

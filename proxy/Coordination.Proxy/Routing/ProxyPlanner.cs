@@ -23,7 +23,7 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
         if (!ReferenceEquals(_stored, snapshot.Document) || _marks != snapshot.Protection)
         {
             var name = options?.Value.ConfigurationName ?? ProxyDocument.NameDefault;
-            _protection = new ProtectionPlanner(ProxyDocument.ReadInForce(snapshot.Document), name, snapshot.Protection, names);
+            _protection = new ProtectionPlanner(ProxyDocument.ReadInForce(snapshot.Document), name, snapshot.Protection, names.Sites);
             (_stored, _marks, _document) = (snapshot.Document, snapshot.Protection, _protection.Document);
         }
 
@@ -78,7 +78,7 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
         refusals.AddRange(snapshot.MarkRefusal is { } unstored ? [unstored] : []);
         var declarations = plans.SelectMany(plan => plan.Routes).Concat(_document.Routes.Select(
             route => ProtectedPorts.CloseIfShared(route, _services.GetValueOrDefault(route.Service)?.Plan.Cluster, refusals))).ToList();
-        refusals.AddRange(AllowedHosts.FindRefusals(_document.Certificates, declarations));
+        refusals.AddRange(_document.Certificates?.FindRefusals(declarations) ?? []);
         var routes = _assembler.Assemble(declarations, refusals);
         return new ProxyPlan(
             snapshot, _document.Version, routes, [.. plans.Select(plan => plan.Cluster)],
@@ -116,11 +116,7 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
 
         // A route of SERVICE@SITE would bypass the access rules of the local service, and would lead to the other site's leader.
         policy = options?.Value.DocumentRoutesOnly == true || names.IsSite(origin.Registry) ? policy with { Expose = false } : policy;
-        if (_rollouts.GetValueOrDefault(name) is { } rollout)
-        {
-            policy = policy with { Split = rollout.GetShares(), RolledBack = rollout.Percent == 0 ? rollout.To : null };
-        }
-
+        policy = policy.With(_rollouts.GetValueOrDefault(name));
         var sites = remote.Length == 0 ? null : new SiteInstances(_sites.LocalStatus, isDeparted ? [] : instances, remote);
         if (instances.Count == 0 && remote is [var first, ..])
         {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Coordination.Discovery;
 using Yarp.ReverseProxy.Configuration;
 
@@ -22,37 +21,8 @@ internal static class ServicePlanner
         ServicePolicy documentPolicy, bool hasDocumentRoutes, SiteInstances? sites)
     {
         List<Refusal> refusals = [];
-        var majority = MajorityMetadata.Of(instances);
-        var source = majority.Representative is { } representative ? $"instance {service}/{representative.Id}" : "the document";
-        var metadata = majority.Representative?.Metadata ?? ImmutableDictionary<string, string>.Empty;
-        if (majority.Others.Count > 0)
-        {
-            refusals.Add(new Refusal(
-                $"service {service}", source,
-                "its instances have different 'proxy.' metadata. Those of the majority apply; "
-                + $"ignored: {RouteConflict.Join(majority.Others)}."));
-        }
-
-        foreach (var unknown in metadata.Keys.Where(IsUnknown).Order(StringComparer.Ordinal))
-        {
-            refusals.Add(new Refusal($"service {service}", source, $"'{unknown}' is unknown to this proxy."));
-        }
-
-        var entry = MetadataReader.ReadService(metadata, out var errors);
-        refusals.AddRange(errors.Select(error => new Refusal($"service {service}", source, error)));
-        var policy = PolicyReader.Read(entry, service, source, refusals).OverriddenBy(documentPolicy);
-        var routes = policy.Expose == false
-            ? []
-            : FindRoutes(service, origin, metadata, source, majority.Representative is not null && !hasDocumentRoutes, refusals);
-
-        // gRPC needs HTTP/2. If it has a port of its own, the main one can be without.
-        var isGrpc = metadata.ContainsKey(MetadataKeys.Grpc) && !metadata.ContainsKey(MetadataKeys.GrpcPort);
-        policy = policy with
-        {
-            Http = policy.Http ?? (isGrpc ? UpstreamProtocol.Http2 : null),
-            Role = policy.Role ?? (ServiceLeader.HasElection(instances) ? InstanceRole.Leader : null),
-            Sites = sites?.Describe(),
-        };
+        var (policy, routes) = ServiceDeclaration.Read(service, origin, instances, documentPolicy, hasDocumentRoutes, refusals);
+        policy = policy with { Sites = sites?.Describe() };
         var destinations = FindDestinations(service, sites?.Local ?? instances, refusals);
 
         // The errors of remote instances are reported for SERVICE@SITE.
@@ -62,40 +32,6 @@ internal static class ServicePlanner
         }
 
         return new ServicePlan(ClusterFactory.Create(service, policy, destinations), routes, refusals);
-    }
-
-    private static IReadOnlyList<RouteDeclaration> FindRoutes(
-        string service, (string Service, string Registry) origin, IReadOnlyDictionary<string, string> metadata, string source, bool hasOwn,
-        List<Refusal> refusals)
-    {
-        var entry = MetadataReader.ReadRoute(metadata, out var errors);
-        if (errors.Count > 0)
-        {
-            refusals.Add(new Refusal($"route {service}", source, string.Join(' ', errors)) { Service = service });
-            return [];
-        }
-
-        if (entry is null && !hasOwn)
-        {
-            return [];
-        }
-
-        if (entry is null && !DeclarationCheck.IsSegment(origin.Service))
-        {
-            const string Reason = "the name of the service cannot be in a path: declare a route.";
-            refusals.Add(new Refusal($"route {service}", source, Reason) { Service = service });
-            return [];
-        }
-
-        // The default route is read like a declared one, so that both have the same defaults.
-        var ownPath = $"/{origin.Service}";
-        var declared = entry ?? new RouteEntry();
-        declared = declared is { Path: null, Hosts: null, Headers: null, Grpc: null } ? declared with { Path = ownPath } : declared;
-        return [.. RouteReader.Read(declared, service, service, entry is null ? "its name" : source, refusals).Select(route => route with
-        {
-            Registry = origin.Registry,
-            HasOwnPath = string.Equals(route.Path, ownPath, StringComparison.OrdinalIgnoreCase),
-        })];
     }
 
     private static Dictionary<string, DestinationConfig> FindDestinations(
@@ -126,7 +62,4 @@ internal static class ServicePlanner
 
         return destinations;
     }
-
-    private static bool IsUnknown(string key) =>
-        key.StartsWith(MetadataKeys.Prefix, StringComparison.Ordinal) && !MetadataKeys.All.Contains(key);
 }

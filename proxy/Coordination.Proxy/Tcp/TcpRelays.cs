@@ -26,7 +26,7 @@ internal sealed class TcpRelays : IHostedService, IDisposable
         ProxyHeaderReceiver? proxyHeaders = null)
     {
         var log = loggers.CreateLogger<TcpRelay>();
-        var accessLog = loggers.CreateLogger(RequestObserver.AccessLog);
+        var accessLog = loggers.CreateLogger(ProxyNames.AccessLog);
         _lifetime = lifetime;
         var idleMax = options.Value.TcpIdleTimeout is { } limit && limit > TimeSpan.Zero && limit <= TimerMax
             ? limit

@@ -219,7 +219,8 @@ internal static class ReferenceTable
             ["Yarp.", .. Grpc]),
 
         // Routes and settings as users declare them, for the proxy and for coordctl.
-        ["Coordination.Proxy.Declarations"] = new("proxy", ["Coordination.Client", "Coordination.Programs", "Coordination.Recipes"], []),
+        ["Coordination.Proxy.Declarations"] = new(
+            "proxy", ["Coordination.Client", "Coordination.Formats", "Coordination.Programs", "Coordination.Recipes"], []),
         ["Coordination.Proxy"] = new(
             "proxy",
             [

@@ -15,5 +15,5 @@ public sealed class PathTraversalCheckTests
     [InlineData("/a/..%2fb", "/{**rest}", false)]
     [InlineData("/a/..%2fb", null, false)]
     public void A_path_must_not_leave_its_route_when_an_instance_decodes_it(string path, string? pattern, bool isLeft) =>
-        Assert.Equal(isLeft, PathTraversalCheck.IsLeft(path, pattern));
+        Assert.Equal(isLeft, PathTraversal.IsLeft(path, pattern));
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coordination.Recipes;
 
@@ -33,6 +34,19 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
     public SplitFollower? Splits { get; init; }
 
     private string Label => Service is null ? $"the registry {copy.Current.Name}".TrimEnd() : $"the service {Service}";
+
+    /// <summary>Returns the current state of a registry, without its splits, and does not follow it.</summary>
+    public static async Task<RegistryState> ReadOnceAsync(CoordinationNamespace store, Key prefix, CancellationToken cancellationToken)
+    {
+        var once = new RegistryCopy(string.Empty, prefix, TimeSpan.Zero, TimeProvider.System, NullLogger.Instance);
+        await foreach (var change in PrefixFeed.FollowAsync(store, prefix, cancellationToken).ConfigureAwait(false))
+        {
+            once.Apply(change, isFirst: true);
+            break;
+        }
+
+        return once.Current;
+    }
 
     /// <summary>Follows the registry until it is cancelled.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => StaleKeep is { } keep

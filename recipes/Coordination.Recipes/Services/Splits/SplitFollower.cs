@@ -80,9 +80,7 @@ internal sealed partial class SplitFollower(CoordinationNamespace store, string 
         await foreach (var change in PrefixFeed.FollowAsync(store, prefix, cancellationToken).ConfigureAwait(false))
         {
             answered();
-            var rollouts = change.Keys.KeyValues
-                .Select(key => RolloutSplit.Find(key.Key.ToString()[prefix.Length..], Rollout.Find(key.Value.Bytes.Span)))
-                .OfType<RolloutSplit>().ToList();
+            var rollouts = RolloutSplit.FindAll(prefix, change.Keys.KeyValues);
             Update(() => _rollouts = rollouts);
         }
     }

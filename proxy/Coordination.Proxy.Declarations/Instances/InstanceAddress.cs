@@ -21,4 +21,8 @@ internal static class InstanceAddress
         error = null;
         return instance.Port == 0 ? $"{scheme}://{host}/" : $"{scheme}://{host}:{instance.Port}/";
     }
+
+    /// <summary>Returns the URL of a named port, or of the main port for null; null if there is none.</summary>
+    public static string? FindAt(ServiceInstance instance, string? port) =>
+        (port is null ? instance : NamedPorts.FindAt(instance, port)) is { } found ? Find(found, out _) : null;
 }

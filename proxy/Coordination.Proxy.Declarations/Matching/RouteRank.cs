@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Coordination.Proxy;
 
 /// <summary>
@@ -8,6 +10,9 @@ internal static class RouteRank
 {
     /// <summary>The maximum number of routes with the same path and rank.</summary>
     public const int TiesMax = 64;
+
+    /// <summary>More than the length of any wildcard.</summary>
+    private const int ExactHost = 1_000;
 
     private const int HostKinds = 3;
     private const int PathLengths = DeclarationCheck.SegmentsMax + 1;
@@ -26,12 +31,33 @@ internal static class RouteRank
         return rank * TiesMax;
     }
 
-    /// <summary>Returns the parts of a rank that come before and after the host.</summary>
-    public static (int Order, int Request) WithoutHost(int rank)
+    /// <summary>Returns how specifically the hosts of a route match a request's: 0 without hosts, and -1 if none matches.</summary>
+    public static int SpecificityOf(IReadOnlyList<string>? hosts, string name, int port)
+    {
+        var best = hosts is { Count: > 0 } ? -1 : 0;
+        for (var i = 0; i < hosts?.Count; i++)
+        {
+            // Of equal names, the one with a port is more specific.
+            var (host, colon) = (hosts[i], hosts[i].IndexOf(':', StringComparison.Ordinal));
+            if (HostNames.Matches(host, name) && (colon < 0 || IsPort(host.AsSpan(colon + 1), port)))
+            {
+                best = Math.Max(best, (2 * (!host.StartsWith('*') ? ExactHost : colon < 0 ? host.Length : colon)) + (colon < 0 ? 1 : 2));
+            }
+        }
+
+        return best;
+    }
+
+    /// <summary>Returns the rank that applies if a route of a protected service matches: it has the specificity of the host.</summary>
+    public static (int Order, int Host, int Request, bool IsOpen) WithHost(int rank, int specificity, RouteRules rules)
     {
         var (before, after) = Math.DivRem(rank / TiesMax, PathLengths * HeaderCounts * 2);
-        return (before / HostKinds, after);
+        return (before / HostKinds, -specificity, after, !AccessCheck.IsRestricted(rules.Access));
     }
+
+    /// <summary>Only the routes that an application adds to YARP can have the port <c>*</c>.</summary>
+    private static bool IsPort(ReadOnlySpan<char> declared, int port) =>
+        declared is "*" || (int.TryParse(declared, CultureInfo.InvariantCulture, out var number) && number == port);
 
     private static int HostKind(RouteDeclaration route) => route.Hosts.Count == 0 ? 2
         : route.Hosts.Any(host => host.StartsWith('*')) ? 1

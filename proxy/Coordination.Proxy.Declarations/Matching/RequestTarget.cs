@@ -61,6 +61,9 @@ internal static class RequestTarget
         return string.Join('/', segments);
     }
 
+    /// <summary>Returns a path as routes see it: without dot segments, and decoded except for slashes.</summary>
+    public static PathString Decode(string sent) => PathString.FromUriComponent(string.Join('/', WithoutDots(sent)));
+
     /// <summary>The path of a request target, which can be a whole URL.</summary>
     private static string PathOf(string target)
     {

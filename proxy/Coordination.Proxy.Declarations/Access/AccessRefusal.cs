@@ -6,6 +6,12 @@ namespace Coordination.Proxy;
 /// <param name="Challenge">The value of <c>WWW-Authenticate</c>; null for none.</param>
 internal sealed record AccessRefusal(int Status, string? Text, string? Challenge = null)
 {
+    public static readonly AccessRefusal Closed = new(
+        StatusCodes.Status503ServiceUnavailable, "The route is closed because of an error in the proxy's configuration document.")
+    {
+        Error = ProxyError.Configuration,
+    };
+
     /// <summary>Gets the error type for the header <c>Proxy-Status</c>.</summary>
     public string Error { get; init; } = ProxyError.RequestDenied;
 

@@ -16,11 +16,11 @@ internal sealed class ProtectionPlanner
     private readonly HashSet<string> _closed = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _withheld = new(StringComparer.OrdinalIgnoreCase);
 
-    public ProtectionPlanner(ProxyDocument document, string name, KnownProtection known, RegistryNames names)
+    public ProtectionPlanner(ProxyDocument document, string name, KnownProtection known, IReadOnlyList<string> sites)
     {
         _routes = document.Routes.ToLookup(static route => route.Service, StringComparer.OrdinalIgnoreCase);
         (_services, _refusals) = (document.Services.ToBuilder(), [.. document.Refusals]);
-        var own = known.Get(RegistryNames.First, name);
+        var own = known.Get(string.Empty, name);
         foreach (var paths in ByService(own.Derived.Where(IsOmitted)))
         {
             KeepOmitted(paths.Key, paths);
@@ -35,13 +35,13 @@ internal sealed class ProtectionPlanner
         {
             foreach (var paths in ByService(mark == own ? mark.GetNewer() : mark.GetNewer().Concat(mark.Derived)))
             {
-                CheckOther(mark, paths, names.IsSite(mark.Registry));
+                CheckOther(mark, paths, sites.Contains(mark.Registry));
             }
 
             // SERVICE@SITE leads to the instances to which the local service fails over.
-            foreach (var paths in ByService(mark.Registry == RegistryNames.First ? mark.GetNewer().Concat(mark.Derived) : []))
+            foreach (var paths in ByService(mark.Registry.Length == 0 ? mark.GetNewer().Concat(mark.Derived) : []))
             {
-                foreach (var site in names.Sites)
+                foreach (var site in sites)
                 {
                     Require(RegistryState.Qualify(paths.Key, site), paths, mark, isReported: false);
                 }

@@ -1,0 +1,52 @@
+namespace Coordination.Proxy;
+
+/// <summary>The part of a route's requests that an instance gets.</summary>
+/// <param name="Instance">The instance.</param>
+/// <param name="Address">The URL of the route's port; null if it has none.</param>
+/// <param name="Part">Its part, from 0 to 1.</param>
+/// <param name="Reason">Why it gets no requests; null if it gets some.</param>
+internal sealed record InstancePart(ServiceInstance Instance, string? Address, double Part, string? Reason);
+
+/// <summary>Finds the instances for a route by the registry. Each proxy also applies its zone and its own health checks.</summary>
+internal static class EligibleInstances
+{
+    private static readonly ServiceSplit NoSplit = new([new SplitShare(null, null, 1)]);
+
+    public static IReadOnlyList<InstancePart> Find(RoutePreview preview, RouteDeclaration route, string method)
+    {
+        var policy = preview.GetPolicy(route.Service);
+        ServiceInstance[] all = [.. preview.Instances[route.Service]];
+        var leader = ServiceLeader.Find(all);
+        var isRead = route.Rules.Role is null && policy.Reads is not null && (HttpMethods.IsGet(method) || HttpMethods.IsHead(method));
+        var role = route.Rules.Role ?? (isRead ? policy.Reads : policy.Role);
+        if (isRead && role == InstanceRole.Follower && leader is not null && all.All(one => FindObstacle(one) is not null))
+        {
+            role = InstanceRole.Leader;
+        }
+
+        var able = Array.FindAll(all, one => FindObstacle(one) is null);
+        var split = policy.Split is { } shares && new ServiceSplit(shares) is var own && own.Divide(able).Count > 0 ? own : NoSplit;
+        var weights = split.Weigh(able).ToLookup(static one => one.Id, static one => one.SplitWeight ?? 0);
+        var total = Math.Max(1.0, weights.Sum(static weight => weight.Sum()));
+        return
+        [
+            .. from one in all
+               let weight = weights[one.Id].FirstOrDefault()
+               let reason = weight > 0 ? null : FindObstacle(one) ?? Explain(one)
+               select new InstancePart(one, InstanceAddress.FindAt(one, route.Rules.Port), weight / total, reason),
+        ];
+
+        string? FindObstacle(ServiceInstance instance) =>
+            instance.Health == InstanceHealth.Critical ? "it is critical"
+            : InstanceAddress.Find(instance, out var error) is null ? error!.TrimEnd('.')
+            : InstanceAddress.FindAt(instance, route.Rules.Port) is null ? $"it has no port '{route.Rules.Port}'"
+            : role == InstanceRole.Leader && instance != leader ? "it is not the leader"
+            : role == InstanceRole.Follower && instance == leader ? "it is the leader, and the request is for followers"
+            : null;
+
+        string Explain(ServiceInstance instance) =>
+            split.Shares.FirstOrDefault(share => share.Takes(instance.Version, instance.Tags)) is not { Weight: > 0 }
+                ? $"the {(preview.FindRollout(route.Service) is null ? "split" : "rollout")} gives it no share"
+                : instance.IsDraining ? "it is draining" : "its weight is 0";
+    }
+}

@@ -1,0 +1,58 @@
+namespace Coordination.Proxy;
+
+/// <summary>The routes that a proxy with one registry derives from its sources, by the same steps as its planner. Immutable.</summary>
+internal sealed class RoutePreview
+{
+    private readonly Dictionary<string, ServiceDeclaration> _services = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <param name="sources">The sources.</param>
+    /// <param name="documentRoutesOnly">The proxy's setting of that name.</param>
+    public RoutePreview(RoutingSources sources, bool documentRoutesOnly = false)
+    {
+        Sources = sources;
+        Document = new ProtectionPlanner(ProxyDocument.ReadInForce(sources.Document), sources.Name, sources.Protection, []).Document;
+        Instances = sources.Registry.Services.Values.SelectMany(static service => service.Values)
+            .ToLookup(static instance => instance.Service, StringComparer.OrdinalIgnoreCase);
+        List<Refusal> refusals = [.. Document.Refusals];
+        var inDocument = Document.Routes.Where(static route => route.Rules.Redirect is null).Select(static route => route.Service)
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (var name in Instances.Select(static service => service.Key).Union(inDocument, StringComparer.OrdinalIgnoreCase))
+        {
+            var policy = Document.Services.GetValueOrDefault(name, ServicePolicy.Default).With(FindRollout(name));
+            _services[name] = ServiceDeclaration.Read(
+                name, (name, string.Empty), [.. Instances[name]], documentRoutesOnly ? policy with { Expose = false } : policy,
+                inDocument.Contains(name), refusals);
+        }
+
+        Declared =
+        [
+            .. _services.Values.SelectMany(static service => service.Routes),
+            .. Document.Routes.Select(route => SharedPorts.Close(
+                route, Instances[route.Service].Where(static one => one.Health < InstanceHealth.Critical), InstanceAddress.FindAt,
+                refusals)),
+        ];
+        refusals.AddRange(Document.Certificates?.FindRefusals(Declared) ?? []);
+        Routes = [.. RouteTable.Arrange(Declared, refusals).OrderBy(static used => used.Order)];
+        Refusals = refusals;
+    }
+
+    public RoutingSources Sources { get; }
+
+    /// <summary>Gets the document in force, with the restrictions of all marks.</summary>
+    public ProxyDocument Document { get; }
+
+    public ILookup<string, ServiceInstance> Instances { get; }
+
+    /// <summary>Gets all valid routes, including those that lose a conflict.</summary>
+    public IReadOnlyList<RouteDeclaration> Declared { get; }
+
+    /// <summary>Gets the routes that are used, in the order in which they are matched.</summary>
+    public IReadOnlyList<(RouteDeclaration Route, int Order)> Routes { get; }
+
+    public IReadOnlyList<Refusal> Refusals { get; }
+
+    public ServicePolicy GetPolicy(string service) => _services.GetValueOrDefault(service)?.Policy ?? ServicePolicy.Default;
+
+    public RolloutSplit? FindRollout(string service) =>
+        Sources.Rollouts.LastOrDefault(rollout => rollout.Service.Equals(service, StringComparison.OrdinalIgnoreCase));
+}
