@@ -46,4 +46,5 @@ internal enum Problem
     NoBackup,
     ChecksAreInDoubt,
     ZoneCannotFail,
+    TooManyBusyPartitions,
 }

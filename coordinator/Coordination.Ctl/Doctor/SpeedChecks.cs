@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coordination.Ctl.Connections;
+using Coordination.Ctl.Partitioning;
 using static Coordination.Formats.AttentionLimits;
 
 namespace Coordination.Ctl.Doctor;
@@ -9,6 +10,9 @@ internal static class SpeedChecks
 {
     private const string Syncs = "etcd_disk_wal_fsync_duration_seconds";
     private const string FasterDisk = "Find what else uses its disk, or move its log to a faster one with --wal-dir.";
+
+    /// <summary>The writes per second from which a partition is busy, as with the defaults of <c>partitions divide</c>.</summary>
+    private const double BusyWrites = 1000;
 
     public static IEnumerable<Finding> Run(Examination cluster) =>
     [
@@ -20,6 +24,7 @@ internal static class SpeedChecks
             $"More than 1% of the log writes of {member.Name} take over half a second. Clients wait for them.", FasterDisk)),
         .. FindSlowerDisks(cluster),
         .. FindBehind(cluster),
+        .. FindCrowdedPartitions(cluster),
         .. cluster.Responding.Where(ChangesLeaderOften).Take(1).Select(static _ => Finding.Warning(
             Problem.CoordinatorChangesLeaderOften, "", "The leader changes often. Writes wait during each election.",
             "Check the disks, processors and network of the members. Each of them can delay heartbeats.")),
@@ -63,6 +68,28 @@ internal static class SpeedChecks
         select Finding.Warning(
             Problem.CoordinatorMemberIsSlow, name, $"{name} is {(long)lag.Value} changes behind in partition {lag["partition"]}.",
             "Wait if it has just started. Otherwise check its disk, processors and network.");
+
+    /// <summary>Reports more than twice the busy partitions that <see cref="ReplicaSets"/> recommends.</summary>
+    private static IEnumerable<Finding> FindCrowdedPartitions(Examination cluster)
+    {
+        const string Revisions = "coordination_partition_revision";
+        var busy = (from member in cluster.Responding
+                    let earlier = member.Before[Revisions].ToLookup(static sample => sample["partition"])
+                    from now in member.Now[Revisions]
+                    from before in earlier[now["partition"]]
+                    where now.Value - before.Value > BusyWrites * member.Interval.TotalSeconds
+                    select now["partition"]).Distinct().Count();
+        var sets = ReplicaSets.Count(cluster.Members.Count);
+        if (busy > 2 * sets)
+        {
+            yield return Finding.Warning(
+                Problem.TooManyBusyPartitions, "", $"{busy} partitions are busy, but the members write fastest with about {sets}.",
+                $"Keep busy keys in fewer partitions, or add {ReplicaSets.Size} members for each further one.") with
+            {
+                Page = "sizing.md",
+            };
+        }
+    }
 
     /// <summary>A member counts changes since its start, so the average since then stands for the last minutes.</summary>
     private static bool ChangesLeaderOften(ObservedServer member)

@@ -20,6 +20,9 @@ namespace Coordination.Ctl.Partitioning;
 /// <param name="quiet">The results of earlier checks.</param>
 internal sealed class Division(Connection connection, string parent, long bytesMax, long writesMax, QuietTimes quiet)
 {
+    private const string NoFreeSet =
+        "not divided for its writes, because busy partitions on the same members are slower than one; add three members first";
+
     private readonly JoinRule _rule = new(bytesMax, writesMax);
     private readonly ByteString _parent = ByteString.CopyFromUtf8(parent);
 
@@ -50,18 +53,24 @@ internal sealed class Division(Connection connection, string parent, long bytesM
             throw new CommandException(ExitCode.Error, "a partition is being created, joined or dropped; try again when that has ended");
         }
 
+        var freeSets = ReplicaSets.Count(all.Partitions.Max(static partition => partition.Replicas.Count))
+            - after.Count(each => each.Value - before[each.Key] > _rule.QuietWrites * seconds);
         List<Proposal> proposals = [];
         foreach (var partition in all.Partitions.Where(partition => writes.ContainsKey(partition.Id)))
         {
             var seen = writes[partition.Id];
             var count = after[partition.Id] - before[partition.Id];
-            if (count > writesMax * seconds)
+            var load = new Load(seen.Folders, count, (long)(writesMax * seconds), amount => $"{amount / seconds:#,0} writes a second");
+            var isBusy = count > writesMax * seconds;
+            if (isBusy && freeSets > 0)
             {
-                var load = new Load(seen.Folders, count, (long)(writesMax * seconds), amount => $"{amount / seconds:#,0} writes a second");
-                proposals.AddRange(Divide(partition, load, seen));
+                Proposal[] parts = [.. Divide(partition, load, seen).Take(freeSets)];
+                freeSets -= parts.Count(static part => part.Prefix is not null);
+                proposals.AddRange(parts);
             }
             else
             {
+                proposals.AddRange(isBusy ? [new Proposal(partition.Id, load.Describe(count), NoFreeSet)] : []);
                 proposals.AddRange(await CheckSizeAsync(layout, partition, seen, cancellationToken));
             }
         }

@@ -191,6 +191,24 @@ public sealed partial class DiagnosisTests
         Assert.Contains(@"-- 'it'\''s $(x)?[2J'" + "\n", Print(Member(1), Member(2), down), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(3, 3, 9000, true)]
+    [InlineData(3, 2, 9000, false)]
+    [InlineData(3, 10, 300, false)]
+    [InlineData(9, 3, 9000, false)]
+    [InlineData(9, 10, 9000, true)]
+    public void Many_busy_partitions_for_each_set_of_replicas_are_reported(int members, int partitions, int writes, bool isReported)
+    {
+        var busy = Member(1, Revisions(1 + writes)) with { Before = Member(1, Revisions(1)).Before };
+
+        var problems = ProblemsOf([busy, .. Enumerable.Range(2, members - 1).Select(static id => Member((ulong)id))]);
+
+        Assert.Equal(isReported, problems.Contains(Problem.TooManyBusyPartitions));
+
+        string Revisions(int revision) => string.Join(
+            '\n', Enumerable.Range(0, partitions).Select(id => $$"""coordination_partition_revision{partition="{{id}}"} {{revision}}"""));
+    }
+
     private static IEnumerable<Problem> ProblemsOf(params ObservedServer[] members) =>
         Diagnosis.Of(new Examination(members)).Findings.Select(static finding => finding.Problem);
 

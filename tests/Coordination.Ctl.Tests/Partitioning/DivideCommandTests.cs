@@ -1,3 +1,5 @@
+using Coordination.Client;
+
 namespace Coordination.Ctl.Tests.Partitioning;
 
 public sealed class DivideCommandTests(SharedServer server) : IClassFixture<SharedServer>
@@ -25,6 +27,20 @@ public sealed class DivideCommandTests(SharedServer server) : IClassFixture<Shar
         Assert.Equal("partition 2 joined into partition 0\n", await Run("partitions", "join", "2"));
         Assert.DoesNotContain("tenants/", await Run("partitions", "--observe=0s"), StringComparison.Ordinal);
         Assert.Equal("tenants/big/1\nsmall\n", await Run("get", "tenants/big/1"));
+    }
+
+    [Fact]
+    public async Task A_busy_partition_is_not_divided_without_members_for_another_set_of_replicas()
+    {
+        await using var client = new CoordinationClient(new CoordinationClientOptions { Endpoints = { new Uri(server.Url) } });
+        var checking = Run("partitions", "divide", "busy/", "--observe=1s", "--max-writes=1", "--apply");
+        for (var i = 0; !checking.IsCompleted; i++)
+        {
+            await client.KeyValues.PutAsync($"busy/{i % 2}/key", "value", cancellationToken: TestContext.Current.CancellationToken);
+        }
+
+        Assert.Contains("add three members first", await checking, StringComparison.Ordinal);
+        Assert.DoesNotContain("busy/", await Run("partitions", "--observe=0s"), StringComparison.Ordinal);
     }
 
     [Theory]
