@@ -32,14 +32,15 @@ namespace Coordination.Api.Requests;
 /// <param name="first">The replica of partition 0.</param>
 /// <param name="identity">The cluster and the member, for the headers of responses.</param>
 /// <param name="space">The quota.</param>
+/// <param name="exemption">Selects the transactions that the quota does not stop.</param>
 /// <param name="pending">Limits the memory of large writes until they are applied, in all partitions together.</param>
 /// <param name="shown">The revisions that clients have seen.</param>
 /// <param name="reads">Executes reads.</param>
 /// <param name="memory">The memory for clients.</param>
 /// <param name="options">The limits of requests.</param>
 internal sealed class LocalPartition(
-    PartitionReplica replica, PartitionReplica first, NodeIdentity identity, SpaceGuard space, RequestMemory pending, ShownRevisions shown,
-    BoundedReads reads, ClientMemory memory, EtcdServiceOptions options) : ILocalPartition
+    PartitionReplica replica, PartitionReplica first, NodeIdentity identity, SpaceGuard space, QuotaExemption exemption,
+    RequestMemory pending, ShownRevisions shown, BoundedReads reads, ClientMemory memory, EtcdServiceOptions options) : ILocalPartition
 {
     private const int PartKeysMax = 1000;
     private const long PartBytesMax = 512 * 1024;
@@ -104,22 +105,34 @@ internal sealed class LocalPartition(
     }
 
     /// <inheritdoc/>
+    /// <remarks>An exemption from the quota is used only after a refusal, because earlier releases cannot read its log entry.</remarks>
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CommandCaller? caller)
     {
-        await space.UseAsync(SpaceCost.Of(request, replica.View)).ConfigureAwait(false);
-        RequestChecks.Check(request, options.MaxTransactionOperations);
-        if (RequestChecks.IsReadOnly(request, out var isSerializable))
+        for (var ignoresQuota = false; ; ignoresQuota = true)
         {
-            var view = await ViewAsync(isSerializable).ConfigureAwait(false);
-            return await ReadAsync(RequestTranslation.ToOperation(request), view, caller).ConfigureAwait(false);
-        }
+            try
+            {
+                await space.UseAsync(ignoresQuota ? 0 : SpaceCost.Of(request, replica.View)).ConfigureAwait(false);
+                RequestChecks.Check(request, options.MaxTransactionOperations);
+                if (RequestChecks.IsReadOnly(request, out var isSerializable))
+                {
+                    var view = await ViewAsync(isSerializable).ConfigureAwait(false);
+                    return await ReadAsync(RequestTranslation.ToOperation(request), view, caller).ConfigureAwait(false);
+                }
 
-        var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
-        var operation = RequestTranslation.ToOperation(request);
-        using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
-        using var permit = await AdmitAsync(operation).ConfigureAwait(false);
-        var outcome = await WriteAsync(new TxnCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
-        return ResponseTranslation.ToResponse(ResultOf<TxnResult>(outcome), Header(outcome));
+                var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
+                var operation = RequestTranslation.ToOperation(request);
+                using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
+                using var permit = await AdmitAsync(operation).ConfigureAwait(false);
+                var command = new TxnCommand(operation) { Caller = caller, IgnoresQuota = ignoresQuota };
+                var outcome = await WriteAsync(command, bytes).ConfigureAwait(false);
+                return ResponseTranslation.ToResponse(ResultOf<TxnResult>(outcome), Header(outcome));
+            }
+            catch (RefusedException refusal) when (refusal.Refusal == Refusals.NoSpace && !ignoresQuota && exemption.Covers(request))
+            {
+                // The refused attempt has changed nothing.
+            }
+        }
     }
 
     /// <inheritdoc/>

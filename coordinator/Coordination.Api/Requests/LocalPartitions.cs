@@ -1,5 +1,6 @@
 using Coordination.Api.Requests.Space;
 using Coordination.Api.Requests.Work;
+using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
@@ -11,17 +12,18 @@ namespace Coordination.Api.Requests;
 
 /// <summary>Creates the <see cref="LocalPartition"/> of each replica, with its quota. Thread-safe.</summary>
 internal sealed class LocalPartitions(
-    PartitionHost host, NodeIdentity identity, ClientMemory memory, EtcdServiceOptions options, TimeProvider time,
+    PartitionHost host, NodeIdentity identity, ClientMemory memory, ClusterMembers members, EtcdServiceOptions options, TimeProvider time,
     ILogger<SpaceGuard> logger) : ILocalPartitions
 {
     private readonly RequestMemory _pending = new(options.PendingRequestBytesMax);
     private readonly BoundedReads _reads = new(memory, options);
+    private readonly QuotaExemption _exemption = new(options, members);
 
     /// <inheritdoc/>
     public ILocalPartition Create(PartitionReplica replica, ShownRevisions shown)
     {
         var quota = new SpaceQuota(options.QuotaBytes, () => replica.SizeBytes, time);
         var space = new SpaceGuard(replica, quota, host, time, logger);
-        return new LocalPartition(replica, host.Default, identity, space, _pending, shown, _reads, memory, options);
+        return new LocalPartition(replica, host.Default, identity, space, _exemption, _pending, shown, _reads, memory, options);
     }
 }

@@ -46,7 +46,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>The number of members that report one term for all partitions.</summary>
     private const byte CommonTerm = 10;
 
-    private const byte Latest = CommonTerm;
+    /// <summary>The number of members that can apply a transaction which ignores the alarm NOSPACE.</summary>
+    private const byte QuotaExemptions = 11;
+
+    private const byte Latest = QuotaExemptions;
 
     private static readonly TimeSpan PublishRetry = TimeSpan.FromMilliseconds(500);
 
@@ -223,6 +226,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>Returns whether a member runs a release that calls replicas, and answers about its own, only through silos.</summary>
     public bool NeedsSilo(ulong member) =>
         MemberRows.FindFeatures(_metadata?.Current ?? MetadataSnapshot.Empty, member) < ReplicaCalls;
+
+    /// <summary>Returns whether all members can apply a transaction that ignores the alarm NOSPACE.</summary>
+    public bool CanIgnoreQuota() => _metadata?.Current is { } known
+        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= QuotaExemptions);
 
     /// <summary>Returns whether a member answers questions about the alarms of its partitions.</summary>
     public bool KnowsPartitionAlarms(ulong member) =>

@@ -38,6 +38,9 @@ internal sealed record EtcdServiceOptions
     /// <summary>Size in bytes from which on the store refuses to grow (<c>--quota-backend-bytes</c>); null for never.</summary>
     public long? QuotaBytes { get; init; } = QuotaBytesDefault;
 
+    /// <summary>Gets a function that selects the keys which transactions can write although the quota is used up; null for none.</summary>
+    public Func<ReadOnlyMemory<byte>, bool>? IsExemptFromQuota { get; init; }
+
     /// <summary>Gets the age from which history is compacted when space is short; null if that never happens.</summary>
     public TimeSpan? SelfCompactionAge { get; init; }
 

@@ -41,6 +41,13 @@ public sealed record NodeOptions
     /// <summary>Gets the endpoints for the other processes of a cluster that chooses its members itself; otherwise null.</summary>
     internal ElasticEndpoints? Elastic { get; init; }
 
+    /// <inheritdoc cref="EtcdServiceOptions.IsExemptFromQuota"/>
+    internal Func<ReadOnlyMemory<byte>, bool>? IsExemptFromQuota
+    {
+        get => Api.IsExemptFromQuota;
+        init => Api = Api with { IsExemptFromQuota = value };
+    }
+
     /// <summary>Gets the name of this member in messages and in <see cref="InitialCluster"/>.</summary>
     public string Name { get; init; } = "default";
 

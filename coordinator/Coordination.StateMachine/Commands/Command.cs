@@ -22,7 +22,11 @@ public sealed record DeleteRangeCommand(DeleteRangeOperation Delete) : Command;
 
 /// <summary>Executes operations atomically under conditions (etcd: TxnRequest).</summary>
 /// <param name="Txn">The transaction.</param>
-public sealed record TxnCommand(TxnOperation Txn) : Command;
+public sealed record TxnCommand(TxnOperation Txn) : Command
+{
+    /// <summary>Gets a value that indicates whether the transaction is applied although the alarm NOSPACE is active.</summary>
+    public bool IgnoresQuota { get; init; }
+}
 
 /// <summary>Compacts the history before a revision (etcd: CompactionRequest).</summary>
 /// <param name="Revision">The oldest revision that stays readable.</param>

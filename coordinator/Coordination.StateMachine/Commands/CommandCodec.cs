@@ -34,7 +34,7 @@ public static class CommandCodec
                 Write(ref writer, delete.Delete);
                 break;
             case TxnCommand txn:
-                Write(ref writer, txn.Txn);
+                Write(ref writer, txn.Txn, txn.IgnoresQuota ? CommandKind.TxnIgnoringQuota : CommandKind.Txn);
                 break;
             case CompactCommand compact:
                 writer.WriteByte((byte)CommandKind.Compact);
@@ -93,6 +93,7 @@ public static class CommandCodec
             CommandKind.Put => new PutCommand(ReadPut(ref reader)),
             CommandKind.DeleteRange => new DeleteRangeCommand(ReadDelete(ref reader)),
             CommandKind.Txn => new TxnCommand(ReadTxn(ref reader, 0)),
+            CommandKind.TxnIgnoringQuota => new TxnCommand(ReadTxn(ref reader, 0)) { IgnoresQuota = true },
             CommandKind.Compact => new CompactCommand(reader.ReadInt64()),
             CommandKind.LeaseGrant => new LeaseGrantCommand((long)reader.ReadFixed64(), reader.ReadInt64()),
             CommandKind.LeaseRevoke => new LeaseRevokeCommand((long)reader.ReadFixed64()),
@@ -148,7 +149,7 @@ public static class CommandCodec
                 Write(ref writer, range);
                 break;
             case TxnOperation txn:
-                Write(ref writer, txn);
+                Write(ref writer, txn, CommandKind.Txn);
                 break;
             default:
                 throw new ArgumentException($"{operation.GetType().Name} has no encoding.", nameof(operation));
@@ -171,9 +172,9 @@ public static class CommandCodec
         writer.WriteInt64(range.MaxCreateRevision);
     }
 
-    private static void Write(ref FieldWriter writer, TxnOperation txn)
+    private static void Write(ref FieldWriter writer, TxnOperation txn, CommandKind kind)
     {
-        writer.WriteByte((byte)CommandKind.Txn);
+        writer.WriteByte((byte)kind);
         writer.WriteCount(txn.Comparisons.Count);
         foreach (var comparison in txn.Comparisons)
         {

@@ -26,4 +26,5 @@ internal enum CommandKind : byte
     RetireWithKeys = 21,
     Join = 22,
     RaiseRevision = 23,
+    TxnIgnoringQuota = 24,
 }

@@ -59,10 +59,10 @@ internal sealed class WatchServer : IAsyncDisposable
         var maps = new PartitionMaps(host.Default.Metadata, static _ => [12]);
         var options = new EtcdServiceOptions { DataDirectory = folder.FullName };
         var memory = new ClientMemory(static () => 1L << 30, options.RequestTimeout, TimeProvider.System, NullLogger.Instance);
-        var locals = new LocalPartitions(host, identity, memory, options, TimeProvider.System, NullLogger<SpaceGuard>.Instance);
-        var stores = new PartitionStores(host, maps, _peers, locals, options, TimeProvider.System);
         var members = new ClusterMembers(
             new StoredIdentity(11, 12, []), isNew: true, TimeProvider.System, NullLogger<ClusterMembers>.Instance);
+        var locals = new LocalPartitions(host, identity, memory, members, options, TimeProvider.System, NullLogger<SpaceGuard>.Instance);
+        var stores = new PartitionStores(host, maps, _peers, locals, options, TimeProvider.System);
         builder.Services.AddSingleton(identity);
         builder.Services.AddSingleton(new WatchFeeds(
             host, maps, stores, new PeerWatches(_peers.Network, members, TimeProvider.System), TimeProvider.System));

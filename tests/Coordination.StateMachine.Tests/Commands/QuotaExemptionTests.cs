@@ -1,0 +1,24 @@
+using System.Buffers;
+using Coordination.StateMachine.Apply;
+using Coordination.StateMachine.Commands;
+using Coordination.StateMachine.Model;
+
+namespace Coordination.StateMachine.Tests.Commands;
+
+public sealed class QuotaExemptionTests
+{
+    [Theory]
+    [InlineData(false, "01030001010161016200000000000000000000", ApplyError.NoSpace)]
+    [InlineData(true, "01180001010161016200000000000000000000", ApplyError.None)]
+    public void A_full_store_applies_only_a_transaction_whose_log_entry_ignores_the_quota(bool ignoresQuota, string entry, ApplyError error)
+    {
+        var put = new PutOperation("a"u8.ToArray(), "b"u8.ToArray(), 0, false, false, false);
+        var output = new ArrayBufferWriter<byte>();
+        CommandCodec.Encode(new TxnCommand(new TxnOperation([], [put], [])) { IgnoresQuota = ignoresQuota }, output);
+        var state = new PartitionState(new MemoryStore());
+        state.Apply(1, 1, new AlarmCommand(AlarmAction.Activate, 1, AlarmKind.NoSpace));
+
+        Assert.Equal(entry, Convert.ToHexString(output.WrittenSpan));
+        Assert.Equal(error, state.Apply(2, 1, CommandCodec.Decode(output.WrittenMemory)).Error);
+    }
+}
