@@ -6,11 +6,13 @@ namespace Coordination.Client;
 /// </summary>
 public sealed class CompactedException : CoordinationException
 {
+    private const string RevisionKey = "Coordination.CompactRevision";
+
     internal CompactedException(long? compactRevision, string message, Exception? cause)
-        : base(CoordinationError.Compacted, message, cause) => CompactRevision = compactRevision;
+        : base(CoordinationError.Compacted, message, cause) => Data[RevisionKey] = compactRevision;
 
     /// <summary>Gets the oldest revision that can still be read. Servers send it only to watches; otherwise it is null.</summary>
-    public long? CompactRevision { get; }
+    public long? CompactRevision => Data[RevisionKey] as long?;
 
     /// <summary>Gets a value that indicates whether the store has lost the revision, and did not compact it.</summary>
     internal bool HasLostData { get; init; }

@@ -5,9 +5,12 @@ namespace Coordination.Client;
 /// </summary>
 public abstract class CoordinationException : Exception
 {
+    /// <summary>Properties are kept in <see cref="Exception.Data"/>, because serializers such as Orleans' transfer no fields.</summary>
+    private const string ErrorKey = "Coordination.Error";
+
     private protected CoordinationException(CoordinationError error, string message, Exception? cause)
-        : base(message, cause) => Error = error;
+        : base(message, cause) => Data[ErrorKey] = (int)error;
 
     /// <summary>Gets the reason of the failure.</summary>
-    public CoordinationError Error { get; }
+    public CoordinationError Error => Data[ErrorKey] is int error ? (CoordinationError)error : CoordinationError.Failed;
 }
