@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Coordination.Server;
 using Coordination.Server.Elastic;
-using Coordination.Server.Hosting;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -26,30 +25,27 @@ internal sealed partial class ElasticStore : IAsyncDisposable
     private readonly NodeOptions _node;
     private readonly ElasticOptions _elastic;
     private readonly RemoteCluster _cluster;
-    private readonly Lazy<CallInvoker> _grains;
-    private readonly Lazy<ISiloStatusOracle> _silo;
     private ElasticMember? _member;
 
-    public ElasticStore(EmbeddedCoordinationOptions options, IServiceProvider services, ILoggerFactory loggers)
+    public ElasticStore(EmbeddedCoordinationOptions options, NodeOptions node, IServiceProvider services, ILoggerFactory loggers)
     {
-        (_options, _services, _loggers) = (options, services, loggers);
+        (_options, _node, _services, _loggers) = (options, node, services, loggers);
         _logger = loggers.CreateLogger<ElasticStore>();
-        _node = NodeOptionsTranslator.Apply(options, EmbeddedOptions.In(string.Empty));
-        _elastic = new ElasticOptions(SeedList.Of(options.Seeds, options.FindSeeds), options.Voters, options.ReplaceAfter);
+        _elastic = new ElasticOptions(SeedList.Of(options.Seeds, options.FindSeeds), options.Voters, options.ReplaceAfter)
+        {
+            Machine = options.Machine?.Trim() ?? string.Empty,
+        };
         _cluster = new RemoteCluster(_elastic.FindSeeds, _node.PeerTls, loggers, services.GetRequiredService<IMeterFactory>());
-        _grains = new(() => GrainClient.CreateCalls(services));
-        _silo = new(services.GetRequiredService<ISiloStatusOracle>);
+        var grains = new Lazy<CallInvoker>(() => GrainClient.CreateCalls(services));
+        _cluster.Calls.FindFallback = () =>
+            services.GetRequiredService<ISiloStatusOracle>().CurrentStatus == SiloStatus.Active ? grains.Value : null;
     }
 
-    /// <summary>Gets the call invoker for the membership table, which a silo needs before it can call grains.</summary>
-    public CallInvoker MembershipCalls => _cluster.Calls;
+    /// <summary>Gets the calls to the members' peer ports, which do not depend on the application's Orleans configuration.</summary>
+    public CallInvoker Calls => _cluster.Calls;
 
     /// <summary>Gets a task that fails if the node of this process cannot continue.</summary>
     public Task Ended => _member?.Ended ?? Task.CompletedTask;
-
-    /// <summary>Returns the grains of the store. A silo that starts or stops cannot rely on them, and uses the members' ports.</summary>
-    public CallInvoker ChooseCalls(IMethod method) =>
-        _silo.Value.CurrentStatus != SiloStatus.Active && RemoteCluster.Carries(method) ? _cluster.Calls : _grains.Value;
 
     /// <summary>Waits until the store responds, in this process or in others.</summary>
     /// <param name="attach">Receives each node of this process after its start, and null before its stop.</param>

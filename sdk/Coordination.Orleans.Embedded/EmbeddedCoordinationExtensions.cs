@@ -6,6 +6,7 @@ using Coordination.Silo.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Runtime;
 
@@ -14,6 +15,9 @@ namespace Orleans.Hosting;
 /// <summary>Lets the silos of an application store their data themselves.</summary>
 public static class EmbeddedCoordinationExtensions
 {
+    /// <summary>The time in which a store that history has filled accepts writes again. Orleans' calls time out after 30 seconds.</summary>
+    private static readonly TimeSpan SpaceWait = TimeSpan.FromSeconds(15);
+
     /// <summary>
     /// Runs a member of a replicated store in this process, and keeps the membership, the reminders and the states of grains in it. The
     /// data are available while a majority of the processes run. Adds a <see cref="CoordinationClient"/> for the application, unless it has
@@ -41,13 +45,15 @@ public static class EmbeddedCoordinationExtensions
 
         builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<EmbeddedNode>(services, options));
         builder.Services.AddHostedService(static services => services.GetRequiredService<EmbeddedNode>());
-        builder.Services.TryAddSingleton(ClientOf);
+        builder.Services.TryAddSingleton(static services => services.GetRequiredService<EmbeddedNode>().CreateClient());
         ReplicaGrains.AddTo(builder, static services => services.GetRequiredService<EmbeddedNode>().Hosting);
         ApplicationGateway.CheckSenders(builder);
         builder.AddIncomingGrainCallFilter<ClientCallFilter>();
         if (options.HasDataDirectory)
         {
-            builder.Configure<SiloOptions>(silo => silo.SiloName = NodeOptionsTranslator.NameOf(options));
+            // Silos of earlier releases find members by this name. As the first setting, it gives way to any other.
+            builder.Services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<SiloOptions>>(
+                new ConfigureOptions<SiloOptions>(silo => silo.SiloName = NodeOptionsTranslator.NameOf(options))));
         }
 
         if (options.Address is not null || options.HasSeeds)
@@ -58,21 +64,14 @@ public static class EmbeddedCoordinationExtensions
         // A silo that joins waits for the silos of killed processes, until they have not written a sign of life for three of these periods.
         builder.Configure<ClusterMembershipOptions>(static cluster => cluster.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(5));
         builder.Services.AddProviderOptions<CoordinationClusteringOptions>(
-            string.Empty, "Clustering",
-            static clustering => clustering.Client = static services => services.GetRequiredService<EmbeddedNode>().MembershipClient);
+            string.Empty, "Clustering", static clustering => clustering.Client = ClientOf);
         builder.Services.AddSingleton(static services => new EmbeddedMembershipTable(
             CoordinationSiloBuilderExtensions.CreateMembershipTable(services),
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         builder.Services.AddSingleton<IMembershipTable>(static services => services.GetRequiredService<EmbeddedMembershipTable>());
-        builder.Services.AddSingleton<EndedSilos>();
         StatePartitions.AddTo(builder.Services, options);
-        if (options.HasSeeds)
-        {
-            // The nodes notice only the ends of members.
-            builder.AddEndedSiloDetector(ClientOf);
-        }
-
-        return builder
+        builder.Services.ConfigureAll<CoordinationGrainStorageOptions>(static storage => storage.SpaceWait = SpaceWait);
+        return builder.AddEndedSiloDetector()
             .AddCoordinationGrainStorageAsDefault(static storage => storage.Client = ClientOf)
             .UseCoordinationReminders(static reminders => reminders.Client = ClientOf);
     }

@@ -49,6 +49,17 @@ public sealed class EmbeddedCoordinationOptions
     /// <value>The default is 3.</value>
     public int Voters { get; set; } = 3;
 
+    /// <summary>Gets or sets the zone of this process. A cluster with <see cref="Seeds"/> spreads its members over zones.</summary>
+    /// <value>The default is null: the process shares its zone with no other.</value>
+    public string? Zone { get; set; }
+
+    /// <summary>
+    /// Gets or sets the name of the machine. Within the zones, a cluster with <see cref="Seeds"/> spreads its members over machines. In a
+    /// container, set it to the name of the host.
+    /// </summary>
+    /// <value>The default is <see cref="Environment.MachineName"/>.</value>
+    public string Machine { get; set; } = Environment.MachineName;
+
     /// <summary>Gets or sets the time after which a cluster with <see cref="Seeds"/> replaces a member that does not respond.</summary>
     /// <value>The default is 15 seconds, and the minimum is 2 seconds.</value>
     public TimeSpan ReplaceAfter { get; set; } = TimeSpan.FromSeconds(15);
@@ -62,10 +73,10 @@ public sealed class EmbeddedCoordinationOptions
 
     /// <summary>
     /// Gets or sets the number of partitions over which new states of grains are spread, up to 64. The cluster records the number once, and
-    /// ignores later changes. With 0, the states stay in the default partition, where earlier releases can read them.
+    /// ignores later changes. Partitions on the same members raise the space for states, but make writes slower.
     /// </summary>
-    /// <value>The default is 3.</value>
-    public int StatePartitions { get; set; } = 3;
+    /// <value>The default is 0: the states stay in the default partition, unless the cluster has recorded a number.</value>
+    public int StatePartitions { get; set; }
 
     /// <summary>Gets a value that indicates whether the cluster chooses its members itself.</summary>
     internal bool HasSeeds => Seeds.Count > 0 || FindSeeds is not null;

@@ -5,6 +5,7 @@ using Coordination.Silo.Partitions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Orleans;
 using Orleans.Runtime;
 
@@ -25,12 +26,13 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     private readonly IServiceProvider _services;
     private readonly ILoggerFactory _loggers;
     private readonly NodeCalls _calls = new();
-    private readonly NodeCalls _membershipCalls = new();
+    private readonly NodeOptions _nodeOptions;
     private readonly ElasticStore? _elastic;
     private readonly Lock _attachment = new();
     private volatile CoordinatorNode? _node;
     private IGrainFactory? _grains;
     private EmbeddedMembershipTable? _table;
+    private volatile string _membershipPrefix = CoordinationProviderOptions.PrefixDefault;
     private int _disposals;
 
     public EmbeddedNode(EmbeddedCoordinationOptions options, IServiceProvider services, ILoggerFactory loggers)
@@ -38,51 +40,52 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
         _options = options;
         _services = services;
         _loggers = loggers;
+        _nodeOptions = NodeOptionsTranslator.Apply(options, EmbeddedOptions.In(string.Empty)) with
+        {
+            IsExemptFromQuota = key => ProviderStore.IsMembershipKey(new Key(key), _membershipPrefix),
+        };
         if (options.HasSeeds)
         {
-            _elastic = new ElasticStore(options, services, loggers);
-            _calls.FindFallback = _elastic.ChooseCalls;
-            _membershipCalls.FindFallback = _ => _elastic.MembershipCalls;
+            _elastic = new ElasticStore(options, _nodeOptions, services, loggers);
+            _calls.Fallback = _elastic.Calls;
         }
 
-        Client = _calls.CreateClient(loggers, GetOwnAddress);
-        MembershipClient = _membershipCalls.CreateClient(loggers, GetOwnAddress);
+        Client = CreateClient();
     }
 
     /// <summary>
-    /// Gets the client of the node. Its calls wait until the node has started. It has no connections, so only the container disposes it, if
-    /// the application uses it.
+    /// Gets the client of the providers. Its calls wait until the store responds. It has no connections, and is not disposed, because the
+    /// silo uses it until its end.
     /// </summary>
     public CoordinationClient Client { get; }
 
-    /// <summary>Gets the client of the membership table, which never calls grains.</summary>
-    public CoordinationClient MembershipClient { get; }
+    /// <summary>Gets the name that this process has as a member.</summary>
+    public string MemberName => _nodeOptions.Name;
 
     /// <summary>Gets the replicas of the node, for the grains; null while this process runs no node.</summary>
     public IPartitionHosting? Hosting => _node?.Foundation.Silo.Hosting;
+
+    /// <summary>Returns a new client, which has the permissions of the user root with or without a node in this process.</summary>
+    public CoordinationClient CreateClient() => _calls.CreateClient(_loggers, GetOwnAddress);
 
     /// <inheritdoc/>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         _table = _services.GetRequiredService<EmbeddedMembershipTable>();
-        var silos = _services.GetRequiredService<EndedSilos>();
+        _membershipPrefix = _services.GetRequiredService<IOptions<CoordinationClusteringOptions>>().Value.Prefix;
         if (_elastic is null)
         {
-            var node = await CoordinatorNode.StartEmbeddedAsync(
-                node => NodeOptionsTranslator.Apply(_options, node), _loggers, cancellationToken).ConfigureAwait(false);
-            Attach(node, silos);
+            var node = await CoordinatorNode.StartEmbeddedAsync(_ => _nodeOptions, _loggers, cancellationToken).ConfigureAwait(false);
+            Attach(node);
             _ = StopOnFailureAsync(node.Failed);
         }
         else
         {
-            await _elastic.StartAsync(node => Attach(node, silos), cancellationToken).ConfigureAwait(false);
+            await _elastic.StartAsync(Attach, cancellationToken).ConfigureAwait(false);
             _ = _elastic.Ended.ContinueWith(
                 ended => Stop(ended.Exception!.GetBaseException()), CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted,
                 TaskScheduler.Default);
         }
-
-        // A silo that joins waits until all active silos respond. Those of killed processes never do.
-        await silos.DeclareDeadAsync(name: null, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -92,7 +95,6 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     public Task StartedAsync(CancellationToken cancellationToken)
     {
         AttachSilo(_services.GetRequiredService<IGrainFactory>());
-        _services.GetRequiredService<EndedSilos>().Silo = _services.GetRequiredService<IClusterMembershipService>();
         return Task.CompletedTask;
     }
 
@@ -102,7 +104,6 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     {
         await (_elastic?.LeaveAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
         AttachSilo(null);
-        _services.GetRequiredService<EndedSilos>().Silo = null;
     }
 
     /// <inheritdoc/>
@@ -146,16 +147,14 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
         }
         else if (_node is { } node)
         {
-            Attach(null, silos: null);
+            Attach(null);
             await node.DisposeAsync().ConfigureAwait(false);
         }
     }
 
-    private void Attach(CoordinatorNode? node, EndedSilos? silos)
+    private void Attach(CoordinatorNode? node)
     {
         _calls.Attach(node);
-        _membershipCalls.Attach(node);
-        node?.Foundation.ObserveEndedProcesses(member => silos?.Check(node.Foundation.Silo.Hosting.GetSiloName(member)));
         lock (_attachment)
         {
             _node = node;

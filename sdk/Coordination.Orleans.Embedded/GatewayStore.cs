@@ -14,7 +14,7 @@ internal sealed class GatewayStore : IAsyncDisposable, IDisposable
     public GatewayStore(EmbeddedClusteringOptions options, ILoggerFactory loggers, IMeterFactory meters)
     {
         _cluster = new RemoteCluster(SeedList.Of(options.Seeds, options.FindSeeds), options.Tls, loggers, meters);
-        Client = new NodeCalls { FindFallback = _ => _cluster.Calls }.CreateClient(loggers, static () => IPAddress.Loopback);
+        Client = new NodeCalls { Fallback = _cluster.Calls }.CreateClient(loggers, static () => IPAddress.Loopback);
     }
 
     /// <summary>Gets a client that can only read and write keys.</summary>

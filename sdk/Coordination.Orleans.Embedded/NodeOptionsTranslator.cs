@@ -11,7 +11,10 @@ internal static class NodeOptionsTranslator
     /// <summary>The system's limit for the path of a unix socket, in bytes.</summary>
     private const int SocketPathMax = 107;
 
-    /// <summary>Returns the name of the member, which is also the name of the silo: replicas are found by it.</summary>
+    /// <summary>The history that a nearly full store keeps. Rewritten states can fill it within seconds.</summary>
+    private static readonly TimeSpan KeptWhenFull = TimeSpan.FromSeconds(2);
+
+    /// <summary>Returns the name of the member, which is also the default name of the silo.</summary>
     public static string NameOf(EmbeddedCoordinationOptions options) => options.Address?.Authority ?? "default";
 
     /// <exception cref="OrleansConfigurationException">An option is missing or invalid; the message names it.</exception>
@@ -74,6 +77,8 @@ internal static class NodeOptionsTranslator
             ListenClientUrls = [socket],
             AdvertiseClientUrls = [socket],
             RunsSilo = false,
+            Zone = string.IsNullOrWhiteSpace(options.Zone) ? null : options.Zone.Trim(),
+            AutoCompaction = node.AutoCompaction with { KeptWhenFull = KeptWhenFull },
         };
         if (options.Address is { } address)
         {

@@ -28,7 +28,7 @@ internal static class StatePartitions
                     .Get(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
                 return new StateSpreader(
                     ProviderStore.OfService(host, storage, ProviderStore.States), count, options.Voters,
-                    host.GetRequiredService<ILocalSiloDetails>(), host.GetRequiredService<ILogger<StateSpreader>>());
+                    host.GetRequiredService<EmbeddedNode>().MemberName, host.GetRequiredService<ILogger<StateSpreader>>());
             });
         }
     }

@@ -8,4 +8,7 @@ public sealed class CoordinationGrainStorageOptions : CoordinationProviderOption
     /// <summary>Gets or sets the serializer of states.</summary>
     /// <value>The default is the serializer that is registered in the silo, which writes JSON.</value>
     public IGrainStorageSerializer GrainStorageSerializer { get; set; } = null!;
+
+    /// <summary>Gets or sets how long a write waits for a full store to free space.</summary>
+    internal TimeSpan SpaceWait { get; set; }
 }

@@ -62,7 +62,9 @@ internal sealed class CoordinationMembershipTable(ProviderStore store, string ow
                 // An entry that has changed since stays until the next cleanup.
                 var silo = MembershipSnapshot.SiloKey(store.Prefix, entry.SiloAddress);
                 await store.KeyValues.When(Condition.ModRevision(silo, Comparison.Equal, revision))
-                    .Then(Operation.Delete(silo), Operation.Delete(MembershipSnapshot.AliveKey(store.Prefix, entry.SiloAddress)))
+                    .Then(
+                        Operation.Delete(silo), Operation.Delete(MembershipSnapshot.AliveKey(store.Prefix, entry.SiloAddress)),
+                        Operation.Delete(MembershipSnapshot.QuestionKey(store.Prefix, entry.SiloAddress)))
                     .CommitAsync(cancellationToken).ConfigureAwait(false);
             }
         }

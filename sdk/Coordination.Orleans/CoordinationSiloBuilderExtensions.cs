@@ -66,7 +66,7 @@ public static class CoordinationSiloBuilderExtensions
             var options = services.GetRequiredService<IOptionsMonitor<CoordinationGrainStorageOptions>>().Get(name);
             return new CoordinationGrainStorage(
                 new StateStore(ProviderStore.OfService(services, options, ProviderStore.States)), options.GrainStorageSerializer,
-                services.GetRequiredService<IActivatorProvider>());
+                services.GetRequiredService<IActivatorProvider>(), options.SpaceWait);
         });
         return builder;
     }
@@ -103,7 +103,7 @@ public static class CoordinationSiloBuilderExtensions
     internal static CoordinationMembershipTable CreateMembershipTable(IServiceProvider services) =>
         new(MembershipStoreOf(services), services.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId);
 
-    /// <summary>Adds the options of a provider and their validation, and binds the clients of grains.</summary>
+    /// <summary>Adds the options of a provider and their validation, and prepares the host for grains that use a client.</summary>
     /// <param name="services">The services of the host.</param>
     /// <param name="name">The name of the options; empty for unnamed options.</param>
     /// <param name="provider">The provider, for messages.</param>
@@ -112,26 +112,17 @@ public static class CoordinationSiloBuilderExtensions
         where T : CoordinationProviderOptions
     {
         GrainClients.AddTo(services);
+        ExceptionTypes.AddTo(services);
         services.AddOptions<T>(name).Configure(options => configure?.Invoke(options));
         services.AddSingleton<IConfigurationValidator>(host => new ProviderValidator(
             host, host.GetRequiredService<IOptionsMonitor<T>>().Get(name), provider));
     }
 
     /// <summary>Adds the <see cref="EndedSiloDetector"/>.</summary>
-    /// <param name="builder">The silo.</param>
-    /// <param name="getClient">
-    /// Returns a client with watches and leases; null for that of the membership table. The detector uses it only while the silo is active.
-    /// </param>
-    internal static ISiloBuilder AddEndedSiloDetector(
-        this ISiloBuilder builder, Func<IServiceProvider, CoordinationClient>? getClient = null)
+    internal static ISiloBuilder AddEndedSiloDetector(this ISiloBuilder builder)
     {
         builder.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(static host => host.GetRequiredService<EndedSiloDetector>());
-        builder.Services.AddSingleton(host =>
-        {
-            var store = MembershipStoreOf(host);
-            return ActivatorUtilities.CreateInstance<EndedSiloDetector>(
-                host, store with { Client = getClient?.Invoke(host) ?? store.Client });
-        });
+        builder.Services.AddSingleton(static host => ActivatorUtilities.CreateInstance<EndedSiloDetector>(host, MembershipStoreOf(host)));
         return builder.Configure<SiloConnectionOptions>(SiloConnections.Observe);
     }
 

@@ -5,19 +5,22 @@ using Orleans.Runtime;
 namespace Coordination.Orleans;
 
 /// <summary>
-/// Watches the membership for an active silo. It loads each new version immediately, and deletes the key with which other silos ask whether
+/// Watches the membership for a silo. It loads each new version immediately, and deletes the key with which other silos ask whether
 /// its process still runs.
 /// </summary>
 internal sealed partial class MembershipWatch(ProviderStore store, SiloAddress self, IClusterMembershipService membership, ILogger logger)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    /// <summary>Gets the pause after which an interrupted watch is started again.</summary>
+    public static TimeSpan RetryDelay { get; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Runs until it is cancelled, and never throws.</summary>
-    public Task RunAsync(CancellationToken stopping) => Task.WhenAll(
-        FollowAsync(MembershipSnapshot.VersionKey(store.Prefix), version => RefreshAsync(version, stopping), stopping),
-        FollowAsync(
-            MembershipSnapshot.QuestionKey(store.Prefix, self),
-            question => store.KeyValues.DeleteAsync(question.Key, cancellationToken: stopping), stopping));
+    /// <summary>Loads the versions until it is cancelled. Never throws.</summary>
+    public Task LoadVersionsAsync(CancellationToken stopping) =>
+        FollowAsync(MembershipSnapshot.VersionKey(store.Prefix), version => RefreshAsync(version, stopping), stopping);
+
+    /// <summary>Answers the questions until it is cancelled. Never throws.</summary>
+    public Task AnswerQuestionsAsync(CancellationToken stopping) => FollowAsync(
+        MembershipSnapshot.QuestionKey(store.Prefix, self),
+        question => store.KeyValues.DeleteAsync(question.Key, cancellationToken: stopping), stopping);
 
     private Task RefreshAsync(KeyValue version, CancellationToken stopping) =>
         membership.Refresh(new MembershipVersion(long.Parse(version.Value.ToString(), CultureInfo.InvariantCulture)), stopping).AsTask();

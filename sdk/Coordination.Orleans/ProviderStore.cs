@@ -37,6 +37,10 @@ internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
         return Create(services, options, name, $"{EscapedName.Escape(cluster.ServiceId)}/");
     }
 
+    /// <summary>Returns whether a key belongs to the membership of any cluster whose provider has a prefix.</summary>
+    public static bool IsMembershipKey(Key key, string prefix) =>
+        key.StartsWith(prefix) && key.ToString()[prefix.Length..].Split('/') is [_, "clusters", _, Membership, _, ..];
+
     /// <summary>Returns the last part of a grain's keys.</summary>
     public static string NameOf(GrainId grain) => $"{EscapedName.Escape(grain.Type.AsSpan())}/{EscapedName.Escape(grain.Key.AsSpan())}";
 

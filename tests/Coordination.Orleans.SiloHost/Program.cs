@@ -36,6 +36,7 @@ builder.UseOrleans(silo =>
             embedded.HasDataDirectory = embedded.Address is not null;
             embedded.FindSeeds = _ => Task.FromResult(seeds.Split(',').Select(static seed => new Uri(seed)));
             embedded.ReplaceAfter = settings.GetValue("replace-after", embedded.ReplaceAfter);
+            embedded.StatePartitions = settings.GetValue("partitions", embedded.StatePartitions);
         });
     }
     else

@@ -11,10 +11,10 @@ public sealed class GrainDirectoryTests(Stores stores)
 {
     private static CancellationToken Token => Stores.Token;
 
-    [Theory, EveryServer]
-    public async Task First_registration_wins_until_it_is_removed(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task First_registration_wins_until_it_is_removed(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var directory = Open(silo);
         var (first, second) = (NewAddress("1", 1), NewAddress("1", 2));
 
@@ -30,10 +30,10 @@ public sealed class GrainDirectoryTests(Stores stores)
         Assert.Equal(second, await directory.Register(second, Token));
     }
 
-    [Theory, EveryServer]
-    public async Task Registration_is_replaced_only_if_it_is_the_expected_one(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Registration_is_replaced_only_if_it_is_the_expected_one(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var directory = Open(silo);
         var (first, second, third) = (NewAddress("1", 1), NewAddress("1", 2), NewAddress("1", 3));
         Assert.Equal(first, await directory.Register(first, second, Token));
@@ -44,10 +44,10 @@ public sealed class GrainDirectoryTests(Stores stores)
         Assert.Equal(second, await directory.Lookup(first.GrainId, Token));
     }
 
-    [Theory, EveryServer]
-    public async Task Grains_of_dead_silos_are_removed(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Grains_of_dead_silos_are_removed(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var directory = Open(silo);
         var (dead, active) = (NewAddress("1", 1), NewAddress("2", 2));
         await directory.Register(dead, Token);

@@ -11,10 +11,10 @@ public sealed class GrainStorageTests(Stores stores)
 {
     private static CancellationToken Token => Stores.Token;
 
-    [Theory, EveryServer]
-    public async Task State_is_read_as_it_was_written(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task State_is_read_as_it_was_written(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var storage = Open(silo);
         foreach (var key in (string[])["plain", "a/b %2F", "Привет", "\u0001"])
         {
@@ -31,10 +31,10 @@ public sealed class GrainStorageTests(Stores stores)
         }
     }
 
-    [Theory, EveryServer]
-    public async Task Missing_state_is_new_and_has_no_etag(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Missing_state_is_new_and_has_no_etag(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var read = new GrainState<Basket>(new Basket("old", 1), "5") { RecordExists = true };
 
         await Open(silo).ReadStateAsync("state", GrainId.Create("basket", "none"), read, Token);
@@ -44,10 +44,10 @@ public sealed class GrainStorageTests(Stores stores)
         Assert.Equal(new Basket(), read.State);
     }
 
-    [Theory, EveryServer]
-    public async Task Outdated_activation_can_neither_write_nor_clear(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Outdated_activation_can_neither_write_nor_clear(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var storage = Open(silo);
         var grain = GrainId.Create("basket", "1");
         var state = new GrainState<Basket>(new Basket("first", 1));
@@ -68,10 +68,10 @@ public sealed class GrainStorageTests(Stores stores)
         Assert.Equal(("first", state.ETag), (read.State!.Name, read.ETag));
     }
 
-    [Theory, EveryServer]
-    public async Task Cleared_state_can_be_cleared_and_written_again(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Cleared_state_can_be_cleared_and_written_again(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var storage = Open(silo);
         var grain = GrainId.Create("basket", "1");
         var state = new GrainState<Basket>(new Basket("first", 1));
@@ -93,11 +93,11 @@ public sealed class GrainStorageTests(Stores stores)
         Assert.Equal("second", read.State!.Name);
     }
 
-    [Theory, EveryServer]
-    public async Task States_of_a_grain_are_separate_and_have_readable_keys(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task States_of_a_grain_are_separate_and_have_readable_keys(StoreKind kind)
     {
         var service = stores.NewName();
-        using var silo = stores.BuildSilo(kind, service);
+        using var silo = await stores.BuildSiloAsync(kind, service);
         var storage = Open(silo);
         var grain = GrainId.Create("basket", "a/b");
         await storage.WriteStateAsync("one", grain, new GrainState<Basket>(new Basket("1", 1)), Token);
@@ -112,10 +112,10 @@ public sealed class GrainStorageTests(Stores stores)
         Assert.Contains("\"Name\":\"2\"", found[1].Value.ToString(), StringComparison.Ordinal);
     }
 
-    [Theory, EveryServer]
-    public async Task Too_large_state_is_refused_with_the_reason(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Too_large_state_is_refused_with_the_reason(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         foreach (var length in (int[])[1_600_000, 5_000_000])
         {
             var state = new GrainState<Basket>(new Basket(new string('x', length), 1));

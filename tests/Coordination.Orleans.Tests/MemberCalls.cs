@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Coordination.Orleans.Tests;
 
-/// <summary>Lists and replaces members of a store in an application, over the unix socket of a process.</summary>
+/// <summary>Administers a store in an application, over the unix socket of a process.</summary>
 internal sealed class MemberCalls(string socket) : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler
@@ -20,7 +20,7 @@ internal sealed class MemberCalls(string socket) : IDisposable
 
     /// <summary>Returns the ids of the members that vote, by their addresses.</summary>
     public async Task<Dictionary<string, string>> ListVotersAsync() =>
-        (await CallAsync("list", new { linearizable = true })).GetProperty("members").EnumerateArray()
+        (await CallAsync("cluster/member/list", new { linearizable = true })).GetProperty("members").EnumerateArray()
         .Where(static member => !member.TryGetProperty("isLearner", out _))
         .ToDictionary(static member => member.GetProperty("peerURLs")[0].GetString()!, static member => $"{member.GetProperty("ID")}");
 
@@ -36,10 +36,19 @@ internal sealed class MemberCalls(string socket) : IDisposable
     /// <summary>Removes the member with one address, and adds a member with another.</summary>
     public async Task ReplaceAsync(string lost, string added)
     {
-        var members = (await CallAsync("list", new { })).GetProperty("members").EnumerateArray();
+        var members = (await CallAsync("cluster/member/list", new { })).GetProperty("members").EnumerateArray();
         var id = members.Single(member => member.GetProperty("peerURLs")[0].GetString() == lost).GetProperty("ID").GetString();
-        await CallAsync("remove", new { ID = id });
-        await CallAsync("add", new { peerURLs = new[] { added } });
+        await CallAsync("cluster/member/remove", new { ID = id });
+        await CallAsync("cluster/member/add", new { peerURLs = new[] { added } });
+    }
+
+    /// <summary>Enables users. Afterwards, the other calls of this class are refused.</summary>
+    public async Task EnableUsersAsync()
+    {
+        await CallAsync("auth/user/add", new { name = "root", password = "a password for tests" });
+        await CallAsync("auth/role/add", new { name = "root" });
+        await CallAsync("auth/user/grant", new { user = "root", role = "root" });
+        await CallAsync("auth/enable", new { });
     }
 
     public void Dispose() => _http.Dispose();
@@ -48,7 +57,7 @@ internal sealed class MemberCalls(string socket) : IDisposable
     private async Task<JsonElement> CallAsync(string method, object request)
     {
         using var response = await Eventually.Returns(
-            () => _http.PostAsJsonAsync($"http://store/v3/cluster/member/{method}", request, JsonSerializerOptions.Default, Stores.Token),
+            () => _http.PostAsJsonAsync($"http://store/v3/{method}", request, JsonSerializerOptions.Default, Stores.Token),
             static answer => answer.StatusCode != HttpStatusCode.ServiceUnavailable);
         var text = await response.Content.ReadAsStringAsync(Stores.Token);
         Assert.True(response.IsSuccessStatusCode, text);

@@ -16,10 +16,10 @@ public sealed class MembershipTests(Stores stores)
 
     private static CancellationToken Token => Stores.Token;
 
-    [Theory, EveryServer]
-    public async Task New_membership_is_empty_and_has_version_zero(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task New_membership_is_empty_and_has_version_zero(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
 
         var read = await (await OpenAsync(silo)).ReadAllAsync(Token);
 
@@ -28,10 +28,10 @@ public sealed class MembershipTests(Stores stores)
         Assert.NotNull(read.Version.VersionEtag);
     }
 
-    [Theory, EveryServer]
-    public async Task Entry_is_inserted_once_and_only_with_the_current_version(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Entry_is_inserted_once_and_only_with_the_current_version(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var table = await OpenAsync(silo);
         var entry = NewEntry();
         var first = (await table.ReadAllAsync(Token)).Version.Next();
@@ -48,10 +48,10 @@ public sealed class MembershipTests(Stores stores)
         Assert.Empty((await table.ReadRowAsync(NewEntry().SiloAddress, Token)).Members);
     }
 
-    [Theory, EveryServer]
-    public async Task Entry_is_updated_only_with_the_current_entry_and_version(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Entry_is_updated_only_with_the_current_entry_and_version(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var table = await OpenAsync(silo);
         var entry = NewEntry();
         await table.InsertRowAsync(entry, (await table.ReadAllAsync(Token)).Version.Next(), Token);
@@ -71,10 +71,10 @@ public sealed class MembershipTests(Stores stores)
         Assert.Equal(2, (await table.ReadAllAsync(Token)).Version.Version);
     }
 
-    [Theory, EveryServer]
-    public async Task Parallel_updates_each_count_once(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Parallel_updates_each_count_once(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var table = await OpenAsync(silo);
         var entry = NewEntry();
         await table.InsertRowAsync(entry, (await table.ReadAllAsync(Token)).Version.Next(), Token);
@@ -94,10 +94,10 @@ public sealed class MembershipTests(Stores stores)
         Assert.Equal(11, (await table.ReadAllAsync(Token)).Version.Version);
     }
 
-    [Theory, EveryServer]
-    public async Task Sign_of_life_changes_neither_version_nor_entry(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Sign_of_life_changes_neither_version_nor_entry(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var table = await OpenAsync(silo);
         var entry = NewEntry();
         await table.InsertRowAsync(entry, (await table.ReadAllAsync(Token)).Version.Next(), Token);
@@ -113,10 +113,10 @@ public sealed class MembershipTests(Stores stores)
         Assert.Equal(entry.IAmAliveTime, after.Members[0].Item1.IAmAliveTime);
     }
 
-    [Theory, EveryServer]
-    public async Task Cleanup_removes_old_dead_silos_and_nothing_else(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Cleanup_removes_old_dead_silos_and_nothing_else(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var table = await OpenAsync(silo);
         var (old, recent, active) = (NewEntry(SiloStatus.Dead), NewEntry(SiloStatus.Dead), NewEntry(SiloStatus.Active));
         old.StartTime = old.IAmAliveTime = active.StartTime = active.IAmAliveTime = DateTime.UtcNow.AddDays(-2);
@@ -131,13 +131,13 @@ public sealed class MembershipTests(Stores stores)
         Assert.Equal([recent.ProxyPort, active.ProxyPort], left);
     }
 
-    [Theory, EveryServer]
-    public async Task Clusters_and_services_are_separate(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Clusters_and_services_are_separate(StoreKind kind)
     {
         var service = stores.NewName();
-        using var blue = stores.BuildSilo(kind, service);
-        using var green = stores.BuildSilo(kind, service, "green");
-        using var other = stores.BuildSilo(kind, stores.NewName());
+        using var blue = await stores.BuildSiloAsync(kind, service);
+        using var green = await stores.BuildSiloAsync(kind, service, "green");
+        using var other = await stores.BuildSiloAsync(kind, stores.NewName());
         var (blueTable, greenTable, otherTable) = (await OpenAsync(blue), await OpenAsync(green), await OpenAsync(other));
         await blueTable.InsertRowAsync(NewEntry(), (await blueTable.ReadAllAsync(Token)).Version.Next(), Token);
 
@@ -151,11 +151,11 @@ public sealed class MembershipTests(Stores stores)
         Assert.Empty((await blueTable.ReadAllAsync(Token)).Members);
     }
 
-    [Theory, EveryServer]
-    public async Task Gateways_are_the_active_silos_that_accept_clients(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Gateways_are_the_active_silos_that_accept_clients(StoreKind kind)
     {
         var service = stores.NewName();
-        using var silo = stores.BuildSilo(kind, service);
+        using var silo = await stores.BuildSiloAsync(kind, service);
         var table = await OpenAsync(silo);
         var (active, closed) = (NewEntry(SiloStatus.Active), NewEntry(SiloStatus.Active));
         closed.ProxyPort = 0;
@@ -167,7 +167,7 @@ public sealed class MembershipTests(Stores stores)
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.UseOrleansClient(client =>
         {
-            client.Services.AddCoordination(settings => settings.Endpoints.Add(stores[kind]));
+            client.Services.AddSingleton(silo.Services.GetRequiredService<CoordinationClient>());
             client.Configure<ClusterOptions>(options => (options.ServiceId, options.ClusterId) = (service, "blue"));
             client.UseCoordinationClustering();
         });

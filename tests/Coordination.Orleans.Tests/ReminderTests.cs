@@ -11,10 +11,10 @@ public sealed class ReminderTests(Stores stores)
 
     private static CancellationToken Token => Stores.Token;
 
-    [Theory, EveryServer]
-    public async Task Reminder_is_read_replaced_and_removed_by_its_etag(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Reminder_is_read_replaced_and_removed_by_its_etag(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var table = silo.Services.GetRequiredService<IReminderTable>();
         var reminder = NewReminder("a/b", "wake up / 100 %");
         Assert.Null(await table.ReadRow(reminder.GrainId, reminder.ReminderName, Token));
@@ -33,11 +33,11 @@ public sealed class ReminderTests(Stores stores)
         Assert.False(await table.RemoveRow(reminder.GrainId, reminder.ReminderName, second!, Token));
     }
 
-    [Theory, EveryServer]
+    [Theory, EveryStore]
     [Trait("Tier", "System")]
-    public async Task Reminders_are_found_by_grain_and_by_range_of_hashes(ServerKind kind)
+    public async Task Reminders_are_found_by_grain_and_by_range_of_hashes(StoreKind kind)
     {
-        using var silo = stores.BuildSilo(kind, stores.NewName());
+        using var silo = await stores.BuildSiloAsync(kind, stores.NewName());
         var table = silo.Services.GetRequiredService<IReminderTable>();
         ReminderEntry[] reminders = [.. Enumerable.Range(0, 40).Select(static i => NewReminder($"{i}", "tick"))];
         await Task.WhenAll(reminders.Append(NewReminder("0", "more")).Select(reminder => table.UpsertRow(reminder, Token)));

@@ -18,7 +18,10 @@ internal sealed class SeededCluster : IAsyncDisposable
     public SeededCluster(int size, TimeSpan replaceAfter)
     {
         Addresses = [.. Enumerable.Range(0, size).Select(static _ => $"http://127.0.0.1:{ReservedPorts.Next()}")];
-        Silos = [.. Addresses.Select(address => new SiloProcess($"--address={address}", Seeds, $"--replace-after={replaceAfter}"))];
+
+        // With partitions, each change of the members also moves replicas.
+        string[] common = [Seeds, $"--replace-after={replaceAfter}", "--partitions=3"];
+        Silos = [.. Addresses.Select(address => new SiloProcess([$"--address={address}", .. common]))];
     }
 
     public IReadOnlyList<string> Addresses { get; }

@@ -29,6 +29,23 @@ internal sealed class MemberEditor(ClusterMetadata metadata, ClusterMembers memb
         return changed!;
     }
 
+    /// <summary>
+    /// Records the peer URL at which a member runs. Another member that is recorded there has moved, too. It gets the former URLs of this
+    /// one until its own are known, so URLs stay unique even if two members have exchanged them.
+    /// </summary>
+    /// <exception cref="RefusedException">The member does not exist, it was not written, or that is unknown.</exception>
+    public Task MoveAsync(ulong member, string url) => ChangeAsync((known, current) =>
+    {
+        var moved = MemberRules.Get(current, member);
+        return
+        [
+            MemberRows.Write(known, moved with { PeerUrls = [url] }),
+            .. from other in current
+               where other.Id != member && other.PeerUrls.Contains(url)
+               select MemberRows.Write(known, other with { PeerUrls = moved.PeerUrls }),
+        ];
+    });
+
     /// <summary>Makes a member a witness that was added and has not started yet. Does nothing if it is one.</summary>
     /// <exception cref="RefusedException">The member cannot become a witness, or it was not written.</exception>
     public async Task SetWitnessAsync(ulong member)

@@ -45,12 +45,6 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     public Participants Participants { get; init; } = new([], static _ => true);
 
     /// <summary>
-    /// Gets or sets the action for a member whose process has ended. It is repeated every second until the member runs again, and must not
-    /// block.
-    /// </summary>
-    public Action<ulong>? ProcessEnded { get; set; }
-
-    /// <summary>
     /// Delivers incoming messages to this host's replicas from now on. Earlier messages are dropped, which Raft tolerates.
     /// </summary>
     public void Attach(PartitionHost host) => _host = host;
@@ -193,14 +187,7 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     public void Lost(PartitionId partition, MemberId peer) => _host?.Lost(partition, new ReplicaId(peer.Value));
 
     /// <inheritdoc/>
-    public void Unreachable(MemberId peer, bool isRefused)
-    {
-        _host?.Unreachable(new ReplicaId(peer.Value), isRefused);
-        if (isRefused)
-        {
-            ProcessEnded?.Invoke(peer.Value);
-        }
-    }
+    public void Unreachable(MemberId peer, bool isRefused) => _host?.Unreachable(new ReplicaId(peer.Value), isRefused);
 
     /// <inheritdoc/>
     public async ValueTask<ForwardAnswer> AnswerAsync(MemberId sender, ForwardRequest request, CancellationToken cancellation)

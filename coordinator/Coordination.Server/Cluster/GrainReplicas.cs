@@ -26,6 +26,9 @@ internal sealed class GrainReplicas(PartitionHost store, ReplicaLifecycle replic
     public bool IsStopping { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <inheritdoc/>
+    public bool NamesSilosById => findSiloName is null;
+
+    /// <inheritdoc/>
     public string GetSiloName(ulong member) => findSiloName?.Invoke(member) ?? ReplicaAddress.NameOf(member);
 
     /// <inheritdoc/>

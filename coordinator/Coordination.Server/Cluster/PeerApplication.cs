@@ -33,6 +33,11 @@ internal static class PeerApplication
         builder.Services.AddPeerTransport(watches.Network);
         builder.Services.AddSingleton(new PeerWatchService(watches, time));
         builder.Services.AddSingleton<IServiceMethodProvider<PeerWatchService>, PeerWatchMethods>();
+        if (elastic is not null)
+        {
+            RemoteStreams.AddTo(builder.Services, elastic);
+        }
+
         var application = builder.Build();
         application.Use(next => context => PlainText.ExplainRefusalsAsync(context, next));
         application.UseRouting();

@@ -2,6 +2,7 @@ using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
 using Coordination.Replication.Members;
+using Coordination.Server.Elastic;
 using Coordination.Transport;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
@@ -16,6 +17,8 @@ internal sealed class PeerDirectory : IAsyncDisposable
     /// <summary>The interval of checks while the group still has a removed member.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan LocationInterval = TimeSpan.FromMilliseconds(500);
+
     /// <summary>
     /// The time after which a removed member stops although no other member has confirmed that the group does not need it.
     /// </summary>
@@ -24,6 +27,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
     private readonly PeerNetwork _network;
     private readonly PartitionReplica _home;
     private readonly ClusterMembers _members;
+    private readonly MemberLocations? _locations;
     private readonly TimeProvider _time;
     private readonly TaskCompletionSource<Exception> _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly BackgroundTask _task;
@@ -32,14 +36,17 @@ internal sealed class PeerDirectory : IAsyncDisposable
     /// <param name="network">The links to the members.</param>
     /// <param name="home">The replica of partition 0.</param>
     /// <param name="members">The members.</param>
+    /// <param name="locations">Addresses that take precedence over the recorded ones; null if only an operator changes addresses.</param>
     /// <param name="time">The clock of pauses.</param>
     /// <param name="logger">Receives failures.</param>
     public PeerDirectory(
-        PeerNetwork network, PartitionReplica home, ClusterMembers members, TimeProvider time, ILogger<PeerDirectory> logger)
+        PeerNetwork network, PartitionReplica home, ClusterMembers members, MemberLocations? locations, TimeProvider time,
+        ILogger<PeerDirectory> logger)
     {
         _network = network;
         _home = home;
         _members = members;
+        _locations = locations;
         _time = time;
         network.IsRemoved = member => HasLeft(member.Value);
         network.RemovedFromCluster = OnRemoved;
@@ -63,7 +70,8 @@ internal sealed class PeerDirectory : IAsyncDisposable
 
         foreach (var member in members.Where(member => member.Id != _members.SelfId && member.PeerUrls.Count > 0))
         {
-            await _network.SetAsync(new MemberId(member.Id), [.. member.PeerUrls.Select(static url => new Uri(url))]);
+            var urls = _locations?.Find(member.Id) is { } located && !member.PeerUrls.Contains(located) ? [located] : member.PeerUrls;
+            await _network.SetAsync(new MemberId(member.Id), [.. urls.Select(static url => new Uri(url))]);
         }
 
         ulong[] left =
@@ -82,7 +90,21 @@ internal sealed class PeerDirectory : IAsyncDisposable
             return;
         }
 
-        await _home.Metadata.WaitForChangeAsync(version, stopping);
+        await (_locations is null ? _home.Metadata.WaitForChangeAsync(version, stopping) : WaitBrieflyAsync(version, stopping));
+    }
+
+    private async Task WaitBrieflyAsync(long version, CancellationToken stopping)
+    {
+        using var limit = new CancellationTokenSource(LocationInterval, _time);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stopping, limit.Token);
+        try
+        {
+            await _home.Metadata.WaitForChangeAsync(version, waiting.Token);
+        }
+        catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
+        {
+            // A location can have changed or expired.
+        }
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Coordination.Server.Hosting;
 using Coordination.Server.Http;
@@ -8,13 +9,25 @@ using Grpc.Core;
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// The endpoints on the peer port for the application's other processes: state reports, and store calls of processes without a node.
-/// Callers have full access, like members. Thread-safe.
+/// The endpoints on the peer port for the application's other processes: state reports, locations of members, and store calls of
+/// processes without a node. Callers have full access, like members. Thread-safe.
 /// </summary>
-internal sealed class ElasticEndpoints(ProcessReports reports)
+/// <param name="ownAddress">The peer URL of this process.</param>
+/// <param name="reports">Receives the reports.</param>
+/// <param name="locations">Receives the locations.</param>
+internal sealed class ElasticEndpoints(string ownAddress, ProcessReports reports, MemberLocations locations)
 {
     /// <summary>The path of reports. The body is the state, a space, and the peer URL.</summary>
     public const string ReportPath = "/processes/reports";
+
+    /// <summary>The header of a report with the <see cref="ProcessPlace"/>.</summary>
+    public const string PlaceHeader = "X-Place";
+
+    /// <summary>The path at which two members exchange their <see cref="MemberLocation"/>, also before their nodes have started.</summary>
+    public const string LocationPath = "/processes/locations";
+
+    /// <summary>The header of a response to a call, if the member also has the <see cref="RemoteStreams"/>.</summary>
+    public const string StreamsHeader = "X-Streams";
 
     /// <summary>The path of calls, followed by the full name of a <see cref="RemoteMethod"/>. The bodies are its messages.</summary>
     public const string CallPath = "/processes/calls";
@@ -25,21 +38,42 @@ internal sealed class ElasticEndpoints(ProcessReports reports)
     /// <summary>The header with the first term of the caller's incarnation. Members of earlier incarnations refuse the request.</summary>
     public const string FirstTermHeader = "X-First-Term";
 
-    private static readonly Metadata LeaderRequired = new() { { "hasleader", "true" } };
-
     private readonly NodeCalls _calls = new();
     private volatile CoordinatorNode? _node;
+    private TaskCompletionSource _detached = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Gets the headers of calls that fail while the member has no leader, so that the caller tries another member.</summary>
+    public static Metadata LeaderRequired { get; } = new() { { "hasleader", "true" } };
+
+    public MemberLocations Locations => locations;
+
+    /// <summary>Gets or sets the member that owns the data directory; null if there is none.</summary>
+    public StoredIdentity? Owner { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Answers with a node from now on; null when it stops.</summary>
     public void Attach(CoordinatorNode? node)
     {
         _calls.Attach(node);
         _node = node;
+        if (node is null)
+        {
+            Interlocked.Exchange(ref _detached, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        }
+    }
+
+    /// <summary>Returns the calls of the node for a stream, and a task that completes when the node stops.</summary>
+    /// <exception cref="RpcException">No node of the caller's cluster runs here.</exception>
+    public (CallInvoker Calls, Task Stopped) AdmitStream(HttpContext context)
+    {
+        var stopped = Volatile.Read(ref _detached).Task;
+        return _node is { } node && IsOfCluster(context, node) ? (_calls, stopped) : throw new RpcException(NodeCalls.NotStarted);
     }
 
     public void Map(IEndpointRouteBuilder endpoints)
     {
         endpoints.MapPost(ReportPath, context => Admit(context) is { } node ? RecordAsync(context, node) : Task.CompletedTask);
+        endpoints.MapPost(LocationPath, LocateAsync);
+        endpoints.MapGrpcService<RemoteStreams>();
         foreach (var (name, method) in RemoteMethod.All)
         {
             endpoints.MapPost(CallPath + name, context => Admit(context) is null ? Task.CompletedTask : CallAsync(context, method));
@@ -47,12 +81,19 @@ internal sealed class ElasticEndpoints(ProcessReports reports)
     }
 
     /// <summary>The custom header blocks cross-site requests: a browser would need a CORS preflight to send it.</summary>
+    private static bool IsOfCluster(HttpContext context, ulong cluster) =>
+        context.Request.Headers[MemberEndpoints.ClusterHeader] == MemberEndpoints.DescribeCluster(cluster);
+
+    private static bool IsOfCluster(HttpContext context, CoordinatorNode node) =>
+        IsOfCluster(context, node.ClusterId) && FirstTermOf(context) <= (node.Foundation.Directory.Identity.Incarnation?.Term ?? 0);
+
+    private static ulong FirstTermOf(HttpContext context) =>
+        ulong.TryParse(context.Request.Headers[FirstTermHeader], CultureInfo.InvariantCulture, out var term) ? term : 0;
+
     private CoordinatorNode? Admit(HttpContext context)
     {
         var node = _node;
-        var firstTerm = ulong.TryParse(context.Request.Headers[FirstTermHeader], CultureInfo.InvariantCulture, out var term) ? term : 0;
-        if (node is not null && context.Request.Headers[MemberEndpoints.ClusterHeader] == MemberEndpoints.DescribeCluster(node.ClusterId)
-            && firstTerm <= (node.Foundation.Directory.Identity.Incarnation?.Term ?? 0))
+        if (node is not null && IsOfCluster(context, node))
         {
             return node;
         }
@@ -61,18 +102,42 @@ internal sealed class ElasticEndpoints(ProcessReports reports)
         return null;
     }
 
-    private async Task RecordAsync(HttpContext context, CoordinatorNode node)
+    /// <summary>A member from before a restore can have the id of a restored one, so the incarnations must be equal.</summary>
+    private async Task LocateAsync(HttpContext context)
     {
+        if (Owner is not { Incarnation: null or { IsPending: false } } owner || !IsOfCluster(context, owner.ClusterId)
+            || FirstTermOf(context) != (owner.Incarnation?.Term ?? 0))
+        {
+            context.Response.StatusCode = StatusCodes.Status403Forbidden;
+            return;
+        }
+
         using var body = new StreamReader(context.Request.Body);
-        if ((await body.ReadToEndAsync(context.RequestAborted)).Split(' ') is not [var name, var address]
-            || !Enum.TryParse<ProcessState>(name, out var state)
-            || !Uri.TryCreate(address, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
+        if (MemberLocation.Parse(await body.ReadToEndAsync(context.RequestAborted)) is not var (member, address))
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
             return;
         }
 
-        state = reports.Record(address, state);
+        if (member != owner.MemberId)
+        {
+            locations.Record(member, address);
+        }
+
+        await PlainText.WriteAsync(context, new MemberLocation(owner.MemberId, ownAddress).ToText());
+    }
+
+    private async Task RecordAsync(HttpContext context, CoordinatorNode node)
+    {
+        using var body = new StreamReader(context.Request.Body);
+        if ((await body.ReadToEndAsync(context.RequestAborted)).Split(' ') is not [var name, var address]
+            || !Enum.TryParse<ProcessState>(name, out var state) || !MemberLocation.IsAddress(address))
+        {
+            context.Response.StatusCode = StatusCodes.Status400BadRequest;
+            return;
+        }
+
+        state = reports.Record(address, state, ProcessPlace.Parse(context.Request.Headers[PlaceHeader]));
         if (node.Foundation.Store.Default.IsLeader)
         {
             var members = node.Foundation.Members.All;
@@ -84,6 +149,7 @@ internal sealed class ElasticEndpoints(ProcessReports reports)
 
     private async Task CallAsync(HttpContext context, RemoteMethod method)
     {
+        context.Response.Headers[StreamsHeader] = "true";
         try
         {
             using var request = new MemoryStream();

@@ -50,9 +50,10 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         _logger = loggers.CreateLogger<ElasticMember>();
         _address = node.InitialAdvertisePeerUrls[0].OriginalString;
         _folder = new MemberFolder(node.DataDirectory);
-        _reporter = new ProcessReporter(cluster.Members, _address);
         _reports = new ProcessReports(_time);
-        _endpoints = new ElasticEndpoints(_reports);
+        _endpoints = new ElasticEndpoints(_address, _reports, new MemberLocations(_time));
+        var place = new ProcessPlace(node.Zone ?? string.Empty, options.Machine);
+        _reporter = new ProcessReporter(cluster.Members, _address, place, _endpoints.Locations);
         _node = node with { Elastic = _endpoints };
         Ended = Task.Run(RunAsync);
     }
@@ -102,7 +103,8 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         {
             while (!_leaving.IsCancellationRequested)
             {
-                await (_folder.FindOwner() is { } owner ? ResumeAsync(owner) : StandByAsync());
+                _endpoints.Owner = _folder.FindOwner();
+                await (_endpoints.Owner is { } owner ? ResumeAsync(owner) : StandByAsync());
             }
         }
         catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
@@ -204,14 +206,15 @@ internal sealed partial class ElasticMember : IAsyncDisposable
     }
 
     /// <summary>
-    /// Checks the membership while the node starts. Updates the member's address if it has changed, and cancels the start if the member
-    /// was removed. In both cases, the node would otherwise never find a leader.
+    /// Checks the membership while the node starts. Finds members that have moved, updates this member's address if it has changed, and
+    /// cancels the start if the member was removed. In all these cases, the node would otherwise never find a leader.
     /// </summary>
     private async Task WatchStartAsync(ulong? member, CancellationTokenSource starting)
     {
         while (true)
         {
             await _reporter.SendAsync(ProcessState.Starting, starting.Token);
+            await (member is { } id ? _reporter.LocateAsync(id, starting.Token) : Task.CompletedTask);
             if (await _cluster.FindMembersAsync(starting.Token) is { } members)
             {
                 var self = members.FirstOrDefault(other => member is null ? other.PeerURLs.Contains(_address) : other.ID == member);
@@ -257,7 +260,8 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         await using var running = node;
         _cluster.Members.KeepTo(node.Foundation.Directory.Identity.Incarnation);
         _folder.DeletePermit();
-        await using var director = new VoterDirector(node, _reports, _options);
+        await using var director = new VoterDirector(node, _reports, _endpoints.Locations, _options);
+        _endpoints.Owner = node.Foundation.Directory.Identity;
         _endpoints.Attach(node);
         _attach(node);
         _ready.TrySetResult();
@@ -283,13 +287,18 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         {
             var members = node.Foundation.Members;
             _cluster.Members.Known = [.. members.All.Select(member => member.Id == node.MemberId ? _address : member.PeerUrls[0])];
-            if (members.Find(node.MemberId) is { } self && !self.PeerUrls.Contains(_address))
+            var hasMoved = members.Find(node.MemberId) is { } self && !self.PeerUrls.Contains(_address);
+            if (await _reporter.SendAsync(ProcessState.Member, _stopping.Token) is null || hasMoved)
             {
-                // A single member can start before its new address is recorded.
+                await _reporter.LocateAsync(node.MemberId, _stopping.Token);
+            }
+
+            if (hasMoved)
+            {
+                // A leader of an earlier release does not record locations itself.
                 await _cluster.MoveAsync(node.MemberId, _address, _stopping.Token);
             }
 
-            await _reporter.SendAsync(ProcessState.Member, _stopping.Token);
             await Task.WhenAny(node.Failed, Task.Delay(ReportInterval, _time, _leaving.Token));
         }
     }

@@ -5,7 +5,9 @@ namespace Coordination.Server.Elastic;
 /// <summary>Sends the state of this process to all members. Belongs to one caller.</summary>
 /// <param name="members">The members.</param>
 /// <param name="address">The peer URL of this process.</param>
-internal sealed class ProcessReporter(RemoteMembers members, string address)
+/// <param name="place">Its zone and machine.</param>
+/// <param name="locations">Receives the addresses of other members.</param>
+internal sealed class ProcessReporter(RemoteMembers members, string address, ProcessPlace place, MemberLocations locations)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
@@ -31,11 +33,36 @@ internal sealed class ProcessReporter(RemoteMembers members, string address)
         return answer;
     }
 
+    /// <summary>Exchanges addresses with the members at the known addresses and at the seeds. This needs no majority.</summary>
+    /// <param name="member">The member of this process.</param>
+    /// <param name="cancellationToken">Cancels the exchange.</param>
+    public async Task LocateAsync(ulong member, CancellationToken cancellationToken)
+    {
+        locations.Record(member, address);
+        var own = Encoding.UTF8.GetBytes(new MemberLocation(member, address).ToText());
+        var found = await members.PostToAllAsync(
+            ElasticEndpoints.LocationPath, own,
+            answer =>
+            {
+                var other = MemberLocation.Parse(answer);
+                if (other is not null && other.Member != member)
+                {
+                    locations.Record(other.Member, other.Address);
+                }
+
+                return other?.Address;
+            },
+            cancellationToken);
+        members.Known = [.. found.Union(members.Known)];
+    }
+
     private async Task<ReportAnswer?> SendAsync(string member, byte[] report, CancellationToken cancellationToken)
     {
         try
         {
-            using var response = await members.PostAsync(member, ElasticEndpoints.ReportPath, report, cancellationToken);
+            using var response = await members.PostAsync(
+                member, ElasticEndpoints.ReportPath, report, request => request.Headers.Add(ElasticEndpoints.PlaceHeader, place.ToText()),
+                cancellationToken);
             return response.IsSuccessStatusCode ? ReportAnswer.Parse(await response.Content.ReadAsStringAsync(cancellationToken)) : null;
         }
         catch (Exception failure) when (RemoteMembers.IsUnanswered(failure))

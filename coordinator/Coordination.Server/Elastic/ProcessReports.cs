@@ -19,7 +19,10 @@ internal sealed class ProcessReports(TimeProvider time)
     private readonly Dictionary<string, Report> _reports = new(StringComparer.Ordinal);
 
     /// <summary>Records a report, and returns the state. A leaving process that was released stays stopped.</summary>
-    public ProcessState Record(string address, ProcessState state)
+    /// <param name="address">The peer URL of the process.</param>
+    /// <param name="state">Its state.</param>
+    /// <param name="place">Its zone and machine; null to keep them.</param>
+    public ProcessState Record(string address, ProcessState state, ProcessPlace? place = null)
     {
         var now = time.GetTimestamp();
         lock (_lock)
@@ -33,7 +36,8 @@ internal sealed class ProcessReports(TimeProvider time)
             state = known?.State == ProcessState.Stopped && state == ProcessState.Leaving ? ProcessState.Stopped : state;
             if (known is not null || _reports.Count < ProcessesMax)
             {
-                _reports[address] = new Report(state, known?.State == state ? known.Since : now, now);
+                _reports[address] = new Report(
+                    state, place ?? known?.Place ?? ProcessPlace.Unknown, known?.State == state ? known.Since : now, now);
             }
 
             return state;
@@ -49,8 +53,17 @@ internal sealed class ProcessReports(TimeProvider time)
         }
     }
 
+    /// <summary>Returns the place in the last report of a process, even if that has expired; null if there is none.</summary>
+    public ProcessPlace? FindPlace(string address)
+    {
+        lock (_lock)
+        {
+            return _reports.GetValueOrDefault(address)?.Place;
+        }
+    }
+
     /// <summary>Returns the processes that stand by, the newest first: a rolling deploy replaces the old ones next.</summary>
-    public IReadOnlyList<string> GetStandbys()
+    public IReadOnlyList<Standby> GetStandbys()
     {
         lock (_lock)
         {
@@ -59,7 +72,7 @@ internal sealed class ProcessReports(TimeProvider time)
                 .. from report in _reports
                    where report.Value.State == ProcessState.Standby && IsValid(report.Value)
                    orderby report.Value.Since descending
-                   select report.Key,
+                   select new Standby(report.Key, report.Value.Place),
             ];
         }
     }
@@ -77,5 +90,5 @@ internal sealed class ProcessReports(TimeProvider time)
     private bool IsValid(Report report) =>
         time.GetElapsedTime(report.Received) < (report.State == ProcessState.Stopped ? StoppedLifetime : Lifetime);
 
-    private sealed record Report(ProcessState State, long Since, long Received);
+    private sealed record Report(ProcessState State, ProcessPlace Place, long Since, long Received);
 }

@@ -37,9 +37,6 @@ internal sealed class RemoteCluster : IAsyncDisposable
 
     public RemoteCalls Calls { get; }
 
-    /// <summary>Returns whether <see cref="Calls"/> has a method.</summary>
-    public static bool Carries(IMethod method) => RemoteMethod.All.ContainsKey(method.FullName);
-
     /// <summary>Returns the members as a majority confirms them; null if that fails.</summary>
     public async Task<IReadOnlyList<Member>?> FindMembersAsync(CancellationToken cancellationToken) =>
         (await TryAsync(

@@ -7,6 +7,8 @@ using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Coordination.Server.Tls;
 using Coordination.Transport.Links;
+using Grpc.Core;
+using Grpc.Net.Client;
 
 namespace Coordination.Server.Elastic;
 
@@ -22,7 +24,11 @@ internal sealed class RemoteMembers : IDisposable
     /// <summary>How long to wait for further member lists after the first one. Unreachable addresses never respond.</summary>
     private static readonly TimeSpan LateAnswers = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>The time after which a member that does not answer a ping loses its calls and streams.</summary>
+    private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(3);
+
     private readonly Func<CancellationToken, Task<IEnumerable<Uri>>> _findSeeds;
+    private readonly SocketsHttpHandler _handler;
     private readonly HttpClient _http;
     private volatile IReadOnlyList<string> _known = [];
     private ulong _clusterId;
@@ -31,14 +37,21 @@ internal sealed class RemoteMembers : IDisposable
     public RemoteMembers(Func<CancellationToken, Task<IEnumerable<Uri>>> findSeeds, OutgoingTls? tls)
     {
         _findSeeds = findSeeds;
-        _http = new HttpClient(new SocketsHttpHandler
+        _handler = new SocketsHttpHandler
         {
             UseProxy = false,
             AllowAutoRedirect = false,
             ConnectTimeout = Timeout,
+            EnableMultipleHttp2Connections = true,
+            KeepAlivePingDelay = Timeout,
+            KeepAlivePingTimeout = PingTimeout,
             ConnectCallback = (context, cancellationToken) => ConnectAsync(context, tls, cancellationToken),
-        });
+        };
+        _http = new HttpClient(_handler, disposeHandler: false);
     }
+
+    /// <summary>Asks a server for peer URLs. The host is the name of its seed, for TLS. Returns null if it does not answer.</summary>
+    private delegate Task<string[]?> Question(Uri server, string? host);
 
     /// <summary>Gets the id of the cluster; 0 until it is known.</summary>
     public ulong ClusterId => Volatile.Read(ref _clusterId);
@@ -68,30 +81,81 @@ internal sealed class RemoteMembers : IDisposable
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Timeout);
-        var lists = await Task.WhenAll(Known.Select(url => AskAsync(new Uri(url), host: null, limit)).Append(AskSeedsAsync(limit)));
+        var all = await AskAllAsync((server, host) => AskAsync(server, host, limit), limit.Token);
         cancellationToken.ThrowIfCancellationRequested();
 
         // Merge all lists, because a partitioned member returns an outdated one.
-        if (Join(lists) is [_, ..] members)
+        if (all is [_, ..] members)
         {
             Known = members;
         }
 
-        return lists.Any(static list => list is not null);
+        return all is not null;
     }
 
     /// <summary>Sends a request to a member, and reads the whole response.</summary>
-    public async Task<HttpResponseMessage> PostAsync(string member, string path, byte[] body, CancellationToken cancellationToken)
+    public async Task<HttpResponseMessage> PostAsync(
+        string member, string path, byte[] body, Action<HttpRequestMessage> configure, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(new Uri(member), path));
         request.Content = new ByteArrayContent(body);
-        request.Headers.Add(MemberEndpoints.ClusterHeader, MemberEndpoints.DescribeCluster(ClusterId));
-        request.Headers.Add(ElasticEndpoints.FirstTermHeader, $"{Volatile.Read(ref _firstTerm)}");
+        foreach (var (name, value) in GetHeaders())
+        {
+            request.Headers.Add(name, value);
+        }
+
+        configure(request);
         return await _http.SendAsync(request, cancellationToken);
     }
 
+    /// <summary>Sends a request to the known members and the seeds, and returns the peer URLs that their answers contain.</summary>
+    /// <param name="path">The path.</param>
+    /// <param name="body">The request.</param>
+    /// <param name="read">Receives each successful answer as it arrives, and returns its peer URL or null.</param>
+    /// <param name="cancellationToken">Cancels the requests.</param>
+    public async Task<string[]> PostToAllAsync(string path, byte[] body, Func<string, string?> read, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(Timeout);
+        var found = await AskAllAsync(PostToAsync, limit.Token);
+        cancellationToken.ThrowIfCancellationRequested();
+        return found ?? [];
+
+        async Task<string[]?> PostToAsync(Uri server, string? host)
+        {
+            try
+            {
+                using var response = await PostAsync(server.AbsoluteUri, path, body, request => request.Headers.Host = host, limit.Token);
+                return response.IsSuccessStatusCode && read(await response.Content.ReadAsStringAsync(limit.Token)) is { } url ? [url] : [];
+            }
+            catch (Exception failure) when (IsUnanswered(failure))
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <summary>Opens one of the <see cref="RemoteStreams"/> of a member.</summary>
+    public AsyncDuplexStreamingCall<TRequest, TResponse> OpenStream<TRequest, TResponse>(
+        string member, Method<TRequest, TResponse> method, CancellationToken ended)
+        where TRequest : class
+        where TResponse : class
+    {
+        Metadata headers = [.. GetHeaders().Select(static header => new Metadata.Entry(header.Name, header.Value))];
+        var channel = GrpcChannel.ForAddress(member, new GrpcChannelOptions { HttpHandler = _handler, MaxReceiveMessageSize = null });
+        var call = channel.CreateCallInvoker()
+            .AsyncDuplexStreamingCall(RemoteStreams.OnPeerPort(method), host: null, new CallOptions(headers, cancellationToken: ended));
+
+        // The channel has only this call, and does not own the connections.
+        return new(call.RequestStream, call.ResponseStream, call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, channel.Dispose);
+    }
+
     /// <inheritdoc/>
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _http.Dispose();
+        _handler.Dispose();
+    }
 
     private static string[]? Join(string[]?[] lists) =>
         lists.All(static list => list is null) ? null : [.. lists.SelectMany(static list => list ?? []).Distinct()];
@@ -102,16 +166,27 @@ internal sealed class RemoteMembers : IDisposable
         var stream = new NetworkStream(await UnixSocketUrl.ConnectAsync(context.DnsEndPoint, cancellationToken), ownsSocket: true);
         var request = context.InitialRequestMessage;
         var server = request.Headers.Host is { } host ? new Uri($"{request.RequestUri!.Scheme}://{host}") : request.RequestUri!;
+        var protocol = request.Version == HttpVersion.Version20 ? SslApplicationProtocol.Http2 : SslApplicationProtocol.Http11;
         return tls is not null && UrlScheme.IsSecured(server)
-            ? await tls.SecureAsync(stream, server, SslApplicationProtocol.Http11, cancellationToken)
+            ? await tls.SecureAsync(stream, server, protocol, cancellationToken)
             : stream;
     }
 
-    private async Task<string[]?> AskSeedsAsync(CancellationTokenSource limit)
+    private IEnumerable<(string Name, string Value)> GetHeaders() =>
+    [
+        (MemberEndpoints.ClusterHeader, MemberEndpoints.DescribeCluster(ClusterId)),
+        (ElasticEndpoints.FirstTermHeader, $"{Volatile.Read(ref _firstTerm)}"),
+    ];
+
+    /// <summary>Asks the known members and the seeds, and merges their lists. Returns null if no server answers.</summary>
+    private async Task<string[]?> AskAllAsync(Question ask, CancellationToken limit) =>
+        Join(await Task.WhenAll(Known.Select(url => ask(new Uri(url), host: null)).Append(AskSeedsAsync(ask, limit))));
+
+    private async Task<string[]?> AskSeedsAsync(Question ask, CancellationToken limit)
     {
         try
         {
-            return Join(await Task.WhenAll((await _findSeeds(limit.Token)).Select(seed => AskSeedAsync(seed, limit))));
+            return Join(await Task.WhenAll((await _findSeeds(limit)).Select(seed => AskSeedAsync(seed, ask, limit))));
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
@@ -122,13 +197,13 @@ internal sealed class RemoteMembers : IDisposable
     }
 
     /// <summary>Asks every address of a name, because only some of the processes are members.</summary>
-    private async Task<string[]?> AskSeedAsync(Uri seed, CancellationTokenSource limit)
+    private async Task<string[]?> AskSeedAsync(Uri seed, Question ask, CancellationToken limit)
     {
         try
         {
-            var addresses = await Dns.GetHostAddressesAsync(seed.DnsSafeHost, limit.Token);
+            var addresses = await Dns.GetHostAddressesAsync(seed.DnsSafeHost, limit);
             return Join(await Task.WhenAll(addresses.Select(
-                address => AskAsync(new Uri($"{seed.Scheme}://{new IPEndPoint(address, seed.Port)}"), seed.Authority, limit))));
+                address => ask(new Uri($"{seed.Scheme}://{new IPEndPoint(address, seed.Port)}"), seed.Authority))));
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException or OperationCanceledException)
         {

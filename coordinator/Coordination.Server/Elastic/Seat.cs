@@ -5,6 +5,8 @@ namespace Coordination.Server.Elastic;
 /// <param name="Address">Its peer URL.</param>
 internal sealed record Seat(ulong Id, string Address)
 {
+    public ProcessPlace Place { get; init; } = ProcessPlace.Unknown;
+
     public bool IsLeader { get; init; }
 
     public bool IsLearner { get; init; }

@@ -23,19 +23,21 @@ internal sealed partial class VoterDirector : IAsyncDisposable
     private readonly MemberEditor _editor;
     private readonly RespondingMembers _responding;
     private readonly ProcessReports _reports;
+    private readonly MemberLocations _locations;
     private readonly ElasticOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly BackgroundTask _task;
     private Dictionary<ulong, long> _silentSince = [];
 
-    public VoterDirector(CoordinatorNode node, ProcessReports reports, ElasticOptions options)
+    public VoterDirector(CoordinatorNode node, ProcessReports reports, MemberLocations locations, ElasticOptions options)
     {
         _home = node.Foundation.Store.Default;
         _members = node.Foundation.Members;
         _editor = node.Services.GetRequiredService<MemberEditor>();
         _responding = node.Services.GetRequiredService<RespondingMembers>();
         _reports = reports;
+        _locations = locations;
         _options = options;
         _time = node.Services.GetRequiredService<TimeProvider>();
         _logger = node.Foundation.Loggers.CreateLogger<VoterDirector>();
@@ -65,6 +67,17 @@ internal sealed partial class VoterDirector : IAsyncDisposable
         }
 
         var members = _members.All;
+        foreach (var member in members)
+        {
+            // Reports are kept by address, so each member must have its own before the plan is made.
+            if (_locations.Find(member.Id) is { } address && !member.PeerUrls.Contains(address))
+            {
+                await _editor.MoveAsync(member.Id, address).WaitAsync(stopping);
+                LogMoved(member.Id, address);
+                return;
+            }
+        }
+
         var responding = await _responding.FindAsync().WaitAsync(stopping);
         _silentSince = members.Select(static member => member.Id).Where(id => !responding.Contains(id))
             .ToDictionary(static id => id, id => _silentSince.GetValueOrDefault(id, _time.GetTimestamp()));
@@ -93,6 +106,7 @@ internal sealed partial class VoterDirector : IAsyncDisposable
                let report = _reports.Get(member.PeerUrls[0])
                select new Seat(member.Id, member.PeerUrls[0])
                {
+                   Place = _reports.FindPlace(member.PeerUrls[0]) ?? new ProcessPlace(member.Zone, string.Empty),
                    IsLeader = member.Id == _members.SelfId,
                    IsLearner = member.IsLearner,
                    HasStarted = member.HasStarted,
@@ -143,6 +157,9 @@ internal sealed partial class VoterDirector : IAsyncDisposable
 
     [LoggerMessage(5301, LogLevel.Information, "{Address} becomes member {Member:x}, and copies the data")]
     private partial void LogAdded(string address, ulong member);
+
+    [LoggerMessage(5308, LogLevel.Information, "member {Member:x} has moved to {Address}")]
+    private partial void LogMoved(ulong member, string address);
 
     [LoggerMessage(5302, LogLevel.Information, "{Address} (member {Member:x}) gets a vote")]
     private partial void LogPromoted(string address, ulong member);

@@ -2,13 +2,14 @@ namespace Coordination.Server.Elastic;
 
 /// <summary>
 /// Chooses the next membership change from the leader's current observation. A replacement is promoted before the old voter is removed. A
-/// voter is removed only if a majority of the remaining voters is reachable.
+/// voter is removed only if a majority of the remaining voters is reachable. Voters are spread over zones, and then over machines.
 /// </summary>
 /// <param name="seats">The members.</param>
-/// <param name="standbys">The addresses of the processes that can become members, the preferred one first.</param>
+/// <param name="standbys">The processes that can become members, the preferred one first.</param>
 /// <param name="arePartitionsMoving">Whether replicas of partitions are on their way to other members.</param>
 /// <param name="options">The number of voters, and the time after which one is lost.</param>
-internal sealed class VoterPlan(IReadOnlyList<Seat> seats, IReadOnlyList<string> standbys, bool arePartitionsMoving, ElasticOptions options)
+internal sealed class VoterPlan(
+    IReadOnlyList<Seat> seats, IReadOnlyList<Standby> standbys, bool arePartitionsMoving, ElasticOptions options)
 {
     /// <summary>
     /// The minimum number of voters to keep when lost voters have no replacement. A smaller cluster would tolerate no failure.
@@ -27,7 +28,7 @@ internal sealed class VoterPlan(IReadOnlyList<Seat> seats, IReadOnlyList<string>
     {
         var isShort = _voters.Count(Stays) < options.Voters;
         var learner = seats.FirstOrDefault(static seat => seat.IsLearner);
-        if (learner is not null && !(isShort && Stays(learner)))
+        if (learner is not null && !(Stays(learner) && (isShort || ImprovesSpread(learner.Place))))
         {
             return new VoterStep.Remove(learner);
         }
@@ -43,20 +44,39 @@ internal sealed class VoterPlan(IReadOnlyList<Seat> seats, IReadOnlyList<string>
             return learner is null && isShort ? FindAddition() : null;
         }
 
-        return FindSurplus() ?? (learner is not null ? null : (isShort ? FindAddition() : null) ?? FindDeparture());
+        return FindSurplus() ?? (learner is not null ? null : (isShort ? FindAddition() : FindBetterPlace()) ?? FindDeparture());
     }
 
     private static int MajorityOf(int voters) => (voters / 2) + 1;
 
-    private VoterStep.Add? FindAddition() =>
-        standbys.FirstOrDefault(address => seats.All(seat => seat.Address != address)) is { } free ? new VoterStep.Add(free) : null;
+    private IEnumerable<Standby> GetFreeStandbys() => standbys.Where(standby => seats.All(seat => seat.Address != standby.Address))
+        .OrderBy(standby => standby.Place.CountShared(_voters.Where(Stays).Select(static seat => seat.Place)));
+
+    private VoterStep.Add? FindAddition() => GetFreeStandbys().Select(static free => new VoterStep.Add(free.Address)).FirstOrDefault();
+
+    /// <summary>Adds a voter while nothing else changes. <see cref="FindSurplus"/> then removes the one with the worst place.</summary>
+    private VoterStep.Add? FindBetterPlace() => arePartitionsMoving || !_voters.All(IsHealthy) ? null : GetFreeStandbys()
+        .Where(free => ImprovesSpread(free.Place)).Select(static free => new VoterStep.Add(free.Address)).FirstOrDefault();
+
+    /// <summary>
+    /// Returns whether a voter at a place could replace one that shares more. Each such change reduces the pairs of voters in one zone, or
+    /// keeps these and reduces the pairs on one machine, so the changes end.
+    /// </summary>
+    private bool ImprovesSpread(ProcessPlace place) => place != ProcessPlace.Unknown && _voters.Length == options.Voters
+        && _voters.Any(seat => !seat.IsLeader && CountShared(place, except: seat).CompareTo(CountShared(seat.Place, except: seat)) < 0);
+
+    private (int InZone, int OnMachine) CountShared(ProcessPlace place, Seat except) =>
+        place.CountShared(_voters.Where(seat => seat != except).Select(static seat => seat.Place));
 
     /// <summary>Removes a voter that has been replaced, or that raises the quorum without adding fault tolerance.</summary>
     private VoterStep.Remove? FindSurplus()
     {
         var isTooMany = _voters.Length > options.Voters;
         var going = _voters.Where(seat => !Stays(seat) && (isTooMany || seat.HasLostData || (IsLost(seat) && _voters.Length > VotersKept)));
-        var spare = isTooMany && _voters.All(IsHealthy) ? _voters.Where(static seat => !seat.IsLeader) : [];
+        var spare = isTooMany && _voters.All(IsHealthy)
+            ? _voters.Where(static seat => !seat.IsLeader).OrderByDescending(seat => CountShared(seat.Place, except: seat))
+                .ThenByDescending(static seat => seat.StateDuration).Take(1)
+            : [];
         return FindRemoval(going.Concat(spare));
     }
 

@@ -14,13 +14,13 @@ internal sealed class NodeCalls : CallInvoker
     /// <summary>A placeholder. The client never connects to it.</summary>
     private static readonly Uri Address = new("http://in-process");
 
-    /// <summary>Clients know from the message that the request was not processed, so they also repeat writes.</summary>
-    private static readonly Status NotStarted = new(StatusCode.Unavailable, "etcdserver: no leader");
-
     private CallInvoker? _node;
 
-    /// <summary>Gets or sets a function that returns the call invoker to use while there is no node.</summary>
-    public Func<IMethod, CallInvoker?>? FindFallback { get; set; }
+    /// <summary>Gets the status from which clients know that a request was not processed, so that they also repeat writes.</summary>
+    public static Status NotStarted { get; } = new(StatusCode.Unavailable, "etcdserver: no leader");
+
+    /// <summary>Gets or sets the call invoker to use while there is no node.</summary>
+    public CallInvoker? Fallback { get; set; }
 
     /// <summary>Returns a client of the node.</summary>
     /// <param name="loggers">The client's loggers; null for none.</param>
@@ -40,28 +40,27 @@ internal sealed class NodeCalls : CallInvoker
     /// <inheritdoc/>
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Choose(method).AsyncUnaryCall(method, host, options, request);
+        Choose().AsyncUnaryCall(method, host, options, request);
 
     /// <inheritdoc/>
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-        Choose(method).AsyncDuplexStreamingCall(method, host, options);
+        Choose().AsyncDuplexStreamingCall(method, host, options);
 
     /// <inheritdoc/>
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Choose(method).AsyncServerStreamingCall(method, host, options, request);
+        Choose().AsyncServerStreamingCall(method, host, options, request);
 
     /// <inheritdoc/>
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-        Choose(method).AsyncClientStreamingCall(method, host, options);
+        Choose().AsyncClientStreamingCall(method, host, options);
 
     /// <inheritdoc/>
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        Choose(method).BlockingUnaryCall(method, host, options, request);
+        Choose().BlockingUnaryCall(method, host, options, request);
 
-    private CallInvoker Choose(IMethod method) =>
-        Volatile.Read(ref _node) ?? FindFallback?.Invoke(method) ?? throw new RpcException(NotStarted);
+    private CallInvoker Choose() => Volatile.Read(ref _node) ?? Fallback ?? throw new RpcException(NotStarted);
 }

@@ -121,7 +121,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             member.Incarnation.Attach(store.Default);
             await TakeOverAsync(member, store, cancellationToken);
             peers = new PeerDirectory(
-                network.Replicas.Network, store.Default, member.Members, member.Time,
+                network.Replicas.Network, store.Default, member.Members, member.Options.Elastic?.Locations, member.Time,
                 member.Loggers.CreateLogger<PeerDirectory>());
             watch = new IncarnationWatch(member, network.Replicas.Network);
             options.ReplicaOpened?.Invoke(store.Default);
@@ -141,11 +141,6 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             throw;
         }
     }
-
-    /// <summary>
-    /// Sets the action for a member whose process has ended. It is repeated every second until the member runs again, and must not block.
-    /// </summary>
-    public void ObserveEndedProcesses(Action<ulong> ended) => Replicas.ProcessEnded = ended;
 
     /// <summary>Opens the log files again by their names.</summary>
     public void ReopenLogs() => _member.Logging.Reopen();

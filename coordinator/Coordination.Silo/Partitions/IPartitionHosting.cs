@@ -14,7 +14,10 @@ public interface IPartitionHosting
     /// <summary>Gets the API of the node; null while it serves no clients.</summary>
     IStoreService? Service => null;
 
-    /// <summary>Returns the name of a member's silo, by which other silos find it. The default is the member's id.</summary>
+    /// <summary>Gets a value that indicates whether each silo has the id of its member as its name. An application names its own.</summary>
+    bool NamesSilosById => true;
+
+    /// <summary>Returns the default name of a member's silo, by which silos of earlier releases find it.</summary>
     string GetSiloName(ulong member) => ReplicaAddress.NameOf(member);
 
     /// <summary>Returns whether a replica of a partition runs here.</summary>

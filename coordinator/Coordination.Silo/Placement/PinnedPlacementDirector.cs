@@ -9,7 +9,7 @@ using Orleans.Runtime.Placement;
 namespace Coordination.Silo.Placement;
 
 /// <summary>
-/// Finds the silo that a grain's key names. For a replica, that is the active silo with the member's name in this silo's view of the
+/// Finds the silo that a grain's key names. For a replica, that is the member's active silo in this silo's view of the
 /// membership. It never falls back to another silo. Thread-safe.
 /// </summary>
 internal sealed class PinnedPlacementDirector(IClusterMembershipService membership, LocalNode node, IServiceProvider services)
@@ -33,9 +33,10 @@ internal sealed class PinnedPlacementDirector(IClusterMembershipService membersh
         }
 
         // The layouts need the grain factory, which needs the placement, so they cannot be a parameter of the constructor.
-        var name = node.Find()?.GetSiloName(address.Member)
-            ?? (await services.GetRequiredService<SiloLayouts>().FindAsync())?.Silos.GetValueOrDefault(address.Member);
-        return FindLatest(silo => silo.Name == name) ?? throw new MemberAbsentException(address.Member);
+        var found = node.Find() is { NamesSilosById: true }
+            ? FindLatest(silo => silo.Name == ReplicaAddress.NameOf(address.Member))
+            : await services.GetRequiredService<SiloLayouts>().FindSiloAsync(address.Member);
+        return found ?? throw new MemberAbsentException(address.Member);
     }
 
     /// <summary>An earlier silo of a member stays in the membership until it is declared dead. The later one has replaced it.</summary>

@@ -23,6 +23,7 @@ internal static class GrainClient
     public static void Add(IServiceCollection services, Action<CoordinationClientOptions>? configure)
     {
         services.AddSerializer(static types => types.AddAssembly(typeof(IStoreGrain).Assembly));
+        ExceptionTypes.AddTo(services);
         services.Replace(ServiceDescriptor.Singleton(provider => Create(provider, configure)));
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Orleans;
 using Orleans.Runtime;
 using Orleans.Serialization.Serializers;
@@ -10,8 +11,10 @@ namespace Coordination.Orleans;
 /// overwrite what it has not read. Thread-safe.
 /// </summary>
 internal sealed class CoordinationGrainStorage(
-    StateStore store, IGrainStorageSerializer serializer, IActivatorProvider activators) : IGrainStorage
+    StateStore store, IGrainStorageSerializer serializer, IActivatorProvider activators, TimeSpan spaceWait = default) : IGrainStorage
 {
+    private static readonly TimeSpan SpacePause = TimeSpan.FromMilliseconds(500);
+
     /// <inheritdoc/>
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
@@ -49,7 +52,7 @@ internal sealed class CoordinationGrainStorage(
         var version = VersionOf(stateName, grainId, grainState);
         try
         {
-            var written = await store.TryWriteAsync(grainId, stateName, value, version, cancellationToken).ConfigureAwait(false);
+            var written = await TryWriteAsync(grainId, stateName, value, version, cancellationToken).ConfigureAwait(false);
             grainState.ETag = written?.ToString() ?? throw Changed(stateName, grainId, grainState.ETag);
             grainState.RecordExists = true;
         }
@@ -83,6 +86,25 @@ internal sealed class CoordinationGrainStorage(
     private static InconsistentStateException Changed(string stateName, GrainId grain, string? etag) => new(
         $"The state '{stateName}' of grain {grain} was changed since this activation read it.", storedEtag: "unknown",
         currentEtag: etag ?? "none");
+
+    /// <summary>Repeats a write while the store is full, because it may only need some seconds to compact its history.</summary>
+    private async Task<StateVersion?> TryWriteAsync(
+        GrainId grain, string stateName, Value value, StateVersion version, CancellationToken cancellationToken)
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await store.TryWriteAsync(grain, stateName, value, version, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RequestRefusedException refusal) when (
+                refusal.Error == CoordinationError.QuotaExceeded && Stopwatch.GetElapsedTime(began) < spaceWait)
+            {
+                await Task.Delay(Backoff.Spread(SpacePause), cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
 
     private void Reset<T>(IGrainState<T> state)
     {

@@ -9,7 +9,7 @@ namespace Coordination.Orleans;
 /// Introduces shards for the states of a store that runs inside the silos, and creates a partition for each shard. It runs in the
 /// background of every silo until both are done. Each step is idempotent.
 /// <list type="number">
-/// <item>The silo announces, in a key with a lease, that it knows shards. Its name is that of its member of the store.</item>
+/// <item>The silo announces, in a key with a lease, that it knows shards. The key has the name of its member of the store.</item>
 /// <item>When all members have done so, no process of an earlier release is left. Then the number of shards is recorded.</item>
 /// <item>When the store has its voters, the partitions are created. They take over the keys that the shards already have.</item>
 /// </list>
@@ -17,10 +17,10 @@ namespace Coordination.Orleans;
 /// <param name="store">The states.</param>
 /// <param name="shards">The number of shards, unless the store has recorded another one.</param>
 /// <param name="votersMin">The number of voters that the partitions wait for. They keep their number of replicas.</param>
-/// <param name="self">The silo.</param>
+/// <param name="memberName">The name of this process as a member of the store.</param>
 /// <param name="logger">The logger.</param>
 internal sealed partial class StateSpreader(
-    ProviderStore store, int shards, int votersMin, ILocalSiloDetails self, ILogger<StateSpreader> logger)
+    ProviderStore store, int shards, int votersMin, string memberName, ILogger<StateSpreader> logger)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private const int ReplicasMin = 3;
@@ -148,7 +148,7 @@ internal sealed partial class StateSpreader(
             _announcement = await store.Client.Leases.OpenSessionAsync(AnnouncementTimeToLive, stopping).ConfigureAwait(false);
         }
 
-        var key = _keys.AnnouncementOf(self.Name);
+        var key = _keys.AnnouncementOf(memberName);
         if ((await store.KeyValues.GetAsync(key, cancellationToken: stopping).ConfigureAwait(false)).KeyValue?.Lease != _announcement.Id)
         {
             await store.KeyValues.PutAsync(key, default, new PutOptions { Lease = _announcement.Id }, stopping).ConfigureAwait(false);

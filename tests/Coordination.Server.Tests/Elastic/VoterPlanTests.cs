@@ -70,7 +70,36 @@ public sealed class VoterPlanTests
         }
     }
 
-    private static string Plan(string members, bool hasStandby, int voters = 3) => FindStep(SeatsOf(members), hasStandby, voters) switch
+    /// <summary>Places are a zone and a machine. The first member leads, and one with a plus is a learner that has the data.</summary>
+    [Theory]
+    [InlineData("a/1 b/2", "a/3 c/4 d/5", "add c/4")]
+    [InlineData("/1 /2", "/1 /2 /3", "add /3")]
+    [InlineData("a/1 b/2", "a/1 a/3", "add a/3")]
+    [InlineData("a/1 a/2 b/3", "b/4 c/3", "add c/3")]
+    [InlineData("/1 /1 /2", "/2 /3", "add /3")]
+    [InlineData("/1 /1 /1", "/2", "add /2")]
+    [InlineData("/1 /1 /2", "/1 /2 /", "wait")]
+    [InlineData("a/1 b/1 c/1", "a/2", "wait")]
+    [InlineData("/ / /", "a/1", "wait")]
+    [InlineData("a/1 b/2 a/3 +c/4", "", "promote 4")]
+    [InlineData("a/1 b/2 a/3 c/4", "", "remove 3")]
+    [InlineData("a/1 b/2 c/3 +c/4", "", "remove 4")]
+    public void Voters_are_spread_over_zones_and_then_over_machines(string members, string standbys, string step)
+    {
+        var places = members.Split(' ');
+        var seats = SeatsOf(string.Join(' ', places.Select(static place => place.StartsWith('+') ? "copied" : "ok")))
+            .Zip(places, static (seat, place) => seat with { Place = ProcessPlace.Parse(place.TrimStart('+')) });
+        var free = standbys.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(static place => new Standby(place, ProcessPlace.Parse(place)));
+
+        var found = FindStep([.. seats], [.. free], voters: 3);
+
+        Assert.Equal(step, found is VoterStep.Add(var address) ? $"add {address}" : Describe(found));
+    }
+
+    private static string Plan(string members, bool hasStandby, int voters = 3) => Describe(FindStep(SeatsOf(members), hasStandby, voters));
+
+    private static string Describe(VoterStep? step) => step switch
     {
         VoterStep.Add => "add",
         VoterStep.Promote(var seat) => $"promote {seat.Id}",
@@ -79,8 +108,11 @@ public sealed class VoterPlanTests
         _ => "wait",
     };
 
-    private static VoterStep? FindStep(Seat[] seats, bool hasStandby, int voters) => new VoterPlan(
-        seats, hasStandby ? ["standby"] : [], arePartitionsMoving: false,
+    private static VoterStep? FindStep(Seat[] seats, bool hasStandby, int voters) =>
+        FindStep(seats, hasStandby ? [new Standby("standby", ProcessPlace.Unknown)] : [], voters);
+
+    private static VoterStep? FindStep(Seat[] seats, Standby[] standbys, int voters) => new VoterPlan(
+        seats, standbys, arePartitionsMoving: false,
         new ElasticOptions(static _ => Task.FromResult(Enumerable.Empty<Uri>()), voters, TimeSpan.FromMinutes(1))).FindStep();
 
     private static Seat[] SeatsOf(string members) =>
