@@ -99,7 +99,7 @@ internal sealed class PartitionStores(
     public MoveSpace MeasureMove(uint partition, ReadOnlySpan<byte> prefix) => new(
         host.Find(partition)?.View.EstimateLoadedBytes(new RangeOperation(KeyRange.OfPrefix(prefix))) ?? 0,
         host.Find(partition)?.View.EstimateLoadedBytes(new RangeOperation(KeyRange.OfPrefix(prefix)) { KeysOnly = true }) ?? 0,
-        host.Default.UsableDiskBytes);
+        host.ReadUsableDiskBytes());
 
     /// <summary>Measures the same on a member. Returns null if it does not respond in time, or runs an earlier release.</summary>
     public async Task<MoveSpace?> MeasureMoveAsync(uint partition, byte[] prefix, ulong member)

@@ -136,6 +136,9 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     /// <summary>Returns whether the disk has space for more data without using its reserve.</summary>
     public bool HasSpaceFor(long bytes) => bytes <= ReadSpareBytes() - ClientsReserveBytes;
 
+    /// <summary>Returns <see cref="UsableBytes"/> from a new reading.</summary>
+    public long ReadUsableBytes() => Math.Max(0, ReadSpareBytes() - ClientsReserveBytes);
+
     /// <summary>
     /// Returns whether tombstones of this size leave space for the compaction that removes them. They do, unless something else than
     /// clients' writes has taken the reserve.

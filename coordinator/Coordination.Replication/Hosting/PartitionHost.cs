@@ -358,6 +358,9 @@ public sealed class PartitionHost : IAsyncDisposable
     /// <summary>Returns whether the disk of this member can store more data without using its reserve.</summary>
     public bool HasDiskSpaceFor(long bytes) => Disks.Own.HasSpaceFor(bytes);
 
+    /// <summary>Returns the space on the disk of this member that clients' writes can still take.</summary>
+    public long ReadUsableDiskBytes() => Disks.Own.ReadUsableBytes();
+
     /// <inheritdoc cref="MemberDisks.FindShortages"/>
     public IReadOnlyDictionary<ulong, DiskShortage> FindDiskShortages() => Disks.FindShortages();
 
