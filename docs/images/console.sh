@@ -1,18 +1,21 @@
 #!/usr/bin/env bash
 # Takes the pictures of the console from a running example: three members, two proxies, and three services under load.
 # usage: docs/images/console.sh [SECONDS]     (the duration of the load, which the graphs show; default: 240)
-# Needs chromium, node, python3 and curl. It runs in a network of its own. COORDINATOR_EXECUTABLE and PROXY_EXECUTABLE select other builds.
+# Needs chromium, node, python3 and curl. It runs in a network of its own.
+# COORDINATOR_EXECUTABLE, PROXY_EXECUTABLE and COORDCTL_EXECUTABLE select other builds.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$here/../..
 seconds=${1:-240}
 coordinator=${COORDINATOR_EXECUTABLE:-$root/artifacts/bin/Coordination.Server/release/coordinator}
 proxy=${PROXY_EXECUTABLE:-$root/artifacts/bin/Coordination.Proxy/release/coordination-proxy}
+coordctl=${COORDCTL_EXECUTABLE:-$root/artifacts/bin/Coordination.Ctl/release/coordctl}
 tickets=$root/artifacts/bin/Tickets/release/Tickets
 
 if [ "${2:-}" != inside ]; then
     [ -n "${COORDINATOR_EXECUTABLE:-}" ] || dotnet build "$root/coordinator/Coordination.Server" -c Release --nologo -v quiet
     [ -n "${PROXY_EXECUTABLE:-}" ] || dotnet build "$root/proxy/Coordination.Proxy" -c Release --nologo -v quiet
+    [ -n "${COORDCTL_EXECUTABLE:-}" ] || dotnet build "$root/coordinator/Coordination.Ctl" -c Release --nologo -v quiet
     dotnet build "$root/examples/Tickets" -c Release --nologo -v quiet
     exec unshare --map-root-user --net --uts "$here/console.sh" "$seconds" inside
 fi
@@ -58,6 +61,11 @@ for n in 1 2; do
 done
 register mailer 1 2525
 
+# One process holds a lock, and another one waits for it.
+for n in 1 2; do
+    "$coordctl" --endpoints $node lock locks/tickets-export &> "lock-$n.log" &
+done
+
 for n in 1 2; do
     hostname "edge-$n"
     "$proxy" --coordinators $node --state-file= --listen "http://127.0.0.$n:8080" --admin "http://127.0.0.$n:8081" &> "edge-$n.log" &
@@ -73,7 +81,7 @@ load 5 http://127.0.0.2:8080/tickets/sell -X POST
 sleep $((seconds / 2))
 
 node "$here/screenshots.js" "$folder/browser" "$node/ui/" \
-    "" 780 "$here/console-overview.png" \
-    services/tickets 925 "$here/console-service.png" \
+    "" 940 "$here/console-overview.png" \
+    services/tickets 1175 "$here/console-service.png" \
     proxy 620 "$here/console-proxy.png" \
     map 580 "$here/console-map.png"

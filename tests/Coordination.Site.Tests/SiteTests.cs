@@ -8,6 +8,7 @@ public sealed class SiteTests(SiteTests.SharedSite shared) : IClassFixture<SiteT
 {
     [Theory]
     [InlineData("kill-leader")]
+    [InlineData("failing-application")]
     [InlineData("upgrade")]
     [InlineData("restore")]
     public Task The_site_keeps_its_promises_through(string step) => shared.Site.Run(step);

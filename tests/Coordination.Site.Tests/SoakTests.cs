@@ -20,7 +20,7 @@ public sealed class SoakTests
         {
             await Task.WhenAll(Wait.Lasting(TimeSpan.FromMinutes(1)), site.Workload.DeleteLedgers());
             await PartitionProcedures.CompactHistory(site);
-            history.Add(await Usage.OfLargestMember(site.Cluster, site.Certificates));
+            history.Add(await Usage.OfLargestMember(site.Cluster));
             TestContext.Current.TestOutputHelper!.WriteLine($"minute {minute}: {history[^1]}");
         }
 

@@ -25,8 +25,9 @@ public sealed class CertificateTests(ConsoleServer server)
         }
 
         await using var page = await server.OpenAsync(string.Empty, node.ClientUrl);
-        await page.WaitForTextAsync("[data-concern=bad]", "The certificate of late.test is about to expire.");
-        await page.WaitForTextAsync("[data-concern=bad]", "The certificate of new.test is missing. The challenge <b>http-01</b> failed.");
+        await page.WaitForTextAsync("[data-concern=bad]", "The certificate of late.test has only 11 % of its lifetime left.");
+        await page.WaitForTextAsync("[data-concern=bad]", "There is no valid certificate for new.test.");
+        await page.WaitForTextAsync("[data-concern=warning]", "for new.test: The challenge <b>http-01</b> failed.");
 
         await page.FollowAsync("proxy");
         await page.WaitForTextAsync("#certificates tbody tr:last-child [data-state=good]", "valid");

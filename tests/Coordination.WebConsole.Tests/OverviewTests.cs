@@ -29,7 +29,7 @@ public sealed class OverviewTests(ConsoleServer server)
             $"services-proxies-summary/{number}", $$"""{"requests":[{{string.Join(',', Enumerable.Repeat(6000, 60))}}]}""")));
         await using var page = await server.OpenAsync(string.Empty, first.ClientUrl);
 
-        await page.WaitForTextAsync("[data-concern=warning]", "of ada expires in 9 days");
+        await page.WaitForTextAsync("[data-concern=warning]", "of ada expires in 9d");
         await page.WaitForTextAsync("[data-concern=warning]", "The loss of zone east (ada, ben) would stop the cluster. The zone has 2 of");
         await page.WaitForTextAsync("#zones", "<b>west");
         await page.WaitForTextAsync("#zones", "nothing");
@@ -47,12 +47,12 @@ public sealed class OverviewTests(ConsoleServer server)
         await ConsoleServer.ChangeAsync(first.ClientUrl, "/v3/maintenance/alarm", alarm);
         await third.DisposeAsync();
         await page.WaitForTextAsync("[data-concern=bad]", "2 of 3 members reachable: cy is not reachable for ");
-        await page.WaitForTextAsync("[data-concern=bad]", "The store of ada is full");
+        await page.WaitForTextAsync("[data-concern=bad]", "The cluster refuses writes");
         await page.WaitForTextAsync(".graph", "2,900");
 
         await second.DisposeAsync();
         await page.WaitForTextAsync("[data-concern=bad]", "1 of 3 members reachable");
-        await page.WaitForTextAsync("[data-concern=bad]", "The cluster has no leader");
+        await page.WaitForTextAsync("[data-concern=bad]", "ada has no leader");
     }
 
     private static Task<CoordinatorNode> StartAsync(string name, Dictionary<string, LoopbackPorts> ports, TestCertificate certificate) =>

@@ -153,7 +153,7 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
 
     public async ValueTask<ListNamesResponse> ListNamesAsync(ListNamesRequest request)
     {
-        if (request.Health || request.Unavailable || request.Search.Length > 0)
+        if (request.Health || request.Unavailable || request.MaxHealthy > 0 || request.Search.Length > 0)
         {
             return await RecipeErrors.RunAsync(() => CountByHealthAsync(request)).ConfigureAwait(false);
         }
@@ -201,21 +201,31 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
     {
         var (instances, unreadable) = await _registry.ReadAllAsync(null, CancellationToken.None).ConfigureAwait(false);
         var search = request.Search;
-        var services = instances
-            .Select(one => (one.Service, IsUsable: InstanceFilter.Usable.Matches(one), IsFound: InstanceListing.Contains(one, search)))
-            .Concat(unreadable.Select(one => (one.Service, IsUsable: false, IsFound: InstanceListing.Contains(one.Id, search))))
-            .GroupBy(static instance => instance.Service, StringComparer.Ordinal)
-            .OrderBy(static service => service.Key, StringComparer.Ordinal)
-            .Select(service => new ServiceName
-            {
-                Name = service.Key,
-                Instances = (uint)service.Count(),
-                Unhealthy = (uint)service.Count(static instance => !instance.IsUsable),
-                Found = search.Length == 0 ? 0 : (uint)service.Count(static instance => instance.IsFound),
-            })
-            .Where(service => service.Found > 0 || InstanceListing.Contains(service.Name, search))
-            .Where(service => !request.Unavailable || service.Unhealthy == service.Instances);
-        return new ListNamesResponse { Services = { services } };
+        var found = instances.Where(one => search.Length > 0 && InstanceListing.Contains(one, search)).Select(static one => one.Service)
+            .Concat(from one in unreadable where search.Length > 0 && InstanceListing.Contains(one.Id, search) select one.Service)
+            .CountBy(static service => service, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
+        var all = ServiceSummaries
+            .Of(instances.Select(static one => (one.Service, (ServiceInstance?)one))
+                .Concat(unreadable.Select(static one => (one.Service, (ServiceInstance?)null))))
+            .Where(service => found.ContainsKey(service.Name) || InstanceListing.Contains(service.Name, search))
+            .Where(service => !request.Unavailable || service.Unhealthy == service.Instances).ToList();
+        var listed = request.MaxHealthy == 0 ? all :
+        [
+            .. all.Where(static service => service.Problem is not null),
+            .. all.Where(static service => service.Problem is null)
+                .OrderBy(static service => (service.Unhealthy == 0, !service.HasElection))
+                .Take((int)Math.Min(request.MaxHealthy, int.MaxValue)),
+        ];
+        var services = listed.Select(service => new ServiceName
+        {
+            Name = service.Name,
+            Instances = (uint)service.Instances,
+            Unhealthy = (uint)service.Unhealthy,
+            Found = (uint)found.GetValueOrDefault(service.Name),
+            HasElection = service.HasElection,
+            Leader = service.Leader,
+        });
+        return new ListNamesResponse { Services = { services }, Omitted = (uint)(all.Count - listed.Count) };
     }
 
     private static (string Name, string Id) Check(string name, string id) =>

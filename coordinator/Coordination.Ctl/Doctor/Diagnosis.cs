@@ -10,6 +10,9 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
     private const string Indent = "          ";
     private const int Width = 100;
 
+    /// <summary>Gets a sentence for each reason why something was not checked. These are not findings.</summary>
+    public IReadOnlyList<string> NotChecked { get; init; } = [];
+
     public static Diagnosis Of(IEnumerable<string> examined, IEnumerable<Finding> findings) =>
         new([.. examined], [.. findings.OrderByDescending(static finding => finding.IsCritical)]);
 
@@ -23,18 +26,29 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
         [
             .. MemberChecks.Run(cluster), .. SpaceChecks.Run(cluster), .. ClockChecks.Run(cluster), .. SecurityChecks.Run(cluster),
             .. SpeedChecks.Run(cluster), .. BackupChecks.Run(cluster), .. RegistryChecks.Run(cluster), .. ZoneChecks.Run(cluster),
-            .. cluster.Proxies.SelectMany(ProxyChecks.Run),
-        ]);
+            .. FindInWorkload(cluster),
+        ]) with
+    {
+        NotChecked = cluster.Workload.NotChecked,
+    };
 
     public Reply ToReply() => new(Write)
     {
         Json = GoJson.Object(
-            ("examined", Examined),
+            ("examined", Examined), ("not_checked", NotChecked),
             ("findings", Findings.Select(static finding => GoJson.Object(
                 ("severity", finding.IsCritical ? "critical" : "warning"), ("problem", finding.Problem.ToString()),
                 ("subject", finding.Subject), ("summary", finding.Summary), ("advice", finding.Advice), ("commands", finding.Commands),
                 ("page", finding.Page.Length > 0 ? $"docs/{finding.Page}" : null))))),
     };
+
+    /// <summary>The reports in the store have more details than the metrics of <c>--proxies</c>, so they take precedence.</summary>
+    private static IEnumerable<Finding> FindInWorkload(Examination cluster)
+    {
+        Finding[] stored = [.. WorkloadRules.Run(cluster.Workload, DateTimeOffset.UtcNow)];
+        return stored.Concat(cluster.Proxies.SelectMany(ProxyChecks.Run).Where(finding => !stored.Any(
+            other => other.Problem == finding.Problem && (finding.Subject.Length == 0 || other.Subject == finding.Subject))));
+    }
 
     private static string Wrap(string text)
     {
@@ -72,7 +86,7 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
 
     private void Write(OutputBuffer output)
     {
-        foreach (var line in Examined)
+        foreach (var line in Examined.Concat(NotChecked))
         {
             output.Line(Terminal.Printable(line));
         }
@@ -84,7 +98,7 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
 
         if (Findings.Count == 0)
         {
-            output.Line("No problem was found.");
+            output.Line(NotChecked.Count == 0 ? "No problem was found." : "No problem was found in what could be checked.");
         }
     }
 }

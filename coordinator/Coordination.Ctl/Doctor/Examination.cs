@@ -20,6 +20,8 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
 
     public IReadOnlyList<ObservedServer> Proxies { get; init; } = [];
 
+    public WorkloadState Workload { get; init; } = new();
+
     public IEnumerable<ObservedServer> Responding => Members.Where(static member => member.Responds);
 
     /// <summary>Observes all members and the given proxies for some time.</summary>
@@ -32,11 +34,20 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
         var observedProxies = Task.WhenAll(proxies.Select(
             proxy => ObserveAsync(new ObservedServer(proxy.Name), proxy.Address, connection, time)));
         var partitions = listing is null ? [] : await ListPartitionsAsync(connection, listing);
-        return new Examination(await observedMembers)
+        var cluster = new Examination(await observedMembers)
         {
             ListFailure = listFailure,
             Partitions = partitions,
             Proxies = await observedProxies,
+        };
+
+        // Without a leader, the reads would only wait for their timeout.
+        return cluster with
+        {
+            Workload = listing is null ? WorkloadState.Unknown("the members cannot be listed")
+                : cluster.Responding.Any() && cluster.Responding.All(static member => member.Now.Find("etcd_server_has_leader") == 0)
+                    ? WorkloadState.Unknown(NotCheckedException.NoLeader)
+                : await WorkloadState.ReadAsync(new WorkloadSource(connection, listing)),
         };
     }
 

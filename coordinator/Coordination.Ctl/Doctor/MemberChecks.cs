@@ -106,12 +106,7 @@ internal static class MemberChecks
     private static IEnumerable<Finding> FindWithoutLeader(Examination cluster) =>
         from member in cluster.Responding
         where member.Before.Find("etcd_server_has_leader") == 0 && member.Now.Find("etcd_server_has_leader") == 0
-        select Finding.Critical(
-            Problem.CoordinatorHasNoLeader, member.Name, $"{member.Name} has no leader, so it cannot write.",
-            "Check that most members run, and can connect to each other. The log of this member says why a connection fails.") with
-        {
-            Page = LostMajority,
-        };
+        select ClusterRules.HasNoLeader(member.Name) with { Page = LostMajority };
 
     private static IEnumerable<Finding> FindDisconnected(Examination cluster) =>
         from member in cluster.Responding

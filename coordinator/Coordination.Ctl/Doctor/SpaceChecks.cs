@@ -16,9 +16,6 @@ internal static class SpaceChecks
     private const string FullDisk = "runbooks/full-disk.md";
     private const string Disarm = "coordctl alarm disarm";
     private const string Defragment = "coordctl defrag --cluster --command-timeout=10m";
-    private const string MoreDisk =
-        "Make the disk larger, or delete other files on it, but none in the data directory. The member needs no restart.";
-
     private const string MoreMemory =
         "Give the member more memory (--memory-limit-bytes, or the limit of its container), and restart it. Or delete keys, and compact "
         + "their history.";
@@ -57,21 +54,20 @@ internal static class SpaceChecks
                 cluster.NameOf(shortage["member"]), shortage["partition"], shortage["for"], ByteSize.Format((long)shortage.Value))),
             .. from member in cluster.Responding
                where member.Now.Find("coordination_disk_full") > 0 && !shortages.Exists(shortage => shortage["member"] == member.Id)
-               select DiskIsFull(
-                   member.Name, $"The disk of {member.Name} is full. If the disks of a majority are full, the cluster refuses writes."),
+               select ClusterRules.DiskIsFull(member.Name) with { Page = FullDisk },
         ];
     }
 
     private static Finding WaitsForDisk(string member, string partition, string purpose, string missing) => purpose == "snapshot"
         ? DiskIsFull(member, $"{member} cannot catch up in partition {partition}. Its disk lacks {missing} for the leader's snapshot.") with
         {
-            Advice = $"{MoreDisk} Or make the snapshot smaller, which removes the history:",
+            Advice = $"{ClusterRules.MoreDisk} Or make the snapshot smaller, which removes the history:",
             Commands = [Compact(partition), Defragment],
         }
         : DiskIsFull(member, $"{member} has stopped applying the log of partition {partition}. Its disk lacks {missing} for an entry.");
 
     private static Finding DiskIsFull(string member, string summary) =>
-        Finding.Critical(Problem.CoordinatorDiskIsFull, member, summary, MoreDisk) with { Page = FullDisk };
+        ClusterRules.DiskIsFull(member) with { Summary = summary, Page = FullDisk };
 
     private static Finding MemoryIsNearlyFull(ObservedServer member) => Finding.Critical(
         Problem.CoordinatorMemoryIsNearlyFull, member.Name,
@@ -83,21 +79,19 @@ internal static class SpaceChecks
 
     private static Finding Describe(string partition, string alarm, bool isMemoryShort)
     {
-        var refuses = $"{(partition == "0" ? "The cluster" : $"Partition {partition}")} refuses writes";
-        var (reason, advice, commands, page) = (alarm, isMemoryShort) switch
+        var (advice, commands, page) = (alarm, isMemoryShort) switch
         {
             ("CORRUPT", _) => (
-                "the data of a member differ from the others",
                 "The first command names that member. Stop it, run the second one, and replace the member:",
                 new[] { "coordctl alarm list", Disarm }, "operations.md"),
-            (_, true) => ("the memory of a member was full", "First make space in its memory. Then end the alarm:", [Disarm], FullDisk),
+            (_, true) => ("First make space in its memory. Then end the alarm:", [Disarm], FullDisk),
             _ => (
-                "its quota or the memory of a member was full",
                 "Remove the history, and end the alarm. If it returns, delete keys or raise --quota-backend-bytes:",
                 [Compact(partition), Defragment, Disarm], FullDisk),
         };
-        return Finding.Critical(Problem.CoordinatorRefusesWrites, "", $"{refuses}, because {reason} (alarm {alarm}).", advice) with
+        return ClusterRules.RefusesWrites(partition, alarm, isMemoryShort) with
         {
+            Advice = advice,
             Commands = commands,
             Page = page,
         };
@@ -108,15 +102,14 @@ internal static class SpaceChecks
         from member in cluster.Responding
         let quota = member.Now.Find("etcd_server_quota_backend_bytes")
         from size in member.Now["coordination_partition_size_bytes"]
-        where quota > 0 && size.Value / quota > AttentionLimits.FullShare
+        where quota > 0
         group (Member: member.Name, Share: size.Value / quota) by size["partition"] into partition
         let fullest = partition.MaxBy(static replica => replica.Share)
-        select Finding.Critical(
-            partition.Key == "0" ? Problem.CoordinatorStoreIsNearlyFull : Problem.CoordinatorPartitionIsNearlyFull, fullest.Member,
-            $"{(partition.Key == "0" ? "The store" : $"Partition {partition.Key}")} uses {Percent(fullest.Share)} of its quota on "
-            + $"{fullest.Member}. At 100%, it refuses writes.",
-            "Raise --quota-backend-bytes, delete keys, or remove the history:") with
+        let finding = ClusterRules.FindNearQuota(partition.Key, fullest.Member, fullest.Share ?? 0)
+        where finding is not null
+        select finding with
         {
+            Advice = "Raise --quota-backend-bytes, delete keys, or remove the history:",
             Commands = [Compact(partition.Key), Defragment],
             Page = FullDisk,
         };

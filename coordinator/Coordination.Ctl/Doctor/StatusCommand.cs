@@ -1,8 +1,5 @@
 using Coordination.Ctl.CommandLine;
-using Coordination.Ctl.Connections;
 using Coordination.Ctl.Printing;
-using Coordination.Protocol.V1;
-using Grpc.Core;
 
 namespace Coordination.Ctl.Doctor;
 
@@ -25,13 +22,18 @@ internal static class StatusCommand
         var isCritical = findings.Any(static finding => finding.IsCritical);
         var health = isCritical ? "critical" : findings.Count > 0 ? "warning" : "healthy";
         var leader = cluster.Responding.FirstOrDefault(static member => member.Now.Find("etcd_server_is_leader") > 0)?.Name;
-        var registry = leader is null ? null : await CountServicesAsync(invocation.Connection);
+        var all = cluster.Workload.Services;
+        (int Services, long Instances, long Healthy)? registry = cluster.Workload.HasServices
+            ? (all.Count, all.Sum(static service => service.Instances), all.Sum(static service => service.Instances - service.Unhealthy))
+            : null;
         invocation.Output.Write(new Reply(Write)
         {
             Json = GoJson.Object(
                 ("health", health), ("members", cluster.Members.Count), ("responding", cluster.Responding.Count()), ("leader", leader),
                 ("services", registry?.Services), ("instances", registry?.Instances), ("healthy_instances", registry?.Healthy),
-                ("problems", findings.Select(static finding => finding.Summary))),
+                ("problems", findings.Select(static finding => finding.Summary)),
+                ("causes", findings.Select(static finding => finding.Problem.ToString()).Distinct()),
+                ("not_checked", cluster.Workload.NotChecked)),
         });
         return isCritical ? ExitCode.Error : ExitCode.Success;
 
@@ -49,22 +51,11 @@ internal static class StatusCommand
             {
                 output.Line($"Problem   {Terminal.Printable(finding.Summary)}");
             }
-        }
-    }
 
-    private static async Task<(int Services, long Instances, long Healthy)?> CountServicesAsync(Connection connection)
-    {
-        try
-        {
-            var response = await connection.CallAsync(
-                static (server, call) => new Services.ServicesClient(server.Calls).ListNamesAsync(new() { Health = true }, call));
-            var instances = response.Services.Sum(static service => service.Instances);
-            return (response.Services.Count, instances, instances - response.Services.Sum(static service => service.Unhealthy));
-        }
-        catch (RpcException)
-        {
-            // etcd has no such call, and the user may lack permission. The rest of the status is still valid.
-            return null;
+            foreach (var gap in cluster.Workload.NotChecked)
+            {
+                output.Line($"Note      {Terminal.Printable(gap)}");
+            }
         }
     }
 }

@@ -22,10 +22,7 @@ internal static class ZoneChecks
         ];
     }
 
-    public static IEnumerable<Finding> Run(Examination cluster) =>
-        from loss in FindLosses(cluster)
-        where loss.Advice is not null
-        select Finding.Warning(Problem.ZoneCannotFail, loss.Zone, loss.Summary, loss.Advice!) with { Page = "members.md" };
+    public static IEnumerable<Finding> Run(Examination cluster) => ClusterRules.OfZones(FindLosses(cluster));
 
     private static IReadOnlyList<ZoneLoss> FindLosses(Examination cluster)
     {

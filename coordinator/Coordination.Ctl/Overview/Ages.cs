@@ -18,11 +18,5 @@ internal static class Ages
     /// <summary>Returns the time since a moment such as 2026-01-31T12:00:00Z; null if the text is none.</summary>
     public static string? Since(string? moment, DateTimeOffset now) => StoredTime.Find(moment) is { } start ? Format(now - start) : null;
 
-    public static string Format(TimeSpan age) => age switch
-    {
-        { TotalDays: >= 1 } => $"{(int)age.TotalDays}d{age.Hours}h",
-        { TotalHours: >= 1 } => $"{age.Hours}h{age.Minutes}m",
-        { TotalMinutes: >= 1 } => $"{age.Minutes}m{age.Seconds}s",
-        _ => $"{Math.Max(0, age.Seconds)}s",
-    };
+    public static string Format(TimeSpan age) => ShortDuration.Write(age);
 }

@@ -34,6 +34,7 @@ internal static class JobsCommand
                 [
                     index == 0 && job.IsPaused ? "paused" : null,
                     index == 0 && job.IsRequested ? "run requested" : null,
+                    index == 0 && job.FindNextRun(DateTimeOffset.UtcNow) is { } next ? $"next run {StoredTime.Write(next)}" : null,
                     run?.Description?.Attempt is { } attempt ? $"attempt {attempt}" : null,
                 ];
                 listing.Add(

@@ -41,6 +41,7 @@ internal sealed class HistoryEndpoint(
         json.WriteNumber("keys", store.Partitions.Sum(static replica => replica.View.KeyCount));
         json.WriteNumber("watches", store.Partitions.Sum(static replica => replica.Watches.WatcherCount));
         json.WriteNumber("memory_bytes", Environment.WorkingSet);
+        json.WriteBoolean("disk_full", store.Default.Disk != DiskState.Free);
         json.WriteStartArray("unreachable");
         foreach (var link in peers.GetStatus().Where(static link => link.DownTime is not null))
         {

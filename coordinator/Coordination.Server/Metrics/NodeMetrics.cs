@@ -45,6 +45,7 @@ internal sealed class NodeMetrics
         ObserveConsensus(store);
         ObserveKeys(store.Default, calls);
         BackupMetrics.Observe(_meter, store);
+        new WorkloadMetrics(store, options.TimeProvider).Observe(_meter);
         ObserveWatches(store.Default.Watches);
         PartitionMetrics.Observe(_meter, store);
         Gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the write-ahead log.", () => store.GetLogStatus().BytesWritten);

@@ -38,6 +38,8 @@ internal sealed class NodeFigures
 
     public double? MemoryBytes { get; set; }
 
+    public bool DiskFull { get; set; }
+
     public UnreachableMember[] Unreachable { get; set; } = [];
 
     public CertificateExpiry[] Certificates { get; set; } = [];

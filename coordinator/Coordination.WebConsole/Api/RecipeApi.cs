@@ -11,6 +11,20 @@ internal sealed class RecipeApi(HttpApi http)
     public async Task<ServiceName[]> GetServicesAsync(string search, CancellationToken cancellationToken) =>
         (await GetAsync($"services?health=true{Search(search)}", ApiJson.Default.ServiceList, cancellationToken)).Services;
 
+    /// <summary>Lists the services with problems, and a few others.</summary>
+    public async Task<ServiceList> GetFirstServicesAsync(int maxHealthy, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await GetAsync($"services?max_healthy={maxHealthy}", ApiJson.Default.ServiceList, cancellationToken);
+        }
+        catch (ApiException unknown) when (unknown.Message.StartsWith("max_healthy", StringComparison.Ordinal))
+        {
+            // An earlier release, which coordctl ui can show.
+            return await GetAsync("services?health=true", ApiJson.Default.ServiceList, cancellationToken);
+        }
+    }
+
     /// <summary>Lists some instances of a service. Those with problems come first, including those of <paramref name="first"/>.</summary>
     public async Task<InstanceList> GetInstancesAsync(
         string service, string search, IEnumerable<string> first, int offset, int limit, CancellationToken cancellationToken)

@@ -4,6 +4,9 @@ namespace Coordination.WebConsole.Api;
 internal sealed class ServiceList
 {
     public ServiceName[] Services { get; set; } = [];
+
+    /// <summary>Gets or sets the number of healthy services that were left out.</summary>
+    public long Omitted { get; set; }
 }
 
 internal sealed class ServiceName
@@ -16,6 +19,12 @@ internal sealed class ServiceName
 
     /// <summary>Gets or sets the number of instances that match a search.</summary>
     public long Found { get; set; }
+
+    public bool HasElection { get; set; }
+
+    public string Leader { get; set; } = string.Empty;
+
+    public ServiceSummary ToSummary() => new(Name, Instances, Unhealthy, HasElection, Leader);
 }
 
 internal sealed class InstanceList

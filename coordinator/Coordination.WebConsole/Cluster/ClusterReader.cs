@@ -12,11 +12,17 @@ namespace Coordination.WebConsole.Cluster;
 /// Reads the state of the cluster with small responses. Only the node's own figures are required, so that the first page also works
 /// without a majority.
 /// </summary>
-internal sealed class ClusterReader(HttpApi http, EtcdApi etcd, ProxyApi proxies, Session session)
+internal sealed class ClusterReader(HttpApi http, EtcdApi etcd, RecipeApi recipes, ProxyApi proxies, Session session)
 {
-    private const int MembersMax = 100;
+    /// <summary>The number of services, leaders and locks that the page lists.</summary>
+    public const int RowsMax = 5;
 
-    private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(4);
+    public static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(4);
+
+    private const int MembersMax = 100;
+    private const int WaitersMax = 60;
+
+    private readonly WorkloadSource _workload = new(http, etcd, recipes, proxies, session);
 
     public NodeLoad Load { get; } = new(http);
 
@@ -52,16 +58,23 @@ internal sealed class ClusterReader(HttpApi http, EtcdApi etcd, ProxyApi proxies
             }
         }
 
+        async Task AddWorkloadAsync()
+        {
+            _workload.Refresh = cancellationToken;
+            (state.Workload, state.OmittedServices) = (await WorkloadState.ReadAsync(_workload), _workload.OmittedServices);
+        }
+
+        state.Workload = WorkloadState.Unknown(NotCheckedException.NoLeader);
         return state.Status.Leader == 0 ? Task.CompletedTask : Task.WhenAll(
+            AddWorkloadAsync(),
             AddAsync("alarms", async limit => state.Alarms = await etcd.GetAlarmsAsync(limit)),
             AddAsync("partitions", async limit => state.Partitions = await GetAsync(
                 Load.HasHistory && !state.SpansZones ? "partitions?limit=1" : "partitions", ApiJson.Default.PartitionList, limit)),
-            AddAsync("services", async limit => state.Unavailable = (await GetAsync(
-                Load.HasHistory ? "services?unavailable=true" : "services?health=true", ApiJson.Default.ServiceList, limit)).Services),
             AddAsync("health checks", async limit => state.Doubting = await FindDoubtingAsync(limit)),
-            AddAsync("queues", async limit => state.Queues = (await GetAsync(
-                Load.HasHistory ? "queues?dead=true&limit=1000" : "queues", ApiJson.Default.QueueList, limit)).Queues),
-            AddAsync("proxies", async limit => state.Proxies = await proxies.GetSummariesAsync(limit)));
+            AddAsync("elections", async limit => state.Elections = await WaiterList.FindAsync(
+                etcd, session, WaiterList.Elections, WaitersMax, limit)),
+            AddAsync("locks", async limit => state.Locks = await WaiterList.FindAsync(etcd, session, WaiterList.Locks, WaitersMax, limit)),
+            AddAsync("proxy traffic", async limit => state.Proxies = await proxies.GetSummariesAsync(limit)));
     }
 
     private async Task<ulong[]> FindDoubtingAsync(CancellationToken cancellationToken)

@@ -17,14 +17,19 @@ internal sealed class ClusterState
     /// <summary>Gets or sets the number of partitions, and the first one or, if the members span zones, all; null if unknown.</summary>
     public PartitionList? Partitions { get; set; }
 
-    /// <summary>Gets or sets the services of which no instance accepts work.</summary>
-    public ServiceName[] Unavailable { get; set; } = [];
+    public WorkloadState Workload { get; set; } = new();
+
+    /// <summary>Gets or sets the number of healthy services that <see cref="Workload"/> does not list.</summary>
+    public long OmittedServices { get; set; }
+
+    /// <summary>Gets or sets the first elections; null if the user may not read them.</summary>
+    public WaiterList? Elections { get; set; }
+
+    /// <summary>Gets or sets the first locks; null if the user may not read them.</summary>
+    public WaiterList? Locks { get; set; }
 
     /// <summary>Gets or sets the members that suspect their own network, because most instances do not reply.</summary>
     public ulong[] Doubting { get; set; } = [];
-
-    /// <summary>Gets or sets the queues with dead letters.</summary>
-    public QueueCount[] Queues { get; set; } = [];
 
     public IReadOnlyList<ProxySummary> Proxies { get; set; } = [];
 

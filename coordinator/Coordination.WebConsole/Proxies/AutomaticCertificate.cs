@@ -1,5 +1,3 @@
-using Coordination.WebConsole.Components;
-
 namespace Coordination.WebConsole.Proxies;
 
 /// <summary>The state of a host's automatic certificate at one proxy; see docs/registry-layout.md.</summary>
@@ -34,9 +32,4 @@ public sealed class AutomaticCertificate
         { Error: not null } => ("warning", "not being renewed"),
         _ => ("good", "valid"),
     };
-
-    /// <summary>Returns the problem; null for none.</summary>
-    internal Concern? FindConcern(DateTimeOffset now) => Rate(now) is ("bad" or "warning", _) rating
-        ? new Concern(rating.Kind, $"The certificate of {Host} is {rating.Text}. {Error}".TrimEnd(), "proxy#certificates")
-        : null;
 }

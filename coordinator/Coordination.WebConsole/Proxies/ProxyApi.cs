@@ -12,7 +12,7 @@ namespace Coordination.WebConsole.Proxies;
 internal sealed class ProxyApi(HttpApi http, EtcdApi etcd, Session session)
 {
     private const string StatusPrefix = "services-proxies/";
-    private const string SummaryPrefix = "services-proxies-summary/";
+    private const string SummaryPrefix = WorkloadState.SummaryPrefix;
     private const int ProxiesMax = 200;
     private const int VersionsMax = 100;
     private const int Aborted = 10;
@@ -33,6 +33,9 @@ internal sealed class ProxyApi(HttpApi http, EtcdApi etcd, Session session)
 
     /// <summary>Gets a value that indicates whether the user may request and read the states.</summary>
     public bool CanSee => session.CanWrite(Viewed) && session.CanRead(KeyRange.Prefix(StatusPrefix));
+
+    /// <summary>Gets the keys that the last call of <see cref="GetSummariesAsync"/> has found.</summary>
+    public IReadOnlyList<StoredKey> SummaryKeys => [.. _summaries.Values.Select(static key => key.ToStored())];
 
     /// <summary>Returns the states of the proxies. They publish them while this method is called regularly.</summary>
     public async Task<IReadOnlyList<ProxyStatus>> GetStatusAsync(CancellationToken cancellationToken)
@@ -57,6 +60,7 @@ internal sealed class ProxyApi(HttpApi http, EtcdApi etcd, Session session)
         var services = KeyRange.Prefix("services/");
         if (!session.CanRead(KeyRange.Prefix(SummaryPrefix)) || !session.CanRead(services))
         {
+            _summaries = [];
             return [];
         }
 

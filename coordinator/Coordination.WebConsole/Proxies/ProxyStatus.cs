@@ -69,9 +69,7 @@ public sealed record ProxyRefusal
     /// <summary>Gets or sets the service of a rejected route.</summary>
     public string? Service { get; set; }
 
-    public Concern ToConcern() => Service is null
-        ? new Concern("warning", $"Proxies found an error in {Subject} ({Source}): {Reason}", "proxy")
-        : new Concern("bad", $"Proxies rejected {Subject}: {Reason}", Concern.PageOf(Service));
+    public Concern ToConcern() => Concern.Of(ProxyRules.Rejected(new ReportedRefusal(Subject, Source, Reason, Service)));
 }
 
 /// <summary>The requests of a service or a part of it, in the time that the proxy measured.</summary>

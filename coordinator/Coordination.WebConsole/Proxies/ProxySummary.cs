@@ -4,7 +4,7 @@ using Coordination.WebConsole.Api;
 
 namespace Coordination.WebConsole.Proxies;
 
-/// <summary>The short form of a proxy's state; see docs/registry-layout.md.</summary>
+/// <summary>The request counts in the short form of a proxy's state; see docs/registry-layout.md.</summary>
 internal sealed class ProxySummary
 {
     private const int MinutesMax = 60;
@@ -18,14 +18,6 @@ internal sealed class ProxySummary
 
     public long[] Errors { get; set; } = [];
 
-    public int Refused { get; set; }
-
-    public ProxyRefusal[] Refusals { get; set; } = [];
-
-    public CertificateExpiry? Certificate { get; set; }
-
-    public AutomaticCertificate[] AutomaticCertificates { get; set; } = [];
-
     /// <summary>Reads the value of a key, or returns null if a proxy did not write it.</summary>
     public static ProxySummary? Find(KeyValue key, string name)
     {
@@ -33,7 +25,7 @@ internal sealed class ProxySummary
         {
             var summary = JsonSerializer.Deserialize(key.Value, ProxyJson.Default.ProxySummary);
             summary?.Name = name;
-            return summary?.Refusals.Contains(null!) == false ? summary : null;
+            return summary;
         }
         catch (JsonException)
         {

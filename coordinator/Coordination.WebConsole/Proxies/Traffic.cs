@@ -7,7 +7,7 @@ namespace Coordination.WebConsole.Proxies;
 public sealed class Traffic
 {
     /// <summary>The share of failed requests from which they need attention.</summary>
-    public const double ErrorsHigh = 0.01;
+    public const double ErrorsHigh = AttentionLimits.FailedShare;
 
     private readonly SortedDictionary<int, double> _durations = [];
     private double _requests;
@@ -19,7 +19,7 @@ public sealed class Traffic
     /// <summary>Gets the share of failed requests, from 0 to 1; null without requests.</summary>
     public double? Errors => _requests > 0 ? _errors / _requests : null;
 
-    public bool IsFailing => Errors >= ErrorsHigh;
+    public bool IsFailing => Errors > ErrorsHigh;
 
     public static string WriteShare(double? share) =>
         share is null ? "–" : string.Create(CultureInfo.InvariantCulture, $"{share * 100:0.##} %");

@@ -149,6 +149,33 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="ProxyRequestsFail",alertstate="firing",job="p",service="shop",severity="critical"}', value: 1 }
 
+  # Services, a job, a route, an issuer and a site fail for ten minutes. Requests fail only at a proxy with little traffic.
+  - interval: 1m
+    input_series:
+      - { series: 'coordination_services_without_instance{job="c",instance="a"}', values: 1x10 0x10 }
+      - { series: 'coordination_services_without_leader{job="c",instance="a"}', values: 2x10 0x10 }
+      - { series: 'coordination_jobs_failing{job="c",instance="a"}', values: 0x20 }
+      - { series: 'coordination_jobs_failing{job="c",instance="b"}', values: 1x10 0x10 }
+      - { series: 'coordination_proxy_rejected_declarations{job="p",instance="a"}', values: 1x10 0x10 }
+      - { series: 'coordination_proxy_issuer_failing{job="p",instance="a",issuer="login"}', values: 1x10 stale }
+      - { series: 'coordination_proxy_site_stale{job="p",instance="a",site="west"}', values: 1x10 0x10 }
+      - { series: 'coordination_proxy_requests_total{job="p",instance="a",service="shop",code="503"}', values: 0+10x10 100x10 }
+      - { series: 'coordination_proxy_requests_total{job="p",instance="b",service="shop",code="200"}', values: 0+900x20 }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="ServiceHasNoInstance",alertstate="firing",job="c",severity="critical"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ServiceHasNoLeader",alertstate="firing",job="c",severity="critical"}', value: 1 }
+          - { labels: 'ALERTS{alertname="JobFails",alertstate="firing",job="c",severity="warning"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ProxyRejectsDeclaration",alertstate="firing",job="p",severity="warning"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ProxyIssuerFails",alertstate="firing",job="p",issuer="login",severity="critical"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ProxySiteIsStale",alertstate="firing",job="p",site="west",severity="warning"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ProxyRequestsFail",alertstate="firing",job="p",service="shop",severity="critical"}', value: 1 }
+      - eval_time: 20m
+        expr: ALERTS
+        exp_samples: []
+
   # The clock of one member is behind, the disk of another one is slow, and the third one runs out of space and trusts an old authority.
   - interval: 1m
     input_series:

@@ -163,17 +163,42 @@ groups:
           summary: "{{ $labels.instance }} cannot write its audit log."
           description: "Check the free space and the permissions of its directory. Requests are served without an entry."
 
+  - name: coordination-workload
+    rules:
+      - alert: ServiceHasNoInstance
+        expr: sum by (job) (coordination_services_without_instance) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} services in {{ $labels.job }} have no instance that accepts work."
+          description: "'coordctl doctor' and the console's overview name them."
+      - alert: ServiceHasNoLeader
+        expr: sum by (job) (coordination_services_without_leader) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} services in {{ $labels.job }} have no healthy leader."
+          description: "'coordctl doctor' and the console's overview name them: docs/leaders.md."
+      - alert: JobFails
+        expr: sum by (job) (coordination_jobs_failing) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The last run of {{ $value }} scheduled jobs in {{ $labels.job }} failed."
+          description: "'coordctl doctor' and the console's overview show the jobs and their errors."
+
   - name: coordination-proxy
     rules:
       - alert: ProxyRequestsFail
         expr: |
-          sum by (job, service) (rate(coordination_proxy_requests_total{code=~"5.."}[5m]))
-            / sum by (job, service) (rate(coordination_proxy_requests_total[5m])) > 0.05
+          max by (job, service) (
+            sum by (job, instance, service) (rate(coordination_proxy_requests_total{code=~"5.."}[5m]))
+              / sum by (job, instance, service) (rate(coordination_proxy_requests_total[5m]))) > 0.05
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the requests for {{ $labels.service }} fail."
-          description: "The page /admin of a proxy lists the instances of the service, and why the proxy does not use some of them."
+          summary: "{{ $value | humanizePercentage }} of the requests for {{ $labels.service }} fail at a proxy."
+          description: "'coordctl doctor' shows the last error. The service's page in the console shows which instances and versions fail."
       - alert: ProxyRegistryLostInstances
         expr: coordination_proxy_kept_instances > 0
         for: 1m
@@ -201,3 +226,24 @@ groups:
         annotations:
           summary: "The proxies cannot get or use a new certificate for {{ $labels.host }}."
           description: "The console's page Proxy and the page /admin of a proxy show the error: docs/certificates.md."
+      - alert: ProxyRejectsDeclaration
+        expr: max by (job) (coordination_proxy_rejected_declarations) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The proxies reject {{ $value }} routes, settings or documents."
+          description: "'coordctl doctor' and the console's overview show the errors."
+      - alert: ProxyIssuerFails
+        expr: max by (job, issuer) (coordination_proxy_issuer_failing) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The proxies refuse the tokens of the issuer {{ $labels.issuer }}."
+          description: "Check its spelling in the access rule, and that the proxies can reach it. 'coordctl doctor' shows the reason."
+      - alert: ProxySiteIsStale
+        expr: max by (job, site) (coordination_proxy_site_stale{site!=""}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The registry of the site {{ $labels.site }} does not respond."
+          description: "Failover to it can fail. Check its cluster, and the network to it: docs/far-sites.md."

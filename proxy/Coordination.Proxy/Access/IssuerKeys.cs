@@ -24,12 +24,17 @@ internal sealed partial class IssuerKeys(
 
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
+    /// <summary>The time for which a failure is reported if no further request repeats it.</summary>
+    public static readonly TimeSpan FailureMemory = TimeSpan.FromMinutes(5);
+
     private static readonly TimeSpan DownloadMax = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
     private volatile State _state = new([], null, null, HasFailed: false);
     private Task _download = Task.CompletedTask;
     private Task _wait = Task.CompletedTask;
+    private volatile Failure? _failure;
+    private volatile bool _hasAccepted;
 
     /// <summary>Returns the keys that may have signed a token; null if the issuer's keys are not available.</summary>
     /// <param name="keyId">The key id in the token; empty for none.</param>
@@ -50,6 +55,27 @@ internal sealed partial class IssuerKeys(
 
         return keys;
     }
+
+    /// <summary>Notes a valid token, which proves that the issuer is spelt correctly.</summary>
+    public void OnAccepted()
+    {
+        if (!_hasAccepted)
+        {
+            (_hasAccepted, _failure) = (true, null);
+        }
+    }
+
+    /// <summary>Notes a token with a valid signature that names another issuer. It counts only until a token is accepted.</summary>
+    public void OnOtherIssuer(string claimed)
+    {
+        if (!_hasAccepted)
+        {
+            _failure = new Failure($"tokens that are signed with its keys name the issuer '{claimed}'.", time.GetTimestamp());
+        }
+    }
+
+    /// <summary>Returns why recent tokens could not be accepted; null if there is no such problem.</summary>
+    public string? FindFailure() => _failure is { } failure && Since(failure.At) < FailureMemory ? failure.Reason : null;
 
     private SecurityKey[]? Select(State state, string keyId) => Since(state.LoadedAt) >= AgeMax
         ? null
@@ -82,19 +108,28 @@ internal sealed partial class IssuerKeys(
         {
             var keys = await download(limit.Token);
             var now = time.GetTimestamp();
+            _failure = null;
             _state = new State(keys, now, now, HasFailed: false);
         }
         catch (Exception failure)
         {
             // The issuer can send anything, and the parsers throw many types. In every case, the previous keys stay in use.
+            var reason = limit.IsCancellationRequested ? "it did not respond in time" : failure.GetBaseException().Message;
+            if (Since(_state.LoadedAt) >= AgeMax)
+            {
+                _failure = new Failure($"its keys cannot be loaded ({reason.TrimEnd('.')}).", time.GetTimestamp());
+            }
+
             _state = _state with { TriedAt = time.GetTimestamp(), HasFailed = true };
-            Log.Failed(logger, issuer, limit.IsCancellationRequested ? "it did not respond in time" : failure.GetBaseException().Message);
+            Log.Failed(logger, issuer, reason);
         }
     }
 
     private TimeSpan Since(long? timestamp) => timestamp is null ? TimeSpan.MaxValue : time.GetElapsedTime(timestamp.Value);
 
     private sealed record State(IReadOnlyList<SecurityKey> Keys, long? LoadedAt, long? TriedAt, bool HasFailed);
+
+    private sealed record Failure(string Reason, long At);
 
     private static partial class Log
     {

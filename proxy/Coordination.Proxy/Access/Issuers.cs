@@ -10,4 +10,10 @@ internal sealed class Issuers(TimeProvider time, ILogger<Issuers> logger)
     public IssuerKeys GetKeys(string issuer, string? url) => _keys.GetOrAdd(
         (issuer, url),
         source => new IssuerKeys(source.Issuer, token => KeyDownload.GetAsync(source.Issuer, source.Url, token), time, logger));
+
+    public IEnumerable<(string Issuer, string? Url, string Reason)> FindFailures() =>
+        from source in _keys
+        let reason = source.Value.FindFailure()
+        where reason is not null
+        select (source.Key.Issuer, source.Key.Url, reason);
 }

@@ -58,6 +58,15 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
         }
 
         var result = await Handler.ValidateTokenAsync(token, RulesWith(issuer, keys));
+        if (result.IsValid)
+        {
+            _keys[issuer].OnAccepted();
+        }
+        else if (result.Exception is SecurityTokenInvalidIssuerException)
+        {
+            _keys[issuer].OnOtherIssuer(claimed);
+        }
+
         if (result.IsValid && LoggedResponse.Find(context) is { } logged)
         {
             logged.User = token.TryGetPayloadValue("sub", out string subject) ? subject : null;

@@ -27,6 +27,9 @@ internal static class ResilienceServices
         services.AddSingleton<RequestHistory>();
         services.AddSingleton<StatusWriter>();
         services.AddHostedService<StatusPublisher>();
+        services.AddSingleton<ServiceFailures>();
+        services.AddSingleton<ProblemView>();
+        services.AddHostedService<ProblemReporter>();
         services.AddSingleton<RolloutCounters>();
         services.AddSingleton<RolloutFollower>();
         services.AddHostedService<RolloutDriver>();

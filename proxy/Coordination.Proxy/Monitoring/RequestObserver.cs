@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Coordination.Proxy;
 
 /// <summary>Counts the requests of services. Any thread.</summary>
-internal sealed class RequestObserver(ProxyMetrics metrics, RequestWindow requests, RequestHistory history)
+internal sealed class RequestObserver(ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ServiceFailures failures)
 {
     /// <summary>The middleware around all others.</summary>
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
@@ -22,6 +22,7 @@ internal sealed class RequestObserver(ProxyMetrics metrics, RequestWindow reques
             metrics.OnEnded(service, context.Response.StatusCode, elapsed);
             requests.Count(service, proxied.ProxiedDestination?.DestinationId, context.Response.StatusCode, elapsed);
             history.Count(context.Response.StatusCode);
+            failures.Count(service, context);
             ProxyTraces.Describe(context, proxied);
         }
     }

@@ -32,7 +32,7 @@ internal sealed record JobState(long Revision, IReadOnlyList<Key> Runs)
     /// <summary>Returns the time from which a new schedule applies. A run that the stored schedule has missed stays due.</summary>
     public DateTimeOffset GetStartOfNewSchedule(DateTimeOffset now)
     {
-        var stored = Schedule?.Split('\n') is [var text, var zone] ? JobSchedule.Read(text, zone).Schedule : null;
+        var stored = JobSchedule.FindStored(Schedule);
         return Last is { } last && (last > now || stored is null || stored.FindLatest(now) > last) ? last : now;
     }
 }

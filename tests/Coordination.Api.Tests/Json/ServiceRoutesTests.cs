@@ -32,6 +32,10 @@ public sealed class ServiceRoutesTests
         Assert.Equal("orders", await ListAsync("/v1/services?search=w1", "services", "name"));
         Assert.Equal("mail orders", await ListAsync("/v1/services?search=0.1:8", "services", "name"));
         Assert.Equal("mail", await ListAsync("/v1/services?unavailable=true", "services", "name"));
+
+        await api.DoAsync("PUT", "/v1/services/auth/instances/a", """{"address":"10.0.0.1"}""");
+        Assert.Equal("mail orders", await ListAsync("/v1/services?max_healthy=1", "services", "name"));
+        Assert.Equal(1, (int)(await api.DoAsync("GET", "/v1/services?max_healthy=1"))["omitted"]!);
     }
 
     [Fact]

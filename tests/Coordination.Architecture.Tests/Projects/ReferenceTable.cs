@@ -91,7 +91,7 @@ internal static class ReferenceTable
                 "Coordination.Partitioning", "Coordination.Storage", "Coordination.StateMachine", "Coordination.Transport",
                 "Coordination.Replication", "Coordination.Silo", "Coordination.Protocol", "Coordination.Client", "Coordination.Recipes",
                 "Coordination.Metrics", "Coordination.Primitives", "Coordination.Snapshots", "Coordination.Certificates",
-                "Coordination.Silo.Contracts",
+                "Coordination.Silo.Contracts", "Coordination.Formats",
             ],
             ["BCrypt.Net-Next", "Microsoft.IdentityModel.JsonWebTokens", .. Grpc]),
 
@@ -148,7 +148,7 @@ internal static class ReferenceTable
         ["Coordination.Programs"] = new("common", [], ["YamlDotNet"]),
 
         // Stored formats and limits that several programs must agree on. It also runs in browsers.
-        ["Coordination.Formats"] = new("common", [], ["System.Text.Json"]),
+        ["Coordination.Formats"] = new("common", [], ["Cronos", "System.Text.Json"]),
 
         ["Coordination.Protocol"] = new("sdk", [], Grpc),
 
@@ -165,7 +165,7 @@ internal static class ReferenceTable
             ["Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Hosting]),
         ["Coordination.Recipes"] = new(
             "recipes", ["Coordination.Client", "Coordination.Client.Hosting", "Coordination.Formats", "Coordination.Recipes.Generators"],
-            ["Cronos", "System.Text.Json", "Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Grpc, .. Hosting]),
+            ["System.Text.Json", "Microsoft.CodeAnalysis.PublicApiAnalyzers", .. Grpc, .. Hosting]),
 
         // Offers the registry in other programs' protocols, in the server and in the proxy.
         ["Coordination.Discovery"] = new(
@@ -307,7 +307,7 @@ internal static class ReferenceTable
         ["Coordination.Recipes.Tests"] = new(
             "tests",
             [
-                "Coordination.Client", "Coordination.Recipes", "Coordination.Protocol",
+                "Coordination.Client", "Coordination.Recipes", "Coordination.Protocol", "Coordination.Formats",
                 "Coordination.Processes", OrleansClients,
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc]),

@@ -44,7 +44,10 @@ public sealed partial class DiagnosisTests
         ["ProxyRegistryLostInstances"] = ("""coordination_proxy_kept_instances{registry="main"} 3""", "3 instances"),
         ["ProxyCertificateExpires"] = ("""coordination_proxy_certificate_expiry_seconds{certificate="shop"} 1086400""", "expires in 1d"),
         ["ProxyCertificateIsNotRenewed"] = ("""coordination_proxy_acme_lifetime_left_ratio{host="shop"} 0.1""", "only 10 % of its"),
-        ["ProxyCertificateOrderFails"] = ("""coordination_proxy_acme_failures{host="shop",reason="dns"} 2""", "for shop (dns)"),
+        ["ProxyCertificateOrderFails"] = ("""coordination_proxy_acme_failures{host="shop",reason="dns"} 2""", "for shop: dns"),
+        ["ProxyRejectsDeclaration"] = ("coordination_proxy_rejected_declarations 2", "rejected 2 declarations"),
+        ["ProxyIssuerFails"] = ("""coordination_proxy_issuer_failing{issuer="login"} 1""", "the issuer login"),
+        ["ProxySiteIsStale"] = ("""coordination_proxy_site_stale{site="west"} 1""", "The site west is stale"),
     };
 
     public static TheoryData<string> AlertNames => [.. Alerts.Keys];
@@ -52,7 +55,7 @@ public sealed partial class DiagnosisTests
     [Fact]
     public void The_doctor_knows_every_alert() => Assert.Equal(
         AlertName().Matches(RepositoryFile.Read("deploy/monitoring/prometheus/alerts.yml")).Select(static alert => alert.Value).Order(),
-        Alerts.Keys.Append(nameof(Problem.CoordinatorsAreDown)).Order());
+        Alerts.Keys.Union(WorkloadTests.Causes.Keys).Append(nameof(Problem.CoordinatorsAreDown)).Order());
 
     [Theory, MemberData(nameof(AlertNames))]
     public void The_cause_of_an_alert_gives_one_finding(string alert)

@@ -180,6 +180,7 @@ public sealed class AcmeTests(TestStore store, Pebble pebble) : IClassFixture<Te
         Assert.Equal(failure, (await _site.Read(Host)).Failure);
         Assert.Single(pebble.PayloadsOf(Pebble.NewOrder));
         Assert.EndsWith("responded with 429. too many", (await StateOf(second)).Error, StringComparison.Ordinal);
+        Assert.Contains("429. too many", second.Services.GetRequiredService<ProblemView>().Report([]).Write(), StringComparison.Ordinal);
         Assert.Contains("""acme_failures{host="shop.test",reason="rateLimited"} 1""", await MetricsOf(second), StringComparison.Ordinal);
         var summary = JsonNode.Parse(second.Services.GetRequiredService<StatusWriter>().Summarize())!["automaticCertificates"]![0]!;
         Assert.Equal((Host, failure.Message), ((string?)summary["host"], (string?)summary["error"]));

@@ -8,10 +8,11 @@ namespace Coordination.Proxy.Tests.Monitoring;
 /// <summary>Compares the dashboards and alerts of the repository, and those of etcd, with the metrics that the servers have.</summary>
 public sealed partial class DashboardTests
 {
-    /// <summary>These exist only in proxies that have certificates, unlike the one of this test.</summary>
-    private static readonly string[] OfCertificates =
+    /// <summary>These exist only in proxies that have certificates or other sites, unlike the one of this test.</summary>
+    private static readonly string[] Optional =
     [
         "coordination_proxy_certificate_expiry_seconds", "coordination_proxy_acme_lifetime_left_ratio", "coordination_proxy_acme_failures",
+        "coordination_proxy_site_stale",
     ];
 
     private static readonly string[] Dashboards = ["cluster", "partitions", "recipes", "proxy"];
@@ -39,7 +40,7 @@ public sealed partial class DashboardTests
         ];
 
         Assert.True(used.Length > 30, $"Only {used.Length} metrics were found.");
-        Assert.Empty(used.Concat(OfEtcd).Except(known).Except(OfCertificates));
+        Assert.Empty(used.Concat(OfEtcd).Except(known).Except(Optional));
     }
 
     /// <summary>Returns the names that Prometheus gives the metrics of a coordinator and a proxy.</summary>

@@ -74,6 +74,7 @@ public sealed class BrokenLinkTests(TestStore east) : IClassFixture<TestStore>
         var reasons = report.Services.Single(static service => service.Name == "old@west").Instances[0].Reasons;
         Assert.StartsWith("It is stale", reasons[0], StringComparison.Ordinal);
         var metrics = await proxy.Client.GetStringAsync(new Uri(proxy.Admin, "/metrics"), Token);
+        Assert.Equal(["west"], proxy.Services.GetRequiredService<ProblemView>().Report([]).StaleSites);
         Assert.Contains("coordination_proxy_site_stale{site=\"west\"} 1", metrics, StringComparison.Ordinal);
         var health = new Uri($"http://127.0.0.1:{consul}/v1/health/service/old?dc=west");
         using (var stale = await proxy.Client.GetAsync(health, Token))

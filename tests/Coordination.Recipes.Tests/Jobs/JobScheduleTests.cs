@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coordination.Formats;
 
 namespace Coordination.Recipes.Tests.Jobs;
 

@@ -11,6 +11,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
     private readonly List<ServiceProvider> _hosts = [];
     private readonly Background _background = new(journal);
     private readonly Billing _billing = new(journal);
+    private readonly Checkout _checkout = new();
     private readonly Orders _orders = new(journal);
     private readonly Reports _reports = new(acme, journal);
     private readonly Dictionary<Ledger, KeyCache> _caches = [];
@@ -75,6 +76,15 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
         Assert.True(_billing.Losses == before, $"{_billing.Losses - before} holders have lost their locks.");
     }
 
+    /// <summary>Lets the requests and the job of one service fail while a check runs.</summary>
+    public async Task FailCheckoutDuring(Func<Task> check)
+    {
+        _checkout.SetBroken(true);
+        await _checkout.Start(Root, acme.Http, _background);
+        await check();
+        _checkout.SetBroken(false);
+    }
+
     /// <summary>Deletes what the applications have written so far.</summary>
     public Task DeleteLedgers() => Task.WhenAll(Ledgers.Select(ledger => ledger.DeleteOldKeys(Root)));
 
@@ -97,7 +107,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_background.DisposeAsync().AsTask(), _orders.DisposeAsync().AsTask(), Orleans.DisposeAsync().AsTask());
-        await _reports.DisposeAsync();
+        await Task.WhenAll(_reports.DisposeAsync().AsTask(), _checkout.DisposeAsync().AsTask());
         await Task.WhenAll(_caches.Values.Select(static cache => cache.DisposeAsync().AsTask()));
         await Task.WhenAll(_hosts.Select(static host => host.DisposeAsync().AsTask()));
     }

@@ -45,6 +45,12 @@ internal sealed class Cluster(Certificates certificates)
         static (channel, options) =>
             new KV.KVClient(channel).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("~") }, options)))).Header.RaftTerm;
 
+    public async Task<string[]> ReadMetrics()
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = certificates.RootTls, UseProxy = false });
+        return await Task.WhenAll(Machines.Select(machine => http.GetStringAsync(new Uri($"{machine.ClientUrl}/metrics"))));
+    }
+
     public Machine Named(string name) => Machines.Single(machine => machine.Name == name);
 
     /// <summary>Returns the member that a machine has, in the list of another one; null for none.</summary>

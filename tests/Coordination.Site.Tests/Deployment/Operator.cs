@@ -49,11 +49,14 @@ internal sealed class Operator(Cluster cluster, Certificates certificates, Journ
     public Task Repeat(params string[] arguments) => Wait.While(async () =>
         await Try(arguments) is { ExitCode: not 0 } run ? $"coordctl {string.Join(' ', arguments)}: {run.Errors}" : null);
 
-    /// <summary>Waits until the doctor reports one of the problems.</summary>
+    /// <summary>Waits until the doctor and <c>status</c> report the same one of the problems.</summary>
     public Task DoctorFinds(params string[] problems) => Wait.While(async () =>
-        await Examine() is var findings && findings.Any(finding => problems.Contains($"{finding["problem"]}"))
+    {
+        var (findings, causes) = await ExamineWithStatus();
+        return findings.Select(static finding => $"{finding["problem"]}").Intersect(causes).Intersect(problems).Any()
             ? null
-            : $"the doctor does not report {string.Join(" or ", problems)}, but: {Describe(findings)}");
+            : $"{string.Join(" or ", problems)} is missing. Status has {string.Join(", ", causes)}; the doctor says: {Describe(findings)}";
+    });
 
     /// <summary>Waits until a finding of the doctor contains a text.</summary>
     public Task DoctorSays(string text) => Wait.While(async () =>
@@ -61,10 +64,30 @@ internal sealed class Operator(Cluster cluster, Certificates certificates, Journ
             ? null
             : $"the doctor does not say \"{text}\", but: {report}");
 
+    /// <summary>Waits until the doctor, <c>status</c> and the alerts about services and jobs are all quiet.</summary>
     public Task DoctorFindsNothing() => Wait.While(async () =>
-        (await Examine()).FindAll(static finding => !Tolerated.Contains($"{finding["problem"]}")) is { Count: > 0 } findings
-            ? $"the doctor reports: {Describe(findings)}"
-            : null);
+    {
+        var (findings, causes) = await ExamineWithStatus();
+        findings.RemoveAll(static finding => Tolerated.Contains($"{finding["problem"]}"));
+        return findings.Count > 0 ? $"the doctor reports: {Describe(findings)}"
+            : causes.Except(Tolerated).Concat(await FindAlerts()).FirstOrDefault() is { } cause ? $"only the doctor is quiet: {cause}"
+            : null;
+    });
+
+    /// <summary>Returns the metrics about services and jobs that would make an alert fire.</summary>
+    public async Task<string[]> FindAlerts()
+    {
+        string[] gauges = ["coordination_services_without_instance", "coordination_services_without_leader", "coordination_jobs_failing"];
+        var lines = (await cluster.ReadMetrics()).SelectMany(static text => text.Split('\n'));
+        return [.. gauges.Intersect(lines.Select(static line => line.Split(' ') is [var name, not "0"] ? name : ""))];
+    }
+
+    private async Task<(List<JsonNode> Findings, string[] Causes)> ExamineWithStatus()
+    {
+        var (findings, status) = (Examine(), await Try("status", "-w", "json"));
+        Assert.True(status.Output.Length > 0, $"coordctl status failed: {status.Errors}");
+        return (await findings, [.. (JsonNode.Parse(status.Output)!["causes"]?.AsArray() ?? []).Select(static cause => $"{cause}")]);
+    }
 
     private async Task<List<JsonNode>> Examine()
     {

@@ -5,10 +5,9 @@ namespace Coordination.Site.Tests.Deployment;
 /// <summary>The resources of a member, from its metrics.</summary>
 internal sealed record Usage(double ResidentMiB, double StateMiB, double StoreMiB, double OpenFiles)
 {
-    public static async Task<Usage> OfLargestMember(Cluster cluster, Certificates certificates)
+    public static async Task<Usage> OfLargestMember(Cluster cluster)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = certificates.RootTls });
-        var pages = await Task.WhenAll(cluster.Machines.Select(machine => http.GetStringAsync(new Uri($"{machine.ClientUrl}/metrics"))));
+        var pages = await cluster.ReadMetrics();
         return new Usage(
             MiB("process_resident_memory_bytes"), MiB("coordination_state_memory_bytes"), MiB("coordination_store_memory_bytes"),
             Largest("process_open_fds"));

@@ -53,6 +53,16 @@ internal static class Faults
         await Task.WhenAll(machines.Select(static machine => machine.EnlargeDisk()));
     }
 
+    /// <summary>The cluster and all registrations are healthy, but users' requests and a job fail.</summary>
+    public static Task FailApplication(TestSite site) => site.Workload.FailCheckoutDuring(async () =>
+    {
+        await site.Operator.DoctorFinds("ProxyRequestsFail");
+        await site.Operator.DoctorFinds("JobFails");
+        await Task.WhenAll(
+            site.Operator.DoctorSays("The last one got status 500 from instance a."), site.Operator.DoctorSays("The database is down."));
+        await Wait.While(async () => await site.Operator.FindAlerts() is ["coordination_jobs_failing"] ? null : "the job causes no alert");
+    });
+
     /// <summary>Writes until the members' health checks have sent many queries in vain.</summary>
     public static async Task SilenceResolver(TestSite site)
     {

@@ -16,6 +16,7 @@ internal static class StepCatalog
         ["freeze-all"] = Faults.FreezeAll,
         ["full-disk"] = static site => Faults.FillDisks(site, [site.AnyMachine()]),
         ["full-disks"] = static site => Faults.FillDisks(site, site.Machines),
+        ["failing-application"] = Faults.FailApplication,
         ["silent-resolver"] = Faults.SilenceResolver,
         ["hung-disk-leader"] = async static site => await PartialFailures.HangDisk(site, await site.Cluster.Leader(), SyncDelay.Syncs),
         ["hung-disk-one"] = static site => PartialFailures.HangDisk(site, site.AnyMachine(), SyncDelay.Syncs),

@@ -1,4 +1,4 @@
-namespace Coordination.Ctl.Doctor;
+namespace Coordination.Formats;
 
 /// <summary>The kinds of findings. Scripts rely on the names.</summary>
 internal enum Problem
@@ -30,8 +30,14 @@ internal enum Problem
     ProxyCertificateExpires,
     ProxyCertificateIsNotRenewed,
     ProxyCertificateOrderFails,
+    ProxyRejectsDeclaration,
+    ProxyIssuerFails,
+    ProxySiteIsStale,
+    ServiceHasNoInstance,
+    ServiceHasNoLeader,
+    JobFails,
 
-    // Only the doctor finds these.
+    // These have no alert.
     MajorityIsLost,
     MemberIsDown,
     MemberHasNotStarted,
@@ -47,4 +53,5 @@ internal enum Problem
     ChecksAreInDoubt,
     ZoneCannotFail,
     TooManyBusyPartitions,
+    QueueHasDeadLetters,
 }

@@ -1,6 +1,7 @@
+using System.Globalization;
 using Cronos;
 
-namespace Coordination.Recipes;
+namespace Coordination.Formats;
 
 /// <summary>The times at which a job runs: a cron expression in a time zone, or an interval. Immutable.</summary>
 internal sealed class JobSchedule
@@ -33,7 +34,7 @@ internal sealed class JobSchedule
                 + "the package tzdata.");
         }
 
-        if (WrittenDurations.Find(text) is { } interval)
+        if (FindInterval(text) is { } interval)
         {
             return interval >= IntervalMin && interval <= IntervalMax && interval.Ticks % TimeSpan.TicksPerSecond == 0
                 ? (new JobSchedule(null, interval, found), null)
@@ -53,6 +54,9 @@ internal sealed class JobSchedule
                 + invalid.Message);
         }
     }
+
+    /// <summary>Reads the value of a job's key <c>schedule</c>: the schedule and the time zone in two lines. Null if invalid.</summary>
+    public static JobSchedule? FindStored(string? value) => value?.Split('\n') is [var text, var zone] ? Read(text, zone).Schedule : null;
 
     /// <summary>Returns the latest scheduled time that is not after now; null if there is none.</summary>
     public DateTimeOffset? FindLatest(DateTimeOffset now)
@@ -87,6 +91,19 @@ internal sealed class JobSchedule
         {
             yield return TimeZoneInfo.ConvertTime(time, _zone);
         }
+    }
+
+    /// <summary>The hours are read separately, because <see cref="TimeSpan"/> would parse <c>24:00:00</c> as 24 days.</summary>
+    private static TimeSpan? FindInterval(string text)
+    {
+        var parts = text.Split(':');
+        var (hours, rest) =
+            parts is [var first, var minutes, var seconds] && ushort.TryParse(first, CultureInfo.InvariantCulture, out var n)
+                ? (n, $"0:{minutes}:{seconds}")
+                : (0, text);
+        return parts.Length > 1 && TimeSpan.TryParse(rest, CultureInfo.InvariantCulture, out var time)
+            ? TimeSpan.FromHours(hours) + time
+            : null;
     }
 
     /// <summary>All processes count intervals from the same moment, so they agree on the times.</summary>

@@ -1,0 +1,104 @@
+namespace Coordination.Formats;
+
+/// <summary>What the store knows about services, jobs, queues and proxies. Parts that could not be read are empty.</summary>
+internal sealed record WorkloadState
+{
+    public const string SummaryPrefix = "services-proxies-summary/";
+
+    /// <summary>Enough for about 200 jobs with their runs.</summary>
+    public const int JobKeysMax = 5_000;
+
+    private const int ProxiesMax = 1_000;
+    private const int NamedProxiesMax = 3;
+
+    /// <summary>Proxies of earlier releases also keep a key here, so it reveals those without a report.</summary>
+    private const string RunningPrefix = "services-proxies-draining/";
+
+    public static string ReportPrefix { get; } = ProxyReport.PrefixOf("services/");
+
+    public IReadOnlyList<ServiceSummary> Services { get; init; } = [];
+
+    /// <summary>Gets a value that indicates whether the services could be listed.</summary>
+    public bool HasServices { get; init; }
+
+    public IReadOnlyList<StoredJob> Jobs { get; init; } = [];
+
+    public IReadOnlyList<(string Queue, long Dead)> DeadLetters { get; init; } = [];
+
+    public IReadOnlyList<(string Proxy, ProxyReport Report)> Proxies { get; init; } = [];
+
+    /// <summary>Gets a sentence for each reason why something was not checked.</summary>
+    public IReadOnlyList<string> NotChecked { get; init; } = [];
+
+    /// <summary>Returns the state of a cluster from which nothing can be read.</summary>
+    public static WorkloadState Unknown(string reason) => new() { NotChecked = [Describe(reason, ["services, jobs, queues, proxies"])] };
+
+    public static async Task<WorkloadState> ReadAsync(IWorkloadSource source)
+    {
+        var (services, queues) = (source.ListServicesAsync(), source.ListDeadLettersAsync());
+        var (reports, summaries) = (source.ReadAsync(ReportPrefix, ProxiesMax), source.ReadAsync(SummaryPrefix, ProxiesMax));
+        var (jobs, running) = (source.ReadAsync(JobRun.Prefix, JobKeysMax), source.ReadAsync(RunningPrefix, ProxiesMax));
+        List<(string Reason, string Part)> gaps = [];
+        var state = new WorkloadState
+        {
+            Services = await TakeAsync(services, "services", gaps).ConfigureAwait(false),
+            HasServices = services.IsCompletedSuccessfully,
+            Jobs = GroupJobs(await TakeAsync(jobs, "jobs", gaps).ConfigureAwait(false), gaps),
+            DeadLetters = await TakeAsync(queues, "queues", gaps).ConfigureAwait(false),
+        };
+        var own = ReadReports(await TakeAsync(reports, "proxies", gaps).ConfigureAwait(false), ReportPrefix);
+        var earlier = ReadReports(await TakeAsync(summaries, "proxies", []).ConfigureAwait(false), SummaryPrefix);
+        string[] silent =
+        [
+            .. (await TakeAsync(running, "proxies", []).ConfigureAwait(false)).Select(static key => key.Name[RunningPrefix.Length..])
+                .Except(own.Select(static one => one.Proxy), StringComparer.Ordinal),
+        ];
+        if (silent.Length > 0 && reports.IsCompletedSuccessfully)
+        {
+            var more = silent.Length > NamedProxiesMax ? $" and {silent.Length - NamedProxiesMax} more" : "";
+            gaps.Add((
+                "they run an earlier release or may not write their report",
+                $"the proxies {string.Join(", ", silent.Take(NamedProxiesMax))}{more}"));
+        }
+
+        return state with
+        {
+            Proxies = [.. own.UnionBy(earlier, static one => one.Proxy)],
+            NotChecked = [.. gaps.GroupBy(static gap => gap.Reason, static gap => gap.Part).Select(static gap => Describe(gap.Key, gap))],
+        };
+    }
+
+    /// <summary>Returns the readable reports in some keys, with the names of their proxies.</summary>
+    public static List<(string Proxy, ProxyReport Report)> ReadReports(IEnumerable<StoredKey> keys, string prefix) =>
+        [.. from key in keys let report = ProxyReport.Find(key.Value) where report is not null select (key.Name[prefix.Length..], report)];
+
+    private static string Describe(string reason, IEnumerable<string> parts) =>
+        $"Not checked, because {reason}: {string.Join(", ", parts)}.";
+
+    private static async Task<IReadOnlyList<T>> TakeAsync<T>(Task<IReadOnlyList<T>> read, string part, List<(string, string)> gaps)
+    {
+        try
+        {
+            return await read.ConfigureAwait(false);
+        }
+        catch (NotCheckedException gap)
+        {
+            gaps.Add((gap.Message, part));
+            return [];
+        }
+    }
+
+    private static IReadOnlyList<StoredJob> GroupJobs(IReadOnlyList<StoredKey> keys, List<(string, string)> gaps)
+    {
+        var jobs = StoredJob.Group(keys);
+        if (keys.Count < JobKeysMax)
+        {
+            return jobs;
+        }
+
+        // The job of the last key can lack its latest runs.
+        StoredJob[] whole = [.. jobs.Where(job => !keys[^1].Name.StartsWith($"{JobRun.Prefix}{job.Name}/", StringComparison.Ordinal))];
+        gaps.Add(($"there are more than {JobKeysMax} keys below {JobRun.Prefix}", $"the jobs after the first {whole.Length}"));
+        return whole;
+    }
+}

@@ -1,0 +1,59 @@
+using System.Collections.Concurrent;
+using Coordination.Formats;
+using Yarp.ReverseProxy.Model;
+
+namespace Coordination.Proxy;
+
+/// <summary>
+/// Finds the services whose requests fail. A service is counted only from its first error on, so while nothing fails, a request costs one
+/// read of a field. Any thread counts; one caller reads.
+/// </summary>
+internal sealed class ServiceFailures
+{
+    private readonly ConcurrentDictionary<string, ErrorWindow> _windows = new(StringComparer.Ordinal);
+    private volatile bool _isCounting;
+
+    /// <summary>Counts a completed request.</summary>
+    public void Count(string service, HttpContext context)
+    {
+        if (context.Response.StatusCode >= StatusCodes.Status500InternalServerError)
+        {
+            _windows.GetOrAdd(service, static _ => new ErrorWindow()).CountError(CauseOf(context));
+            _isCounting = true;
+        }
+        else if (_isCounting && _windows.TryGetValue(service, out var window))
+        {
+            window.CountSuccess();
+        }
+    }
+
+    /// <summary>Ends a reading, and returns the failing services by name. An error that is counted at this moment can be lost.</summary>
+    /// <param name="exists">Returns whether the proxy still has a service.</param>
+    public IReadOnlyList<FailingService> Read(Func<string, bool> exists)
+    {
+        List<FailingService> failing = [];
+        foreach (var (service, window) in _windows)
+        {
+            var figures = window.Read(service);
+            if (window.IsClean || !exists(service))
+            {
+                _windows.TryRemove(service, out _);
+            }
+            else if (figures is not null)
+            {
+                failing.Add(figures);
+            }
+        }
+
+        _isCounting = !_windows.IsEmpty;
+        return [.. failing.OrderBy(static one => one.Service, StringComparer.Ordinal)];
+    }
+
+    private static string CauseOf(HttpContext context)
+    {
+        var instance = context.Features.Get<IReverseProxyFeature>()?.ProxiedDestination?.DestinationId;
+        return ErrorResponse.Find(context) is { } own
+            ? $"status {own.Status} from the proxy: {own.Text}"
+            : $"status {context.Response.StatusCode} from {(instance is null ? "the proxy" : $"instance {instance}")}";
+    }
+}
