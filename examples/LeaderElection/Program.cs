@@ -76,7 +76,7 @@ static async Task KillFirstLeaderAsync(Election election, Dictionary<string, Pro
         }
 
         // Each leader has a greater epoch, so other systems can detect an outdated leader.
-        Console.WriteLine($"{name} leads in epoch {leader.Epoch}.");
+        Console.WriteLine($"{name} leads in epoch {leader.FencingToken}.");
         if (killed is not null)
         {
             return;

@@ -20,6 +20,8 @@ public sealed class ReleasedNamesTests(SharedServers servers)
 
         Assert.True(written.Succeeded);
         Assert.Equal(handle.FencingToken, handle.Token);
+        Assert.Equal(leadership.FencingToken, leadership.Epoch);
+        Assert.Equal(leadership.FencingToken, (await new Election(client.Root, "election").FindLeaderAsync(Cancelled))!.Epoch);
     }
 
     [Fact]

@@ -31,7 +31,7 @@ internal sealed class ElectionService(CoordinationClient client, LocalPartition 
                     {
                         Name = request.Name,
                         Key = Bytes.ToByteString(leader.Candidate.Bytes),
-                        Rev = leader.Epoch.Value,
+                        Rev = leader.FencingToken.Value,
                         Lease = leader.Lease.Value,
                     },
                 };

@@ -66,7 +66,7 @@ internal sealed class HolderService(CoordinationClient client, LocalPartition ho
             while (true)
             {
                 var holder = await election.FindLeaderAsync(limit).ConfigureAwait(false);
-                if (wait.HasPassed || (holder?.Epoch.Value ?? 0) != request.FencingToken)
+                if (wait.HasPassed || (holder?.FencingToken.Value ?? 0) != request.FencingToken)
                 {
                     return new GetHolderResponse { Holder = holder is null ? null : ToMessage(holder) };
                 }
@@ -86,7 +86,7 @@ internal sealed class HolderService(CoordinationClient client, LocalPartition ho
     private static LockHolder ToMessage(Leader holder) => new()
     {
         LeaseId = holder.Lease.Value,
-        FencingToken = holder.Epoch.Value,
+        FencingToken = holder.FencingToken.Value,
         Key = Encoding.UTF8.GetString(holder.Candidate.Bytes.Span),
         Value = Encoding.UTF8.GetString(holder.Proposal.Bytes.Span),
     };
@@ -135,7 +135,7 @@ internal sealed class HolderService(CoordinationClient client, LocalPartition ho
             return;
         }
 
-        await KeyWait.UntilAsync(client.Root, holder.Candidate, key => key?.CreateRevision != holder.Epoch.Value, cancellationToken)
+        await KeyWait.UntilAsync(client.Root, holder.Candidate, key => key?.CreateRevision != holder.FencingToken.Value, cancellationToken)
             .ConfigureAwait(false);
     }
 }

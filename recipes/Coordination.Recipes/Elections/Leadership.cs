@@ -37,6 +37,7 @@ public sealed class Leadership : ILeadership
     public FencingToken FencingToken => _handle.FencingToken;
 
     /// <summary>Gets the <see cref="FencingToken"/>, by its earlier name.</summary>
+    [Obsolete("Use FencingToken.")]
     [EditorBrowsable(EditorBrowsableState.Never)]
     public FencingToken Epoch => FencingToken;
 

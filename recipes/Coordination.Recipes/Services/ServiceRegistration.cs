@@ -121,10 +121,10 @@ public sealed partial class ServiceRegistration : IInstanceRegistration
         ArgumentNullException.ThrowIfNull(leadership);
         var written = ChangeAsync(
             () => _instance = leadership.IsLost
-                ? throw new LockLostException($"The leadership with the epoch {leadership.Epoch} has ended, and was not announced.")
-                : _instance with { Election = leadership.Election.ToString(), LeaderToken = leadership.Epoch },
+                ? throw new LockLostException($"The leadership with the epoch {leadership.FencingToken} has ended, and was not announced.")
+                : _instance with { Election = leadership.Election.ToString(), LeaderToken = leadership.FencingToken },
             cancellationToken);
-        leadership.EndedToken.Register(() => Withdraw(leadership.Epoch));
+        leadership.EndedToken.Register(() => Withdraw(leadership.FencingToken));
         return written;
     }
 

@@ -56,7 +56,8 @@ internal sealed class LeaderCheck
         var epoch = long.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
         foreach (var election in _elections)
         {
-            if (election.Requests is { } requests && (token is null || epoch == requests.Leadership.Epoch.Value) && requests.TryEnter())
+            if (election.Requests is { } requests && (token is null || epoch == requests.Leadership.FencingToken.Value)
+                && requests.TryEnter())
             {
                 return requests;
             }

@@ -172,7 +172,7 @@ public sealed class LockRoutesTests(LockRoutesTests.Node node) : IClassFixture<L
         await Api.DoAsync("POST", "/v1/elections/orders/campaign", Body(session, ""","value":"b" """));
 
         var leader = await election.FindLeaderAsync(Cancelled);
-        Assert.Equal(("b", token), (leader!.Proposal.ToString(), leader.Epoch.Value));
+        Assert.Equal(("b", token), (leader!.Proposal.ToString(), leader.FencingToken.Value));
         await Api.DoAsync("POST", "/v1/elections/orders/resign", Body(session, $",\"fencing_token\":{token}"));
         await using var leadership = await next;
         Assert.Equal("next", (string)(await Api.DoAsync("GET", "/v1/elections/orders"))["holder"]!["value"]!);

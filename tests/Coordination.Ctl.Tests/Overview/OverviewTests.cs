@@ -87,7 +87,7 @@ public sealed class OverviewTests(SharedServer server) : IClassFixture<SharedSer
         var shown = await CtlProgram.Run(Endpoint, "elections", "votes/mail", "--hand-over", "näxt one");
 
         await using var leadership = await next;
-        Assert.Equal($"votes/mail\tleader\tnäxt one\t{leadership.Epoch}\n", shown);
+        Assert.Equal($"votes/mail\tleader\tnäxt one\t{leadership.FencingToken}\n", shown);
         Assert.Equal(["-2", "3"], rows.Select(static row => row.Split('\t')[^1]));
         Assert.Equal((1, "Error: elect: the leadership was handed over\n"), ((await old).ExitCode, (await old).Errors));
         Assert.Contains("has no candidate 'other'. It has 'old', ", unknown.Errors, StringComparison.Ordinal);

@@ -88,7 +88,7 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
         Assert.False(handover.IsCompleted);
         released.SetResult();
         Assert.Equal(HttpStatusCode.OK, await slow);
-        Assert.Equal((await handover).Epoch, (await AwaitLeader("slow", "b")).LeaderToken);
+        Assert.Equal((await handover).FencingToken, (await AwaitLeader("slow", "b")).LeaderToken);
     }
 
     [Fact]
@@ -98,7 +98,8 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
         var check = new SwitchedCheck { Interval = TimeSpan.FromMilliseconds(20) };
         await using var host = await LeaderHost.StartAsync(store.Url, "shared", "a", services =>
         {
-            services.AddLeaderService("shared", async (_, leadership, token) => await epochs.Writer.WriteAsync(leadership.Epoch, token));
+            services.AddLeaderService(
+                "shared", async (_, leadership, token) => await epochs.Writer.WriteAsync(leadership.FencingToken, token));
             services.Configure<ServiceRegistrationSettings>("shared", instance => instance.Checks.Add(check));
             Assert.Throws<ArgumentException>(() => services.AddLeaderService("shared", static (_, _, _) => Task.CompletedTask));
         });

@@ -22,9 +22,9 @@ public sealed class ElectionTests(SharedServers servers)
         await first.DisposeAsync();
         await using var next = await second.WaitAsync(Cancelled);
 
-        Assert.Equal(new Leader(next.Candidate, "b", next.Epoch, (await election.FindLeaderAsync(Cancelled))!.Lease),
+        Assert.Equal(new Leader(next.Candidate, "b", next.FencingToken, (await election.FindLeaderAsync(Cancelled))!.Lease),
             await election.FindLeaderAsync(Cancelled));
-        Assert.True(next.Epoch > first.Epoch);
+        Assert.True(next.FencingToken > first.FencingToken);
         Assert.True(first.IsLost);
     }
 
@@ -39,13 +39,13 @@ public sealed class ElectionTests(SharedServers servers)
         var first = await election.CampaignAsync("a", Cancelled);
         Assert.Equal("a", (await Next(observed))!.Proposal);
         await first.ProclaimAsync("a2", Cancelled);
-        Assert.Equal(("a2", first.Epoch), Describe(await Next(observed)));
+        Assert.Equal(("a2", first.FencingToken), Describe(await Next(observed)));
         var second = election.CampaignAsync("b", Cancelled);
         await LineOf.AwaitLength(client.Root, "election/", 2);
         await first.DisposeAsync();
         await using (var next = await second.WaitAsync(Cancelled))
         {
-            Assert.Equal(("b", next.Epoch), Describe(await Next(observed)));
+            Assert.Equal(("b", next.FencingToken), Describe(await Next(observed)));
         }
 
         Assert.Null(await Next(observed));
@@ -123,7 +123,7 @@ public sealed class ElectionTests(SharedServers servers)
         await ours.DisposeAsync();
         Assert.StartsWith($"{name}/", await theirs.ReadLine(), StringComparison.Ordinal);
         var leader = await election.FindLeaderAsync(Cancelled);
-        Assert.Equal(("theirs", true), (leader!.Proposal.ToString(), leader.Epoch > ours.Epoch));
+        Assert.Equal(("theirs", true), (leader!.Proposal.ToString(), leader.FencingToken > ours.FencingToken));
         var again = election.CampaignAsync("ours again", Cancelled);
         await LineOf.AwaitLength(client.Root, $"{name}/", 2);
         await theirs.Interrupt();
@@ -137,5 +137,5 @@ public sealed class ElectionTests(SharedServers servers)
         return observed.Current;
     }
 
-    private static (string Proposal, FencingToken Epoch) Describe(Leader? leader) => (leader!.Proposal.ToString(), leader.Epoch);
+    private static (string Proposal, FencingToken Epoch) Describe(Leader? leader) => (leader!.Proposal.ToString(), leader.FencingToken);
 }

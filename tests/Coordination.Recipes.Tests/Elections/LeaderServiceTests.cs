@@ -24,7 +24,7 @@ public sealed class LeaderServiceTests(SharedServers servers)
         await first.Ended.Reader.ReadAsync(Cancelled);
         var next = await second.Begun.Reader.ReadAsync(Cancelled);
 
-        Assert.True(next.Epoch > begun.Epoch);
+        Assert.True(next.FencingToken > begun.FencingToken);
         await second.Service.StopAsync(Cancelled);
         await LineOf.AwaitLength(client.Root, "election/", 0);
     }
@@ -42,7 +42,7 @@ public sealed class LeaderServiceTests(SharedServers servers)
         await clock.RenewLeases(client);
         await worker.Ended.Reader.ReadAsync(Cancelled);
 
-        Assert.True((await worker.Begun.Reader.ReadAsync(Cancelled)).Epoch > first.Epoch);
+        Assert.True((await worker.Begun.Reader.ReadAsync(Cancelled)).FencingToken > first.FencingToken);
         await worker.Service.StopAsync(Cancelled);
     }
 

@@ -42,7 +42,7 @@ public sealed class SuccessionTests(SharedServers servers)
         foreach (var next in new[] { high, usual, low })
         {
             await leader.DisposeAsync();
-            Assert.True((await next).Epoch > leader.Epoch);
+            Assert.True((await next).FencingToken > leader.FencingToken);
             leader = await next;
         }
 
@@ -70,7 +70,7 @@ public sealed class SuccessionTests(SharedServers servers)
         await first.WriteAsync([Operation.Put("last", "write")], Cancelled);
         await first.DisposeAsync();
 
-        Assert.Equal((await named).Epoch, (await handover).Epoch);
+        Assert.Equal((await named).FencingToken, (await handover).FencingToken);
         await observed.MoveNextAsync();
         Assert.Equal(await handover, observed.Current);
         Assert.Equal(await handover, await election.HandOverAsync($"{observed.Current!.Lease}", Long, Cancelled));

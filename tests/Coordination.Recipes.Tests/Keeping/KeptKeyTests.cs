@@ -21,7 +21,7 @@ public sealed class KeptKeyTests(SharedServers servers)
         {
             Assert.True(await registry.DeregisterAsync("pay", "a", Cancelled));
 
-            await Eventually.Holds(async () => (await registry.FindLeaderAsync("pay", Cancelled))?.LeaderToken == leadership.Epoch);
+            await Eventually.Holds(async () => (await registry.FindLeaderAsync("pay", Cancelled))?.LeaderToken == leadership.FencingToken);
         }
     }
 

@@ -89,7 +89,7 @@ internal sealed class DotNetWorker(CoordinationClient client, TimeSpan timeToLiv
                 var wait = TimeSpan.FromMilliseconds(int.Parse(value, CultureInfo.InvariantCulture));
                 return await mutex.TryAcquireAsync(wait, cancelled) is { } handle ? Hold(id, handle).FencingToken : "held";
             case "campaign":
-                return Hold(id, await election.CampaignAsync(value, cancelled)).Epoch;
+                return Hold(id, await election.CampaignAsync(value, cancelled)).FencingToken;
             case "cancel":
                 await _cancellations[name].CancelAsync();
                 return null;
@@ -105,7 +105,7 @@ internal sealed class DotNetWorker(CoordinationClient client, TimeSpan timeToLiv
             case "leader":
                 return (await election.FindLeaderAsync(cancelled))?.Proposal;
             case "observe":
-                return (await election.ObserveAsync(cancelled).FirstAsync(leader => leader?.Proposal == value, cancelled))!.Epoch;
+                return (await election.ObserveAsync(cancelled).FirstAsync(leader => leader?.Proposal == value, cancelled))!.FencingToken;
             case "register":
                 var instance = new ServiceInstance { Service = name, Id = "one", Address = value, Port = 80 };
                 Hold(id, await registry.RegisterAsync(instance, new RegistrationOptions { TimeToLive = timeToLive }, cancelled));

@@ -24,7 +24,7 @@ public sealed class LimitedWaitTests(SharedServers servers)
 
         Assert.Null(await first);
         await election.ResignAsync(ahead, Cancelled);
-        Assert.Equal(key!.CreateRevision, (await retry).Epoch.Value);
+        Assert.Equal(key!.CreateRevision, (await retry).FencingToken.Value);
     }
 
     [Theory, EveryServer]

@@ -23,7 +23,7 @@ public sealed class LeadershipAnnouncementTests(SharedServers servers)
         var withdrawn = (await registry.FindInstanceAsync("orders", "a", Cancelled))!;
 
         Assert.EndsWith(
-            $"\"election\":\"elections/orders\",\"leaderToken\":{leadership.Epoch}}}", stored.KeyValue!.Value.ToString(),
+            $"\"election\":\"elections/orders\",\"leaderToken\":{leadership.FencingToken}}}", stored.KeyValue!.Value.ToString(),
             StringComparison.Ordinal);
         Assert.Equal(("elections/orders", null), (withdrawn.Election, withdrawn.LeaderToken));
     }
@@ -37,7 +37,7 @@ public sealed class LeadershipAnnouncementTests(SharedServers servers)
         await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromMinutes(1), Cancelled);
         var leadership = await new Election(client.Root, "elections/orders").CampaignInSessionAsync(session, "a", Cancelled);
         await registration.AnnounceLeadershipAsync(leadership, Cancelled);
-        Assert.Equal(leadership.Epoch, (await registry.FindInstanceAsync("orders", "a", Cancelled))!.LeaderToken);
+        Assert.Equal(leadership.FencingToken, (await registry.FindInstanceAsync("orders", "a", Cancelled))!.LeaderToken);
 
         await leadership.DisposeAsync();
 

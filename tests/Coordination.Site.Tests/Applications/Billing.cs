@@ -36,7 +36,7 @@ internal sealed class Billing(Journal journal)
         background.Repeat(_election.Name, Interval, async stop =>
         {
             await using var leader = await election.CampaignAsync("billing", stop);
-            await Hold(_election, leader.Epoch, () => leader.IsLost, () => UntilStepEnds(leader.LostToken, stop));
+            await Hold(_election, leader.FencingToken, () => leader.IsLost, () => UntilStepEnds(leader.LostToken, stop));
         });
     }
 
