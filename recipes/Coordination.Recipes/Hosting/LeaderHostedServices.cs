@@ -56,7 +56,7 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
         while (_started.TryPop(out var service))
         {
             // Continue after an exception, because all services must stop before the next leader starts.
-            steps.Add(StopAndDisposeAsync(service, limit.Token));
+            steps.Add(StopAndDisposeAsync(service));
             await steps[^1].WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -68,15 +68,16 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
         }
     }
 
-    private static async Task StopAndDisposeAsync(IHostedService service, CancellationToken hurry)
+    private static async Task StopAndDisposeAsync(IHostedService service)
     {
         try
         {
-            await service.StopAsync(hurry).ConfigureAwait(false);
+            // With a cancelled token, a service may return while its work still runs, or skip its cleanup.
+            await service.StopAsync(CancellationToken.None).ConfigureAwait(false);
         }
         finally
         {
-            // The stop of a background service returns with its token, or with an exception, while the work can still run.
+            // The stop of a background service can throw while the work still runs.
             await ((service as BackgroundService)?.ExecuteTask ?? Task.CompletedTask)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             switch (service)

@@ -56,6 +56,20 @@ public sealed class LeaderHostedServicesTests
     }
 
     [Fact]
+    public async Task The_stop_of_a_service_is_not_cut_short_after_a_loss()
+    {
+        var service = new Draining();
+        await using var provider = new ServiceCollection().BuildServiceProvider();
+        var running = new LeaderHostedServices([_ => service], new FakeTimeProvider())
+            .RunAsync(provider, lost: new(canceled: true), new(canceled: true));
+
+        Assert.False((await service.Stopping.Task.WaitAsync(TestContext.Current.CancellationToken)).CanBeCanceled);
+        Assert.False(running.IsCompleted);
+        service.End.SetResult();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
+    [Fact]
     public async Task Work_that_ignores_its_cancellation_is_reported_and_counts_as_interrupted()
     {
         var end = new TaskCompletionSource();
@@ -72,6 +86,21 @@ public sealed class LeaderHostedServicesTests
         Assert.False(running.IsCompleted);
         end.SetResult();
         Assert.Equal(new WorkResult(IsInterrupted: true, Failure: null), await running);
+    }
+
+    private sealed class Draining : IHostedService
+    {
+        public TaskCompletionSource<CancellationToken> Stopping { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource End { get; } = new();
+
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken)
+        {
+            Stopping.SetResult(cancellationToken);
+            return End.Task.WaitAsync(cancellationToken);
+        }
     }
 
     private sealed class Stubborn : BackgroundService
