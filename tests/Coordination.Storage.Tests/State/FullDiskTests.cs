@@ -69,10 +69,9 @@ public sealed class FullDiskTests
     [Fact]
     public async Task Failed_defragmentation_leaves_the_store_usable()
     {
-        await using var disk = await MountedDisk.Small(megabytes: 16);
+        await using var disk = await MountedDisk.Small(megabytes: 14);
         using var store = RocksDbStateStore.Open(Path.Combine(disk.Folder.FullName, "store"), StateFixture.Options);
-        StateFixture.Put(store, 2, 90, valueBytes: 100_000);
-        store.Flush();
+        WriteOneLargeTable(store);
 
         var refusal = await Assert.ThrowsAnyAsync<IOException>(() => Task.Run(store.Defragment, Cancelled).WaitAsync(AnswerMax, Cancelled));
         Assert.Contains(disk.Folder.FullName, refusal.Message, StringComparison.Ordinal);
@@ -84,16 +83,15 @@ public sealed class FullDiskTests
         }
 
         Assert.False(store.Failed.IsCompleted);
-        Assert.Equal(100, store.Scan(default, long.MaxValue).Count());
+        Assert.Equal(90, store.Scan(default, long.MaxValue).Count());
     }
 
     [Fact]
     public async Task Flushes_succeed_while_defragmentations_run_out_of_space()
     {
-        await using var disk = await MountedDisk.Small(megabytes: 16);
+        await using var disk = await MountedDisk.Small(megabytes: 14);
         using var store = RocksDbStateStore.Open(Path.Combine(disk.Folder.FullName, "store"), StateFixture.Options);
-        StateFixture.Put(store, 2, 90, valueBytes: 100_000);
-        store.Flush();
+        WriteOneLargeTable(store);
 
         for (long first = 100; first < 115; first += 3)
         {
@@ -128,6 +126,13 @@ public sealed class FullDiskTests
 
         Assert.InRange(store.SizeBytes, 1_000_000, 2_000_000);
         Assert.Equal(10, store.Scan(default, long.MaxValue).Count());
+    }
+
+    /// <summary>A larger commit would be written in parts, whose smaller tables can be rewritten one at a time.</summary>
+    private static void WriteOneLargeTable(RocksDbStateStore store)
+    {
+        StateFixture.Put(store, 2, 80, valueBytes: 100_000);
+        store.Flush();
     }
 
     private static void Fill(RocksDbStateStore store, int valueBytes)
