@@ -25,8 +25,8 @@ class Cancellation:
         for callback in callbacks.values():
             try:
                 callback()
-            except Exception:
-                # The other callbacks must still run: they stop work that has lost its lock.
+            except (Exception, SystemExit):
+                # The other callbacks must still run: they stop work that has lost its lock. sys.exit would end only this thread.
                 logging.getLogger(__package__).exception("A callback failed.")
 
     def wait(self, timeout: float | None = None) -> bool:

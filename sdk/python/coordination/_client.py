@@ -11,6 +11,7 @@ from contextlib import suppress
 from datetime import datetime, timezone
 from functools import partial
 
+from ._async import acquire_in_thread
 from ._cancellation import Cancellation, any_of
 from ._errors import CancelledError, RefusedError, UnavailableError
 from ._lock import Lock, next_holder
@@ -60,6 +61,10 @@ class Client:
         assert lock is not None
         return lock
 
+    async def lock_async(self, name: str, *, ttl: float | None = None) -> Lock:
+        """Like `lock`, for asyncio. A cancelled task leaves the queue."""
+        return await acquire_in_thread(lambda cancel: self.lock(name, ttl=ttl, cancel=cancel))
+
     def try_lock(self, name: str, *, wait: float = 0.0, ttl: float | None = None, cancel: Cancellation | None = None) -> Lock | None:
         """Acquires the lock if it becomes available in time. Returns None if another process still holds it."""
         path = f"/v1/locks/{segment(name)}"
@@ -74,6 +79,10 @@ class Client:
         leadership = self._acquire(f"/v1/elections/{segment(name)}", "campaign", value, math.inf, ttl, cancel)
         assert leadership is not None
         return leadership
+
+    async def campaign_async(self, name: str, value: str, *, ttl: float | None = None) -> Lock:
+        """Like `campaign`, for asyncio. A cancelled task is no longer a candidate."""
+        return await acquire_in_thread(lambda cancel: self.campaign(name, value, ttl=ttl, cancel=cancel))
 
     def leader(self, name: str, *, cancel: Cancellation | None = None) -> Holder | None:
         """Returns the leader of an election, or None."""

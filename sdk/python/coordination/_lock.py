@@ -39,7 +39,7 @@ class Lock:
         return self._session.lost.wait(timeout) or self.is_lost
 
     def on_lost(self, callback: Callable[[], object]) -> None:
-        """Calls back once, on any thread, when the lock may be lost or is released."""
+        """Calls back once, on any thread, when the lock may be lost or is released. To end the process there, call `os._exit`."""
         self._session.lost.subscribe(callback)
 
     def release(self) -> None:

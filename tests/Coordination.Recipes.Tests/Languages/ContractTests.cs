@@ -203,6 +203,32 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
         Assert.Empty(await ReadQueueAsync("services/orders/"));
     }
 
+    [Fact]
+    public async Task A_cancelled_task_of_asyncio_leaves_the_queue_and_an_exit_skips_no_callback()
+    {
+        var script = $"""
+            import asyncio, sys
+            from coordination import Client
+
+            async def main(client):
+                with await client.lock_async("asyncio") as held:
+                    held.on_lost(sys.exit)
+                    held.on_lost(lambda: print("notified"))
+                    try:
+                        await asyncio.wait_for(client.lock_async("asyncio"), 0.2)
+                    except asyncio.TimeoutError:
+                        print("cancelled")
+                (await asyncio.wait_for(client.lock_async("asyncio"), 60)).release()
+
+            with Client(["{cluster.Servers.Url}"]) as client:
+                asyncio.run(main(client))
+            """;
+
+        var run = await ClientPackages.RunAsync("python", ClientPackages.Python, "-c", script);
+
+        Assert.Equal("cancelled\nnotified\n", run.Output);
+    }
+
     private static Task ForEachAsync(WorkerSettings settings, Func<Worker, Task> scenario) =>
         LanguageCluster.WithNewWorkersAsync(settings, workers => Task.WhenAll(workers.Select(scenario)));
 
