@@ -91,7 +91,14 @@ internal sealed class HolderService(CoordinationClient client, LocalPartition ho
         Value = Encoding.UTF8.GetString(holder.Proposal.Bytes.Span),
     };
 
-    private Election ElectionOf(string prefix, string name) => new(client.Root, prefix + RequestField.NestedName(name, "name"));
+    /// <summary>A full name is refused: with the prefix twice, it would not exclude the clients that take full names.</summary>
+    private Election ElectionOf(string prefix, string name)
+    {
+        var shortName = RequestField.NestedName(name, "name");
+        return shortName.StartsWith(prefix, StringComparison.Ordinal)
+            ? throw RequestField.Refuse("name", $"begins with {prefix}, which the server adds; leave it out")
+            : new Election(client.Root, prefix + shortName);
+    }
 
     /// <summary>Runs a call with its wait, and with a limit for its requests, which recipes would retry throughout an outage.</summary>
     private async Task<T> RunAsync<T>(Duration? given, Func<Deadline, CancellationToken, Task<T>> call, CancellationToken left)

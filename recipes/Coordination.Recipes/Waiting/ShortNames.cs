@@ -35,7 +35,7 @@ internal static partial class ShortNames
     {
         var hasPrefix = name.StartsWith(prefix, StringComparison.Ordinal);
         var shortName = hasPrefix ? name[prefix.Length..] : name;
-        if (shortName.Length == 0 || shortName.Contains('/', StringComparison.Ordinal))
+        if (shortName.Length == 0)
         {
             return;
         }

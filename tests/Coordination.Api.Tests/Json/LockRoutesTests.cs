@@ -34,6 +34,13 @@ public sealed class LockRoutesTests(LockRoutesTests.Node node) : IClassFixture<L
         await RefuseAsync(HttpStatusCode.NotFound, "ended", session, Long);
     }
 
+    [Theory]
+    [InlineData("/v1/locks/locks%2Fa/acquire")]
+    [InlineData("/v1/elections/elections%2Fa/campaign")]
+    public async Task A_full_name_is_refused(string route) => Assert.Contains(
+        "which the server adds", await Api.RefuseAsync(HttpStatusCode.BadRequest, 3, "POST", route, Body(await OpenAsync())),
+        StringComparison.Ordinal);
+
     [Fact]
     public async Task A_failed_try_writes_nothing()
     {

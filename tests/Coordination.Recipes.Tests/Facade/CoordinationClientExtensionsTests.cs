@@ -53,6 +53,7 @@ public sealed class CoordinationClientExtensionsTests(SharedServers servers)
     [InlineData("elections/", "elections/mail", "mail", "me", true)]
     [InlineData("elections/", "elections/mail", "mail", "", false)]
     [InlineData("elections/", "elections/mail", "mail/daily", "me", false)]
+    [InlineData("elections/", "mail/eu", "elections/mail/eu", "me", true)]
     [InlineData("locks/", "mail", "locks/mail", "", true)]
     [InlineData("locks/", "locks/mail", "mail", "", true)]
     [InlineData("locks/", "locks/mail", "mail", "me", false)]
