@@ -70,11 +70,12 @@ internal sealed class FollowerReplication(RaftCore core)
 
     /// <summary>
     /// Answers an append as if the log were empty, so that the leader sends a snapshot. An append that fits the log gets no answer, because
-    /// the leader would repeat it immediately.
+    /// the leader would repeat it immediately. A leader that still has its first entry sends a snapshot when that one is rejected.
     /// </summary>
     public void DemandSnapshot(AppendRequest request)
     {
-        if (request.PreviousIndex > Log.BaseIndex && !Log.Matches(request.PreviousIndex, request.PreviousTerm))
+        if (request.PreviousIndex == LogIndex.None
+            || (request.PreviousIndex > Log.BaseIndex && !Log.Matches(request.PreviousIndex, request.PreviousTerm)))
         {
             core.Send(new AppendRejected(core.Id, request.From, core.Term, request.PreviousIndex, LogIndex.None, Term.None));
         }

@@ -74,7 +74,13 @@ internal sealed class Replicator(RaftCore core, ProgressTracker tracker, Witness
     public void Rejected(PeerProgress member, AppendRejected rejected)
     {
         var agreement = core.Log.FindAgreement(rejected.HintIndex, rejected.HintTerm);
-        member.Reject(rejected.PreviousIndex, agreement);
+        if (member.Reject(rejected.PreviousIndex, agreement) && rejected.PreviousIndex == LogIndex.None
+            && witnesses.CanSendSnapshot(member.Id))
+        {
+            // All logs agree at index 0, so this member has discarded its state. Without it, this log may never be committed and cut.
+            member.BecomeSnapshot();
+            core.RequestSnapshot(member.Id);
+        }
     }
 
     /// <summary>

@@ -81,6 +81,20 @@ public sealed class ShortOfSpaceTests
         Assert.False(replica.Node.NeedsSnapshot);
     }
 
+    [Fact]
+    public void A_leader_that_has_never_cut_its_log_sends_a_snapshot_to_a_replica_without_its_state()
+    {
+        var follower = Following();
+        Assert.True(follower.Node.TryDiscardState(Offer));
+        follower.Step(From.Append(3, term: 3, previousIndex: 0, previousTerm: 0, entries: [Given.Command(1, 1)]));
+        var demand = follower.TakeOnly<AppendRejected>();
+        var leader = LoneReplica.New().Lead().Commit();
+
+        leader.Step(demand with { From = Given.Id(3), To = Given.Id(1), Term = Given.In(1) });
+
+        Assert.Equal(Given.Ids(3), leader.SnapshotsWanted);
+    }
+
     private static LoneReplica Following()
     {
         var replica = LoneReplica.With(term: 2, terms: [1, 1, 1], commit: 2);
