@@ -32,6 +32,19 @@ public sealed class RegistryTests(SharedCluster shared)
     }
 
     [Fact]
+    public async Task A_standby_without_weight_is_passing_when_the_weighted_instance_has_a_warning()
+    {
+        var primary = new ServiceInstance { Service = "standby", Id = "standby-a", Address = "10.3.0.1", Health = InstanceHealth.Warning };
+        await _cluster.Registry.RegisterForLeaseAsync(primary, LeaseId.None, Cancelled);
+        await _cluster.Registry.RegisterForLeaseAsync(
+            primary with { Id = "standby-b", Health = InstanceHealth.Passing, Weight = 0 }, LeaseId.None, Cancelled);
+
+        var entry = Assert.Single((await _agent.GetAsync("health/service/standby?passing")).Json.AsArray())!;
+
+        Assert.Equal("standby-b", (string?)entry["Service"]!["ID"]);
+    }
+
+    [Fact]
     public async Task An_expired_TTL_makes_an_instance_critical_for_all_clients()
     {
         await using var cluster = await ConsulCluster.StartAsync(size: 1);

@@ -37,7 +37,8 @@ internal static class HealthEntries
         IEnumerable<Registration> selected, CatalogJson json, bool needsPassing, Func<JsonNode, bool>? filter)
     {
         var matching = selected.Where(Matches).ToList();
-        var hasWeighted = matching.Exists(static one => one is { Weight: > 0, Status: < InstanceHealth.Critical });
+        var worst = needsPassing ? InstanceHealth.Passing : InstanceHealth.Warning;
+        var hasWeighted = matching.Exists(one => one.Weight > 0 && one.Status <= worst);
         return from one in matching
                let shown = hasWeighted && one.Weight <= 0 ? one with { Checks = [.. one.Checks, NoTraffic] } : one
                where (!needsPassing || shown.Status == InstanceHealth.Passing) && (ReferenceEquals(shown, one) || Matches(shown))
