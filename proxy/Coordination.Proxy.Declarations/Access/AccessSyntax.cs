@@ -12,7 +12,7 @@ internal static partial class AccessSyntax
     private const StringSplitOptions WithoutBlanks = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
     /// <summary>The fields of access rules. The inner ones identify rules that are misplaced, or whose "access" is misspelled.</summary>
-    private static readonly string[] AccessFields = ["access", "networks", "deny", "jwt", "forward", "rule"];
+    private static readonly string[] AccessFields = ["access", "networks", "deny", "jwt", "forward", "rule", "accessRule"];
 
     /// <summary>The objects in which the user chooses the names. A service that is called "access" is not a rule.</summary>
     private static readonly string[] Maps = ["services", "headers", "set", "append"];
@@ -96,8 +96,9 @@ internal static partial class AccessSyntax
 
     /// <summary>A "forward" with a path is a misnamed redirect, and a "rule" with parentheses is one of Traefik's for matching.</summary>
     private static bool IsRule((string Name, JsonElement Value) field) =>
-        Is(field.Name, AccessFields) && !(Is(field.Name, "forward") && field.Value.GetRawText() is ['"', '/', ..])
-        && !(Is(field.Name, "rule") && field.Value.GetRawText().Contains('(', StringComparison.Ordinal));
+        (Is(field.Name, AccessFields) && !(Is(field.Name, "forward") && field.Value.GetRawText() is ['"', '/', ..])
+            && !(Is(field.Name, "rule") && field.Value.GetRawText().Contains('(', StringComparison.Ordinal)))
+        || (Is(field.Name, NamedRules.Section) && field.Value.ValueKind is JsonValueKind.Array or JsonValueKind.String);
 
     /// <summary>Returns the prefix that an invalid path such as <c>admin</c> or <c>/admin/*</c> stands for.</summary>
     private static string ToPrefix(string path) => $"/{path.Trim('/', '*')}".TrimEnd('/');

@@ -17,7 +17,7 @@ internal sealed class RouteChoice
         Route = matching.Count == 0 ? null
             : matching.Exists(static used => used.Route is { Rules.Protection: not null, Hosts.Count: > 0 })
                 ? matching.MinBy(used => RouteRank.WithHost(used.Order, SpecificityOf(used.Route), used.Route.Rules)).Route
-            : matching[0].Route;
+            : matching.MinBy(used => RouteRank.WithHostKind(used.Order, SpecificityOf(used.Route))).Route;
     }
 
     /// <summary>Gets the route; null if none matches.</summary>
@@ -75,7 +75,8 @@ internal sealed class RouteChoice
     private string Compare(RouteDeclaration loser, RouteDeclaration winner) =>
         winner.Order != loser.Order ? string.Create(CultureInfo.InvariantCulture, $"its order {loser.Order} is higher than {winner.Order}")
         : SpecificityOf(winner) > SpecificityOf(loser) && (HasWildcard(winner) != HasWildcard(loser) || loser.Hosts.Count == 0
-            || (winner.Rules.Protection ?? loser.Rules.Protection) is not null) ? "its host is less specific"
+            || RouteRank.IsExact(SpecificityOf(winner)) || (winner.Rules.Protection ?? loser.Rules.Protection) is not null)
+            ? "its host is less specific"
         : HasWildcard(loser) && !HasWildcard(winner) ? "one of its hosts is a wildcard"
         : winner.Path.Length > loser.Path.Length ? "its path is shorter"
         : winner.Headers.Count > loser.Headers.Count ? "it requires fewer headers"

@@ -55,6 +55,16 @@ internal static class RouteRank
         return (before / HostKinds, -specificity, after, !AccessCheck.IsRestricted(rules.Access));
     }
 
+    /// <summary>Returns the rank that applies among unprotected routes: exact hosts come first, and all wildcards are equal.</summary>
+    public static (int Order, int Host, int Rank) WithHostKind(int rank, int specificity)
+    {
+        var order = rank / (HostKinds * PathLengths * HeaderCounts * 2 * TiesMax);
+        return (order, IsExact(specificity) ? -specificity : -Math.Min(specificity, 1), rank);
+    }
+
+    /// <summary>Returns whether a specificity is that of a host without a wildcard.</summary>
+    public static bool IsExact(int specificity) => specificity > 2 * ExactHost;
+
     /// <summary>Only the routes that an application adds to YARP can have the port <c>*</c>.</summary>
     private static bool IsPort(ReadOnlySpan<char> declared, int port) =>
         declared is "*" || (int.TryParse(declared, CultureInfo.InvariantCulture, out var number) && number == port);

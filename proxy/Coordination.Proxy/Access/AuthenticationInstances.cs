@@ -37,6 +37,12 @@ internal sealed class AuthenticationInstances(
         }
 
         var candidates = InstanceSelection.Select(cluster, role, leaderId, port: null);
+        if (policy.RolledBack is { } rolledBack)
+        {
+            // Routed requests use that version as a last resort. Here, its fault could let everyone in.
+            candidates = [.. candidates.Where(candidate => DestinationTraits.FindVersion(candidate) != rolledBack)];
+        }
+
         for (var attempt = 1; picker.Pick(cluster, policy, candidates, policy.FindHashKey(context)) is { } instance; attempt++)
         {
             try

@@ -5,8 +5,8 @@ using Endpoint = Microsoft.AspNetCore.Http.Endpoint;
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Selects the route with the most specific matching host when a route of a protected service matches. A fixed rank cannot express that:
-/// one route can have several hosts, and wildcards can have any depth. It also matches all hosts with a wildcard or a port. Any thread.
+/// Selects the route with the most specific matching host. A fixed rank cannot express that: one route can have several hosts, and
+/// wildcards can have any depth. The depth counts only if a route of a protected service matches. Any thread.
 /// </summary>
 internal sealed class HostPrecedence : MatcherPolicy, IEndpointSelectorPolicy
 {
@@ -37,6 +37,7 @@ internal sealed class HostPrecedence : MatcherPolicy, IEndpointSelectorPolicy
         var host = httpContext.Request.Host;
         var (name, port) = (host.Host, host.Port ?? (httpContext.Request.IsHttps ? 443 : 80));
         var (best, bestRank, hasProtected) = (-1, default((int, int, int, bool)), false);
+        var (bestOpen, bestOpenRank) = (-1, default((int, int, int)));
         for (var i = 0; i < candidates.Count; i++)
         {
             if (FindRoute(candidates, i)?.Config is not { } route)
@@ -50,13 +51,15 @@ internal sealed class HostPrecedence : MatcherPolicy, IEndpointSelectorPolicy
             {
                 var rank = RouteRank.WithHost(route.Order ?? 0, specificity, RoutePolicy.Of(route));
                 (best, bestRank) = best < 0 || rank.CompareTo(bestRank) < 0 ? (i, rank) : (best, bestRank);
+                var openRank = RouteRank.WithHostKind(route.Order ?? 0, specificity);
+                (bestOpen, bestOpenRank) = bestOpen < 0 || openRank.CompareTo(bestOpenRank) < 0 ? (i, openRank) : (bestOpen, bestOpenRank);
                 hasProtected |= candidates[i].Endpoint.Metadata.GetMetadata<OwnHosts>() is { IsProtected: true };
             }
         }
 
-        for (var i = 0; hasProtected && i < candidates.Count; i++)
+        for (var i = 0; i < candidates.Count; i++)
         {
-            if (i != best && FindRoute(candidates, i) is not null)
+            if (i != (hasProtected ? best : bestOpen) && FindRoute(candidates, i) is not null)
             {
                 candidates.SetValidity(i, false);
             }

@@ -62,6 +62,29 @@ public sealed class RouteChoiceTests(TestStore store) : IClassFixture<TestStore>
         }
     }
 
+    [Theory]
+    [InlineData(""" "x.test:81" """, """ "x.test" """, "x.test:81")]
+    [InlineData(""" "x.test:81" """, """ "x.test", "y.test:81" """, "x.test:81")]
+    [InlineData(""" "shop.x.test", "*.shop.x.test" """, """ "*.x.test" """, "shop.x.test")]
+    public async Task The_more_specific_host_wins_without_access_rules(string winner, string loser, string host)
+    {
+        await using var site = await ProtectedSite.CreateAsync(store, await Backend.StartAsync("1", static context =>
+        {
+            context.Response.Headers["X-Result"] = context.Request.Headers["X-Route"];
+            return Task.CompletedTask;
+        }));
+        var proxy = await site.StartProxy();
+        await site.Publish($$"""{ "routes": [{{Route("a-loser", loser)}}, {{Route("winner", winner)}}] }""", proxy);
+
+        using var connection = await RawHttp.Open(proxy.Client.BaseAddress!, $"GET / HTTP/1.0\r\nHost: {host}\r\n\r\n");
+        using var reader = new StreamReader(connection.GetStream());
+
+        Assert.Contains("X-Result: winner", await reader.ReadToEndAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+
+        static string Route(string name, string hosts) =>
+            $$"""{ "name": "{{name}}", "service": "open", "hosts": [{{hosts}}], "requestHeaders": { "set": { "X-Route": "{{name}}" } } }""";
+    }
+
     private static string Pick(Random random, params string[] values) => values[random.Next(values.Length)];
 
     private static string CreateDocument(Random random, bool hasRules)

@@ -38,6 +38,8 @@ public sealed class NamedRuleTests(TestStore store) : IClassFixture<TestStore>
     [InlineData(""" "access": "staff" """, Staff)]
     [InlineData(""" "acess": { "rule": "staff" } """, Staff)]
     [InlineData(""" "rule": "staff" """, Staff)]
+    [InlineData(""" "accessRule": "staff" """, Staff)]
+    [InlineData(""" "accessRules": ["staff"] """, Staff)]
     [InlineData(""" "access": { "rule": "staff", "public": true } """, Staff)]
     [InlineData(Reference, """ "accessRules": { "staff": { } } """)]
     [InlineData(Reference, """ "accessRules": { "staff": { "rule": "staff" } } """)]

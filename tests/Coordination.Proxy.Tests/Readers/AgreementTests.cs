@@ -192,7 +192,7 @@ public sealed class AgreementTests : IAsyncLifetime
             ?? Compare("the leader of the proxy", leader, await SampleAsync("/leader", 2), Stated)
             ?? Compare("the proxy", parts, await SampleAsync("/any", Samples), Sampled)
             ?? Compare(
-                "forward authentication", model.PrefersLeader ? leader : parts,
+                "forward authentication", model.GetCheckParts(),
                 await SampleAsync("/page", model.PrefersLeader ? 5 : Samples), Sampled);
     }
 

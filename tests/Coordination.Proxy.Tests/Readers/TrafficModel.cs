@@ -65,10 +65,13 @@ internal sealed class TrafficModel(Random random)
     /// <summary>Returns the part of the leader's traffic for each instance.</summary>
     public double[] GetLeaderParts() => [.. _tokens.Select((token, place) => token == _tokens.Max() && !_isCritical[place] ? 1.0 : 0)];
 
+    /// <summary>Returns the part of forward authentication's checks for each instance. A rolled-back version gets none.</summary>
+    public double[] GetCheckParts() => PrefersLeader ? GetLeaderParts() : GetParts(without: Rollout?.Percent == 0 ? "2" : "");
+
     /// <summary>Returns the part of the other traffic for each instance.</summary>
-    public double[] GetParts()
+    public double[] GetParts(string without = "")
     {
-        int[] healthy = [.. Enumerable.Range(0, Count).Where(place => !_isCritical[place])];
+        int[] healthy = [.. Enumerable.Range(0, Count).Where(place => !_isCritical[place] && Versions[place] != without)];
         var shares = Rollout?.Percent is { } percent ? [("1", 100 - percent), ("2", percent)] : _split ?? [];
         var groups = shares.Select(share => (share.Item2, Array.FindAll(healthy, place => Versions[place] == share.Item1)))
             .Where(static group => group is ( > 0, [_, ..])).DefaultIfEmpty((1, healthy)).ToList();

@@ -17,6 +17,21 @@ public sealed class ProxyPlannerTests
     }
 
     [Fact]
+    public void A_rolled_back_version_does_not_decide_the_settings_of_its_service()
+    {
+        ServiceInstance[] instances =
+        [
+            Sample.Instance("a", "1", ("proxy.retries", "1")) with { Version = "1" },
+            Sample.Instance("a", "2", ("proxy.retries", "5")) with { Version = "2" },
+            Sample.Instance("a", "3", ("proxy.retries", "5")) with { Version = "2" },
+        ];
+
+        var declared = ServiceDeclaration.Read("a", ("a", ""), instances, ServicePolicy.Default with { RolledBack = "2" }, false, []);
+
+        Assert.Equal(1, declared.Policy.Retries);
+    }
+
+    [Fact]
     public void A_service_without_instances_keeps_its_routes_for_a_time()
     {
         var planner = new ProxyPlanner(RegistryNames.None);
