@@ -121,8 +121,7 @@ internal sealed record ListFilter
     {
         instances = instances.FindAll(static listed => listed.Instance.Health < InstanceHealth.Critical);
         Prefer(static instance => !instance.IsSplitOut);
-        Prefer(static instance => !instance.IsDraining);
-        Prefer(static instance => instance.EffectiveWeight > 0);
+        Prefer(static instance => instance is { IsDraining: false, EffectiveWeight: > 0 });
         return instances;
 
         void Prefer(Func<ServiceInstance, bool> isPreferred) =>
