@@ -99,7 +99,7 @@ public sealed partial class DocumentationTests(SharedProxy shared) : IClassFixtu
     public async Task The_application_can_be_built()
     {
         var builder = WebApplication.CreateSlimBuilder();
-        builder.Services.AddCoordinationProxy(options => options.Coordinators.Add(new Uri("http://127.0.0.1:2379")));
+        builder.Services.AddCoordination("127.0.0.1:2379").AddProxy();
         await using var app = builder.Build();
         app.MapCoordinationProxy();
 
