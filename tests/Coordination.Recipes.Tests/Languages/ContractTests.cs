@@ -164,7 +164,7 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
 
     [Fact]
     public Task An_instance_returns_after_the_loss_of_its_lease_and_closing_the_client_removes_everything() => ForEachAsync(
-        new WorkerSettings(cluster.Servers.Urls, Ttl: 3),
+        new WorkerSettings(cluster.Servers.Urls, Ttl: 10),
         async worker =>
         {
             var service = $"service {worker}";
