@@ -5,7 +5,7 @@ namespace Coordination.Formats;
 /// <param name="Instances">The number of its instances.</param>
 /// <param name="Unhealthy">The number of those that are critical, draining or unreadable.</param>
 /// <param name="HasElection">Whether its instances elect a leader.</param>
-/// <param name="Leader">The id of the leader; empty if there is none, or if its health is critical.</param>
+/// <param name="Leader">The leader's id. It is empty if the service has no leader, or the leader is critical.</param>
 internal sealed record ServiceSummary(string Name, long Instances, long Unhealthy, bool HasElection, string Leader)
 {
     /// <summary>Gets the reason why calls of the service fail; null for none.</summary>

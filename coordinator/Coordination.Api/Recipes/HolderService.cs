@@ -132,7 +132,7 @@ internal sealed class HolderService(CoordinationClient client, LocalPartition ho
             : throw new RpcException(RecipeErrors.NoLease);
     }
 
-    /// <summary>Watches only the holder's key if there is one, so that a long queue costs nothing.</summary>
+    /// <summary>Waits for a new holder. While the lock is held, it watches only the holder's key, and ignores the waiters.</summary>
     private async Task WaitForChangeAsync(Election election, Leader? holder, CancellationToken cancellationToken)
     {
         if (holder is null)

@@ -43,7 +43,7 @@ internal static class SpaceChecks
 
     private static string Compact(string partition) => $"coordctl partitions compact {ShellWords.Quote(partition)}";
 
-    /// <summary>A member that starts without the space to catch up does not respond, but the others report its shortage.</summary>
+    /// <summary>Finds members that lack the space to catch up. Their peers report it, because a starting member cannot respond.</summary>
     private static IEnumerable<Finding> FindFullDisks(Examination cluster)
     {
         var shortages = cluster.Responding.SelectMany(static member => member.Now["coordination_disk_missing_bytes"])

@@ -30,7 +30,7 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     /// <summary>The space that a flush needs beyond the size of its commits.</summary>
     private const long ReservedInFlushBytes = 1L << 20;
 
-    /// <summary>Deletions up to this size, such as those of locks, are accepted as long as the log can grow.</summary>
+    /// <summary>The size limit for small deletions, such as lock releases. They are accepted until the log is full.</summary>
     private const long SmallDeletionBytes = 256L << 10;
 
     private static readonly TimeSpan AgeMax = TimeSpan.FromMilliseconds(100);

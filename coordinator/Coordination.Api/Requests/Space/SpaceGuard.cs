@@ -58,8 +58,8 @@ internal sealed partial class SpaceGuard(
     public bool FitsOwnDisk(long bytes) => host.HasDiskSpaceFor(bytes);
 
     /// <summary>
-    /// Counts a large write as pending, or refuses. On a nearly full disk it waits for the others, because the free space does not show
-    /// them yet.
+    /// Reserves space for a large write, or refuses the write. On a nearly full disk, it first waits for pending writes, because the
+    /// measured free space does not include them yet.
     /// </summary>
     public async ValueTask TakeAsync(RequestMemory pending, int bytes)
     {
