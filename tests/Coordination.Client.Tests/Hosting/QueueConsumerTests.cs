@@ -161,6 +161,11 @@ public sealed partial class QueueConsumerTests(SharedServers servers)
         await host.StartAsync(Cancelled);
 
         Assert.Equal((sent, "shop=1"), await seen.Reader.ReadAsync(Cancelled));
+
+        // A stop before the handler has returned would interrupt it, and return the message to the queue.
+        await Eventually.Holds(async () =>
+            (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("queues/orders/notes/"), cancellationToken: Cancelled))
+                .KeyValues.Count == 0);
         await host.StopAsync(Cancelled);
         var notes = await client.KeyValues.GetRangeAsync(KeyRange.Prefix("queues/orders/notes/"), cancellationToken: Cancelled);
         Assert.Empty(notes.KeyValues);

@@ -48,6 +48,18 @@ public sealed class AccessLogTests(TestStore store) : IClassFixture<TestStore>
             ("/other", null, "404 .* route - service - .* client 127.0.0.1 bytes 51 user - reason No route matches this request."),
         ];
 
+        // The proxy responds with 503 until it has downloaded the issuer's keys.
+        var attempts = 0;
+        client.DefaultRequestHeaders.Authorization = new("Bearer", issuer.Sign());
+        await Eventually.Holds(async () =>
+        {
+            attempts++;
+            using var response = await client.GetAsync(new Uri(proxy.Client.BaseAddress!, "/jwt"), token);
+            return response.IsSuccessStatusCode;
+        });
+        await Eventually.Holds(() => lines.All.Count == attempts);
+        lines.All.Clear();
+
         foreach (var (path, bearer, line) in cases)
         {
             client.DefaultRequestHeaders.Authorization = bearer is null ? null : new("Bearer", bearer);
