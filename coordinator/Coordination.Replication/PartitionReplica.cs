@@ -108,21 +108,26 @@ public sealed class PartitionReplica
     public long UsableDiskBytes => _disks?.Own.UsableBytes ?? long.MaxValue;
 
     /// <summary>
-    /// Gets a token that is cancelled while the other replicas continue without this one, because its disk is stalled. Each such period has
-    /// a new token.
+    /// Gets a token that is cancelled while the other replicas continue without this one, because its disk is stalled or full. Each such
+    /// period has a new token.
     /// </summary>
     public CancellationToken Bypassed => _loop.Filter.Bypassed;
 
     /// <summary>Gets a value that indicates whether <see cref="Bypassed"/> is cancelled.</summary>
     public bool IsBypassed => Bypassed.IsCancellationRequested;
 
+    /// <inheritdoc cref="ReplicaFilter.IsBypassedForStall"/>
+    public bool IsBypassedForStall => _loop.Filter.IsBypassedForStall;
+
     /// <summary>
     /// Gets a value that indicates whether the replica may lack entries that others have, because its disk is full or stalled, or it
     /// waits for a snapshot. It learns the results of its proposals only afterwards, so requests should go to other members.
     /// </summary>
     public bool LacksEntries =>
-        (IsBypassed || _disks is { Own.LastState: DiskState.Exhausted } || DiskShortage is not null || View.IsUnloaded)
-        && !_loop.Published.IsLeader && !_loop.Members.View.IsOnlyVoter(Id);
+        (IsBypassed || LacksSpace || View.IsUnloaded) && !_loop.Published.IsLeader && !_loop.Members.View.IsOnlyVoter(Id);
+
+    /// <summary>Gets a value that indicates whether the replica cannot store or apply the next entry for lack of disk space.</summary>
+    internal bool LacksSpace => _disks is { Own.LastState: DiskState.Exhausted } || DiskShortage is not null || _loop.HasDroppedEntries;
 
     /// <summary>Returns whether a member's disk is full, as far as this one knows. Such a member should not lead.</summary>
     public bool IsDiskFull(ulong member) => _disks is not null && _disks.StateOf(member) != DiskState.Free;
@@ -136,8 +141,11 @@ public sealed class PartitionReplica
     public bool HasDiskSpace(long bytes) =>
         _disks is null || (DiskShortage is not { IsForSnapshot: false } && _disks.TryUse(bytes, _loop.Members.View));
 
-    /// <summary>Returns whether this member's disk has space for tombstones of this size.</summary>
-    public bool CanDelete(long bytes) => _disks?.Own.CanDelete(bytes) != false;
+    /// <summary>Returns whether the disk of any member is full, so that <see cref="CanDelete"/> must decide about deletions.</summary>
+    public bool IsAnyDiskFull() => _disks?.IsAnyFull == true;
+
+    /// <summary>Returns whether this member and a majority have the disk space for tombstones of this size.</summary>
+    public bool CanDelete(long bytes) => _disks?.CanDelete(bytes, GetMembers().Voters) != false;
 
     /// <summary>Gets the status of the replica.</summary>
     public ReplicaStatus GetStatus() => _loop.GetStatus();
@@ -253,4 +261,8 @@ public sealed class PartitionReplica
     /// <summary>Transfers leadership like <see cref="HandOverLeadershipAsync()"/>, to one of the members that a filter accepts.</summary>
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
     internal Task HandOverLeadershipAsync(Func<ulong, bool> accepts) => _transfer.ToAnyoneAsync(accepts);
+
+    /// <summary>Returns whether another member leads, and it and a majority without this member have disk space.</summary>
+    internal bool CanOthersContinue() => _loop.Published is { IsLeader: false, Leader: not 0 and var leader }
+        && _disks?.CanOthersContinue(leader, GetMembers().Voters) == true;
 }

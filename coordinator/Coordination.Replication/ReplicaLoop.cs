@@ -104,6 +104,8 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
 
     public DiskShortage? Shortage => _snapshots.Shortage ?? _pause.Shortage;
 
+    public bool HasDroppedEntries => _messages.DroppedIndex > AppliedIndex;
+
     public LeaderView Published => Filter.Latest(_published);
 
     public Task Started => _started.Task;

@@ -1,5 +1,6 @@
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Requests;
+using Coordination.Partitioning.Stores;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Access;
@@ -7,7 +8,7 @@ namespace Coordination.Api.Access;
 /// <summary>
 /// Finds the user of a request: by its name and password or its token, or else by the client certificate of its connection. Thread-safe.
 /// </summary>
-internal sealed class CallerIdentification(AccessControl access, SignedInUsers users)
+internal sealed class CallerIdentification(AccessControl access, SignedInUsers users, PartitionStores stores)
 {
     /// <summary>The header of etcd's own clients.</summary>
     public const string TokenHeader = "token";
@@ -17,9 +18,9 @@ internal sealed class CallerIdentification(AccessControl access, SignedInUsers u
     private readonly Caller _anonymous = new(access, null);
 
     /// <summary>Finds the user of a request. While access control is disabled, all callers are anonymous.</summary>
-    /// <exception cref="Grpc.Core.RpcException">The token is invalid or has expired.</exception>
+    /// <exception cref="Grpc.Core.RpcException">The token is invalid or has expired, or this member's users are outdated.</exception>
     public ValueTask<Caller> IdentifyAsync(IFeatureCollection features) =>
-        access.IsEnabled ? FindAsync(features) : new ValueTask<Caller>(_anonymous);
+        access.MayBeOutdated ? ConfirmAndFindAsync(features) : FindAsync(features);
 
     /// <summary>Describes the sender of a request that signs a user in.</summary>
     public Caller Describe(IFeatureCollection features) =>
@@ -29,8 +30,28 @@ internal sealed class CallerIdentification(AccessControl access, SignedInUsers u
     private static bool IsFromOtherSite(IHeaderDictionary headers) =>
         headers.TryGetValue("Sec-Fetch-Site", out var site) && site.ToString() is ("cross-site" or "same-site");
 
+    /// <summary>A lagging member still reaches the others, so a former administrator could act on the cluster through it.</summary>
+    private async ValueTask<Caller> ConfirmAndFindAsync(IFeatureCollection features)
+    {
+        try
+        {
+            await stores.ConfirmUsersAsync().ConfigureAwait(false);
+        }
+        catch (RefusedException refusal)
+        {
+            throw EtcdErrors.Refuse(refusal.Refusal);
+        }
+
+        return await FindAsync(features).ConfigureAwait(false);
+    }
+
     private ValueTask<Caller> FindAsync(IFeatureCollection features)
     {
+        if (!access.IsEnabled)
+        {
+            return new ValueTask<Caller>(_anonymous);
+        }
+
         if (features.Get<BasicUser>() is { } basic)
         {
             return new ValueTask<Caller>(basic.Caller ?? throw EtcdErrors.Refuse(basic.Refusal));

@@ -36,7 +36,7 @@ internal sealed class PartitionsMethods(PartitionsService service, PartitionChec
             MethodAccess.Root, service.MoveReplicaAsync, HttpRoute.Post(One + "/replicas"));
         methods.Unary(
             "CompactPartition", CompactPartitionRequest.Parser, CompactPartitionResponse.Parser,
-            MethodAccess.Root, service.CompactPartitionAsync, HttpRoute.Post(One + "/compaction"));
+            service.CompactPartitionAsync, HttpRoute.Post(One + "/compaction"));
         methods.Unary(
             "GetSelfCompaction", GetSelfCompactionRequest.Parser, GetSelfCompactionResponse.Parser,
             MethodAccess.User, service.GetSelfCompactionAsync, HttpRoute.Get(All + "/self-compaction"));

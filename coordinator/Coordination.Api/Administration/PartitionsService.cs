@@ -1,6 +1,8 @@
+using Coordination.Api.Access;
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
+using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.V1;
 using Coordination.StateMachine.Apply;
@@ -12,7 +14,7 @@ namespace Coordination.Api.Administration;
 /// <summary>What the cluster is made of: its partitions, and their replicas on all members. From any thread.</summary>
 internal sealed class PartitionsService(
     PartitionMaps maps, PartitionPictures pictures, PartitionChanges changes, LostPartitions losses, LeaderMoves moves,
-    PartitionStores stores, EtcdServiceOptions options)
+    PartitionStores stores, PartitionRouter router, EtcdServiceOptions options)
 {
     public async ValueTask<ListPartitionsResponse> ListPartitionsAsync(ListPartitionsRequest request)
     {
@@ -53,8 +55,12 @@ internal sealed class PartitionsService(
         return new MoveReplicaResponse { Partition = await pictures.DescribeAsync(moved).ConfigureAwait(false) };
     }
 
-    public async ValueTask<CompactPartitionResponse> CompactPartitionAsync(CompactPartitionRequest request)
+    public async ValueTask<CompactPartitionResponse> CompactPartitionAsync(CompactPartitionRequest request, Caller caller)
     {
+        // The command has no caller, because a full partition may lack the last copy of the users. So partition 0 confirms them first.
+        caller.CheckRoot();
+        await router.RangeAsync(new() { Key = ByteString.CopyFrom(0), CountOnly = true }, caller).ConfigureAwait(false);
+        caller.CheckRoot();
         var store = stores.For(maps.Current.Find(request.PartitionId) ?? throw PartitionRefusals.NotFound(request.PartitionId));
         var isCurrent = request.Revision == 0;
         var revision = isCurrent ? (await store.ReadAlarmsAsync().ConfigureAwait(false)).Header.Revision : request.Revision;

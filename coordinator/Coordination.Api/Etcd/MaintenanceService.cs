@@ -56,7 +56,7 @@ internal sealed class MaintenanceService(
             response.Errors.Add(EtcdErrors.DiskFull.Detail);
         }
 
-        if (replica.IsBypassed || replica.DiskStall is { IsHung: true })
+        if (replica.IsBypassedForStall || replica.DiskStall is { IsHung: true })
         {
             response.Errors.Add(Refusals.DiskStalled.Text);
         }

@@ -11,7 +11,6 @@ using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
-using Coordination.Replication.Hosting;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine;
 using Coordination.StateMachine.Access;
@@ -205,11 +204,10 @@ internal sealed class LocalPartition(
     {
         if (replica.LacksEntries)
         {
-            throw new RefusedException(
-                replica.IsBypassed ? Refusals.DiskStalled : replica.View.IsUnloaded ? Refusals.AwaitsSnapshot : Refusals.DiskFull);
+            throw new RefusedException(Refusals.OfLagging(replica));
         }
 
-        if (command is DeleteRangeCommand or TxnCommand or LeaseRevokeCommand && replica.Disk != DiskState.Free)
+        if (command is DeleteRangeCommand or TxnCommand or LeaseRevokeCommand && replica.IsAnyDiskFull())
         {
             await CheckDeletionAsync(command).ConfigureAwait(false);
         }
@@ -243,6 +241,12 @@ internal sealed class LocalPartition(
     /// <inheritdoc/>
     public async ValueTask<StoreView> ReadAsync()
     {
+        if (replica is { IsBypassed: true, IsBypassedForStall: false })
+        {
+            // The read would wait for entries that do not fit.
+            throw new RefusedException(Refusals.LeftBehind);
+        }
+
         var read = await replica.ReadAsync().ConfigureAwait(false);
         return read.IsConfirmed ? read.View : throw new RefusedException(Refusals.Of(read.End));
     }

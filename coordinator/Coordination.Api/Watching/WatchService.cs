@@ -57,7 +57,7 @@ internal sealed class WatchService(
             caller = await callers.IdentifyAsync(http.Features).ConfigureAwait(false);
             findRefusal = caller.FindReadRefusal;
         }
-        catch (RpcException refusal)
+        catch (RpcException refusal) when (refusal.StatusCode != StatusCode.Unavailable)
         {
             findRefusal = _ => refusal.Status;
         }
@@ -129,7 +129,7 @@ internal sealed class WatchService(
             throw EtcdErrors.Refuse(refusal);
         }
 
-        // A member with a stalled disk has no new events. The client resumes at another one.
+        // A member with a stalled or full disk has no new events. The client resumes at another one.
         var bypassed = client.NeedsLeader ? replica.Bypassed : CancellationToken.None;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(left, lost, bypassed, lifetime.ApplicationStopping);
         var session = new WatchSession(feeds, requests, responses, identity, client with { Memory = memory }, time, ending);
@@ -149,6 +149,7 @@ internal sealed class WatchService(
         }
 
         left.ThrowIfCancellationRequested();
-        throw EtcdErrors.Refuse(bypassed.IsCancellationRequested ? Refusals.DiskStalled : Refusals.Stopped);
+        throw EtcdErrors.Refuse(
+            !bypassed.IsCancellationRequested ? Refusals.Stopped : replica.IsBypassedForStall ? Refusals.DiskStalled : Refusals.LeftBehind);
     }
 }

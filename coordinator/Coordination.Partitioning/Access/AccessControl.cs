@@ -16,6 +16,9 @@ internal sealed class AccessControl(PartitionReplica home)
     /// <summary>Gets a value that indicates whether requests need a user.</summary>
     public bool IsEnabled => Rules.Status.IsEnabled;
 
+    /// <summary>Gets a value that indicates whether the other members can change the rules without this one.</summary>
+    public bool MayBeOutdated => home.LacksEntries;
+
     /// <summary>Gets the caller for requests of the server itself.</summary>
     public CommandCaller? Server => IsEnabled ? CommandCaller.Server : null;
 }

@@ -1,3 +1,4 @@
+using Coordination.Replication;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Reads;
 using Coordination.StateMachine.Apply;
@@ -46,6 +47,10 @@ internal static class Refusals
     public static readonly Refusal DiskStalled =
         new(RefusalKind.Unavailable, "coordination: the server's disk is stalled; use another member");
 
+    /// <summary>Not one of etcd's, which exits. Unlike <see cref="DiskFull"/>, it says that other members have space.</summary>
+    public static readonly Refusal LeftBehind =
+        new(RefusalKind.Unavailable, "coordination: the server lags behind because its disk is full; use another member");
+
     /// <summary>Not one of etcd's, which keeps its old keys until it has the snapshot.</summary>
     public static readonly Refusal AwaitsSnapshot =
         new(RefusalKind.Unavailable, "coordination: the server waits for a snapshot of the leader; use another member");
@@ -58,6 +63,13 @@ internal static class Refusals
     public static Refusal SpansPartitions(string what, IEnumerable<uint> partitions) => new(
         RefusalKind.FailedPrecondition,
         $"coordination: {what} cannot span partitions; the keys of this one are in partitions {string.Join(", ", partitions)}");
+
+    /// <summary>The error of a request that a replica cannot serve, because it lacks entries or disk space.</summary>
+    public static Refusal OfLagging(PartitionReplica replica) =>
+        replica.IsBypassedForStall ? DiskStalled
+        : replica.View.IsUnloaded ? AwaitsSnapshot
+        : replica.IsBypassed ? LeftBehind
+        : DiskFull;
 
     /// <summary>The error of a command or a read that the state machine refused.</summary>
     public static Refusal Of(ApplyError error) => error switch

@@ -39,5 +39,5 @@ internal sealed class LaggingPartition(IPartitionStore local, IPartitionStore ot
     public ValueTask<MoveProgress> ReadProgressAsync() => others.ReadProgressAsync();
 
     /// <inheritdoc/>
-    public ValueTask<AlarmResponse> ReadAlarmsAsync() => local.ReadAlarmsAsync();
+    public ValueTask<AlarmResponse> ReadAlarmsAsync() => others.ReadAlarmsAsync();
 }

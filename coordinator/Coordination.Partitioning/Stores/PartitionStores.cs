@@ -2,12 +2,15 @@ using System.Collections.Concurrent;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
+using Coordination.Protocol.Etcd;
 using Coordination.Replication;
 using Coordination.Replication.Directories;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Network;
+using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc.Index;
+using Google.Protobuf;
 
 namespace Coordination.Partitioning.Stores;
 
@@ -49,6 +52,33 @@ internal sealed class PartitionStores(
     {
         var map = maps.Current;
         return map.Find(partition) is { } entry ? FindReplica(entry) : map.FindRepairOf(partition) is null ? host.Find(partition) : null;
+    }
+
+    /// <summary>
+    /// Checks that a lagging replica of partition 0 has the current users and roles. Without a leader this member is cut off, and continues
+    /// with those that it knows, as etcd does.
+    /// </summary>
+    /// <exception cref="RefusedException">They have changed, or no other member responds.</exception>
+    public async ValueTask ConfirmUsersAsync()
+    {
+        if (FindOthersOfLagging(host.Default, maps.Current.Default) is not { } others)
+        {
+            return;
+        }
+
+        // Members of all releases compare the caller's number of changes with their own. Clients do not see this read's revision.
+        var status = host.Default.View.Access.Status;
+        var remote = new RemotePartition(others, network.CallAsync, new ShownRevisions(), options, time);
+        try
+        {
+            await remote.RangeAsync(
+                new RangeRequest { Key = ByteString.CopyFrom(0), CountOnly = true, Serializable = true },
+                status.IsEnabled ? new CommandCaller(StoredRole.Root, status.Changes) : null).ConfigureAwait(false);
+        }
+        catch (RefusedException)
+        {
+            throw new RefusedException(host.Default.IsBypassedForStall ? Refusals.DiskStalled : Refusals.LeftBehind);
+        }
     }
 
     /// <summary>Returns the last entry in the log of the replica on this member.</summary>
@@ -146,16 +176,22 @@ internal sealed class PartitionStores(
     private IPartitionStore Through(PartitionReplica replica, PartitionEntry entry)
     {
         var local = FindLocal(replica);
-        var leader = replica.LacksEntries ? replica.GetStatus().Leader : 0;
-        if (leader == 0)
+        if (FindOthersOfLagging(replica, entry) is not { } others)
         {
             return local;
         }
 
-        ulong[] others = [leader, .. entry.Replicas.Where(member => member != leader && member != host.MemberId)];
-        var remote = RemoteOf(entry with { Replicas = others });
-        return replica.View.IsUnloaded ? remote : new LaggingPartition(local, remote);
+        // A serializable read must not go back behind what the others have shown to this member's clients.
+        var isTooOld = replica.View.IsUnloaded || replica.View.Revision < _shown.Find(entry.Id);
+        var remote = RemoteOf(others);
+        return isTooOld ? remote : new LaggingPartition(local, remote);
     }
+
+    /// <summary>Returns the entry with the other replicas, the leader first; null unless the replica lacks entries of a leader.</summary>
+    private PartitionEntry? FindOthersOfLagging(PartitionReplica replica, PartitionEntry entry) =>
+        replica.LacksEntries && replica.GetStatus().Leader is not 0 and var leader
+            ? entry with { Replicas = [leader, .. entry.Replicas.Where(member => member != leader && member != host.MemberId)] }
+            : null;
 
     private ILocalPartition FindLocal(PartitionReplica replica)
     {

@@ -60,9 +60,13 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
             Exchange(hosted[0].Loop);
         }
 
-        for (var i = 0; i < hosted.Count; i++)
+        // A stream of watches can have keys of any partition, so it ends with the bypass of partition 0.
+        var lacksSpace = false;
+        for (var i = hosted.Count - 1; i >= 0; i--)
         {
-            CheckDisk(hosted[i]);
+            var isLeftBehind = hosted[i].Replica.LacksSpace && hosted[i].Replica.CanOthersContinue();
+            lacksSpace |= isLeftBehind;
+            CheckDisk(hosted[i], isLeftBehind || (i == 0 && lacksSpace && hosted[i].Replica.CanOthersContinue()));
             if (isRound)
             {
                 CheckSide(hosted[i].Loop);
@@ -97,8 +101,8 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
         _view = _exchange!.Run(_peers, new HealthReport(hasProblem, hasLeader, wasBypassed, _disk.Latency, []));
     }
 
-    /// <summary>Leaves a partition to the other members while their disks are much faster.</summary>
-    private void CheckDisk(HostedPartition hosted)
+    /// <summary>Leaves a partition to the other members while their disks are much faster, or only they have space.</summary>
+    private void CheckDisk(HostedPartition hosted, bool lacksSpace)
     {
         var loop = hosted.Loop;
         var leaders = Stall is null ? [] : _view.FindFasterLeaders(loop.Members.View.Published, _disk.Waited);
@@ -111,7 +115,8 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
             HandOver(loop, leaders, "this member's disk is stalled");
         }
 
-        loop.Filter.SetDisk(isStalled: leaders.Length > 0 || isSilent, isSilent, isBypassed: _tick < hosted.BypassEndTick);
+        var bypass = _tick < hosted.BypassEndTick ? BypassCause.Stall : lacksSpace ? BypassCause.Space : BypassCause.None;
+        loop.Filter.SetDisk(isStalled: leaders.Length > 0 || isSilent, isSilent, bypass);
     }
 
     /// <summary>Keeps the leadership of a partition on the side of partition 0's leader, because a lock needs both.</summary>

@@ -15,12 +15,16 @@ internal sealed class ReplicaFilter(bool isWitness)
     private volatile LeaderView? _heard;
     private volatile bool _isStalled;
     private volatile bool _isSilent;
+    private volatile BypassCause _bypassCause;
 
     /// <summary>Gets a token that is cancelled while requests should go to other members. Each such period has a new token.</summary>
     public CancellationToken Bypassed => _bypass.Token;
 
     /// <summary>Gets a value that indicates whether the disk is stalled, and the other replicas can continue without this one.</summary>
     public bool IsStalled => _isStalled;
+
+    /// <summary>Gets a value that indicates whether a stall, and not a lack of space, has cancelled <see cref="Bypassed"/>.</summary>
+    public bool IsBypassedForStall => _bypassCause == BypassCause.Stall;
 
     /// <summary>Gets or sets the members that this replica neither follows nor elects.</summary>
     public IReadOnlyList<ulong> Detached
@@ -32,11 +36,11 @@ internal sealed class ReplicaFilter(bool isWitness)
     /// <summary>Sets <see cref="IsStalled"/> and <see cref="Bypassed"/>. One thread calls it.</summary>
     /// <param name="isStalled">Whether the other replicas can continue without this one.</param>
     /// <param name="isSilent">Whether it cannot reach a successor, so that its followers have to time out.</param>
-    /// <param name="isBypassed">Whether requests should go to other members.</param>
-    public void SetDisk(bool isStalled, bool isSilent, bool isBypassed)
+    /// <param name="bypass">Why requests should go to other members.</param>
+    public void SetDisk(bool isStalled, bool isSilent, BypassCause bypass)
     {
-        (_isStalled, _isSilent) = (isStalled, isSilent);
-        if (isBypassed)
+        (_isStalled, _isSilent, _bypassCause) = (isStalled, isSilent, bypass);
+        if (bypass != BypassCause.None)
         {
             _ = _bypass.CancelAsync();
         }

@@ -98,6 +98,9 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     /// <summary>Gets the <see cref="State"/> as it was read last, which may be long ago.</summary>
     public DiskState LastState => (DiskState)Volatile.Read(ref _state);
 
+    /// <summary>Gets the space for tombstones as it was read last.</summary>
+    public long DeletionRoomBytes => Math.Max(0, SpareBytes - ReservedForVotesBytes);
+
     private long SpareBytes => Volatile.Read(ref _spareBytes);
 
     /// <summary>Gets the space that clients' writes leave free. The end of a lease cannot be refused, and can delete all keys.</summary>
@@ -143,9 +146,18 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     /// Returns whether tombstones of this size leave space for the compaction that removes them. They do, unless something else than
     /// clients' writes has taken the reserve.
     /// </summary>
-    public bool CanDelete(long bytes)
+    /// <param name="bytes">The size of the tombstones.</param>
+    /// <param name="majorityRoomBytes">The <see cref="DeletionRoomBytes"/> that a majority of the members has.</param>
+    public bool CanDelete(long bytes, long majorityRoomBytes = long.MaxValue)
     {
-        if (bytes <= SmallDeletionBytes || ReadSpareBytes() - ReservedForVotesBytes - bytes >= 0)
+        if (bytes <= SmallDeletionBytes)
+        {
+            return true;
+        }
+
+        Read();
+        var room = Math.Min(DeletionRoomBytes, majorityRoomBytes);
+        if (bytes <= room)
         {
             return true;
         }
@@ -153,7 +165,7 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
         if (time.GetTimestamp() is var now && now >= Volatile.Read(ref _nextWarning))
         {
             Volatile.Write(ref _nextWarning, now + (long)(WarningInterval.TotalSeconds * time.TimestampFrequency));
-            LogNoDeletion(logger, (bytes >> 20) + 1, Volatile.Read(ref _freeBytes) >> 20);
+            LogNoDeletion(logger, (bytes >> 20) + 1, room >> 20);
         }
 
         return false;
@@ -244,8 +256,9 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
 
     [LoggerMessage(
         2024, LogLevel.Error,
-        "a deletion needs {NeededMiB} MiB for the names of its keys, and the disk has {FreeMiB} MiB of free space. Such deletions are"
-        + " refused, and leases with such keys do not end. Make the disk larger, or delete smaller ranges and compact after each")]
+        "a deletion needs {NeededMiB} MiB for the names of its keys, and this member or a majority has only {FreeMiB} MiB for them."
+        + " Such deletions are refused, and leases with such keys do not end. Make the full disks larger, or delete smaller ranges and"
+        + " compact after each")]
     private static partial void LogNoDeletion(ILogger logger, long neededMiB, long freeMiB);
 
     [LoggerMessage(2015, LogLevel.Information, "the disk has space again: {FreeMiB} MiB are free")]

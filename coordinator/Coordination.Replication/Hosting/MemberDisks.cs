@@ -18,6 +18,7 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
 
     private readonly ConcurrentDictionary<ulong, (DiskState State, long Received)> _reports = new();
     private readonly ConcurrentDictionary<ulong, (DiskShortage Shortage, long Received)> _shortages = new();
+    private readonly ConcurrentDictionary<ulong, long> _deletionRoom = new();
     private volatile HostedPartitions _hosted = HostedPartitions.None;
     private volatile bool _isAnyFull;
     private DiskState _reported;
@@ -26,6 +27,9 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
 
     /// <summary>Gets the disk of this member.</summary>
     public DiskSpace Own => own;
+
+    /// <summary>Gets a value that indicates whether the disk of this or another member may be full.</summary>
+    public bool IsAnyFull => _isAnyFull || own.State != DiskState.Free;
 
     /// <summary>Returns the state of a member's disk.</summary>
     public DiskState StateOf(ulong member)
@@ -46,6 +50,9 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         _reports[member] = (state, time.GetTimestamp());
         _isAnyFull |= state != DiskState.Free;
     }
+
+    /// <summary>Receives the space that another member with a full disk has left for tombstones.</summary>
+    public void ReceiveDeletionRoom(ulong member, long bytes) => _deletionRoom[member] = bytes;
 
     /// <summary>Receives the largest shortage of another member.</summary>
     public void ReceiveShortage(ulong member, DiskShortage shortage) => _shortages[member] = (shortage, time.GetTimestamp());
@@ -93,6 +100,19 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         return HasMajority(group.Voters, worst) && HasMajority(group.OutgoingVoters, worst);
     }
 
+    /// <summary>
+    /// Returns whether this member and a majority have space for tombstones. A committed deletion that a majority cannot apply would stop
+    /// all later writes, and with them the compaction that makes space.
+    /// </summary>
+    public bool CanDelete(long bytes, IReadOnlyList<ulong> voters) => own.CanDelete(
+        bytes,
+        voters.Select(voter => StateOf(voter) == DiskState.Free ? long.MaxValue : _deletionRoom.GetValueOrDefault(voter, long.MaxValue))
+            .OrderDescending().Skip(voters.Count / 2).DefaultIfEmpty(long.MaxValue).First());
+
+    /// <summary>Returns whether a leader and a majority without this member have space.</summary>
+    public bool CanOthersContinue(ulong leader, IReadOnlyList<ulong> voters) =>
+        HasSpace(leader) && voters.Count(voter => voter != memberId && HasSpace(voter)) > voters.Count / 2;
+
     /// <summary>Called at each tick with the replicas of this member.</summary>
     public void OnTick(HostedPartitions hosted)
     {
@@ -130,8 +150,19 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         }
 
         _reported = own.LastState;
-        FindOthers().ForEach(member => network.ReportDisk(member, _reported));
+        foreach (var member in FindOthers())
+        {
+            if (_reported != DiskState.Free)
+            {
+                network.ReportDeletionRoom(member, own.DeletionRoomBytes);
+            }
+
+            network.ReportDisk(member, _reported);
+        }
     }
+
+    private bool HasSpace(ulong member) => StateOf(member) == DiskState.Free
+        && !(_shortages.TryGetValue(member, out var report) && time.GetElapsedTime(report.Received) < ReportAgeMax);
 
     private List<ReplicaId> FindOthers()
     {

@@ -89,16 +89,17 @@ internal sealed class LeaseProposals(PartitionId partition, PartitionReplicaOpti
         _hasBacklog = applier.Leases.TakeDue(
             _due, Math.Max(RevocationsMin, RevocationsMax - node.Unapplied.Length),
             id => 1 + ((applier.State.FindLeaseKeys(id)?.Count ?? 0) / KeysPerRevocation));
-        var fullDisk = options.Disk is { State: not DiskState.Free } ? options.Disk : null;
+        var fullDisks = _due.Count > 0 && options.Disks is { IsAnyFull: true } ? options.Disks : null;
+        ulong[] voters = fullDisks is null ? [] : [.. node.Membership.Voters.Select(static voter => voter.Value)];
         var deletedBytes = 0L;
         foreach (var id in _due)
         {
             // A revocation that does not fit on the disk would block the compaction that can make space for it.
             var revocation = new LeaseRevokeCommand(id);
-            var bytes = fullDisk is null ? 0 : applier.State.EstimateDeletionBytes(revocation);
+            var bytes = fullDisks is null ? 0 : applier.State.EstimateDeletionBytes(revocation);
 
             // Propose the revocation in the term in which the lease expired. If the leader is replaced, its entry is, too.
-            if (fullDisk?.CanDelete(deletedBytes + bytes) != false && TryPropose(node, revocation))
+            if (fullDisks?.CanDelete(deletedBytes + bytes, voters) != false && TryPropose(node, revocation))
             {
                 deletedBytes += bytes;
             }

@@ -24,6 +24,9 @@ internal static class ForwardCodec
     /// <summary>The payload is a <see cref="Space.DiskShortage"/> of the sender.</summary>
     public const byte DiskShortage = 17;
 
+    /// <summary>The payload is the space that the sender's full disk has left for tombstones.</summary>
+    public const byte DeletionRoom = 18;
+
     /// <summary>The receiver does not know the kind of request, or the request is invalid.</summary>
     public const uint NotUnderstood = 1;
 

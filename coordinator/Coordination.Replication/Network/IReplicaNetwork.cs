@@ -51,6 +51,11 @@ public interface IReplicaNetwork
     {
     }
 
+    /// <summary>Reports to another member the space that a full disk has left for tombstones. Can be lost.</summary>
+    void ReportDeletionRoom(ReplicaId member, long bytes)
+    {
+    }
+
     /// <summary>Reports this member's health to another one (<see cref="MemberHealth.Receive"/>). Can be lost.</summary>
     void ReportHealth(ReplicaId member, HealthReport report);
 

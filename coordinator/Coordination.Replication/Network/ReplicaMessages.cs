@@ -14,6 +14,7 @@ internal sealed class ReplicaMessages(
     private const int StalledMessagesMax = 4096;
 
     private readonly ConcurrentQueue<Message> _new = new();
+    private ulong _droppedIndex;
 
     /// <summary>Gets the callback that stops the replica with a failure.</summary>
     public required Action<Exception> Fail { get; init; }
@@ -21,6 +22,9 @@ internal sealed class ReplicaMessages(
     public ReplicaFilter Filter { get; } = new(options.IsWitness);
 
     public CongestedLinks Links { get; } = new(node, storage.Partition, network, options);
+
+    /// <summary>Gets the index of an entry that was dropped for lack of disk space; 0 once it was stored.</summary>
+    public ulong DroppedIndex => Volatile.Read(ref _droppedIndex);
 
     public bool HasInput => !_new.IsEmpty;
 
@@ -42,9 +46,7 @@ internal sealed class ReplicaMessages(
         while (_new.TryDequeue(out var message))
         {
             // A replica without its state stores no entries, but must answer them.
-            if (node.NeedsSnapshot
-                || (options.Disk?.CanStore(message, node.IsApplyPaused) != false
-                    && !(message is AppendRequest && storage.Committer.IsFull)))
+            if (node.NeedsSnapshot || (HasSpaceFor(message) && !(message is AppendRequest && storage.Committer.IsFull)))
             {
                 node.Step(message);
                 Links.OnReceived(message);
@@ -66,6 +68,18 @@ internal sealed class ReplicaMessages(
                 network!.Send(storage.Partition, messages[i]);
             }
         }
+    }
+
+    private bool HasSpaceFor(Message message)
+    {
+        var fits = options.Disk?.CanStore(message, node.IsApplyPaused) != false;
+        if (message is AppendRequest { Entries.Span: [var first, ..] } && (!fits || first.Index.Value <= _droppedIndex))
+        {
+            // Smaller entries behind a dropped one fit, but the core rejects them. A new leader can replace the dropped one.
+            Volatile.Write(ref _droppedIndex, fits ? 0 : first.Index.Value);
+        }
+
+        return fits;
     }
 
     /// <summary>Drops the messages of a stopped replica.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Coordination.Raft.Identity;
 using Coordination.Raft.Messages;
 using Coordination.Replication.Health;
@@ -121,6 +122,15 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     }
 
     /// <inheritdoc/>
+    public void ReportDeletionRoom(ReplicaId member, long bytes)
+    {
+        var payload = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(payload, bytes);
+        var request = new ForwardRequest(new PartitionId(0), ForwardCodec.DeletionRoom, payload);
+        _ = _network.ForwardAsync(new MemberId(member.Value), request, CancellationToken.None);
+    }
+
+    /// <inheritdoc/>
     public void ReportHealth(ReplicaId member, HealthReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
@@ -219,6 +229,12 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
         if (request is { Kind: ForwardCodec.Disk, Payload.Length: 1 })
         {
             _host?.Disks.Receive(sender.Value, (DiskState)request.Payload.Span[0]);
+            return new ForwardAnswer(0, default);
+        }
+
+        if (request is { Kind: ForwardCodec.DeletionRoom, Payload.Length: >= sizeof(long) })
+        {
+            _host?.Disks.ReceiveDeletionRoom(sender.Value, BinaryPrimitives.ReadInt64LittleEndian(request.Payload.Span));
             return new ForwardAnswer(0, default);
         }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Coordination.Partitioning.Requests;
 using Coordination.Server.Hosting;
 using Google.Protobuf;
 using Grpc.Core;
@@ -13,6 +14,10 @@ namespace Coordination.Server.Elastic;
 internal sealed class RemoteCalls(RemoteMembers members) : CallInvoker
 {
     private static readonly Task<Metadata> NoHeaders = Task.FromResult(Metadata.Empty);
+
+    /// <summary>The refusals of a member that has not begun a call, which another member can serve.</summary>
+    private static readonly string[] NotBegun =
+        [NodeCalls.NotStarted.Detail, Refusals.DiskStalled.Text, Refusals.LeftBehind.Text, Refusals.AwaitsSnapshot.Text];
 
     /// <summary>Chooses the first member to call. It changes after each failure.</summary>
     private int _turn = Random.Shared.Next(1000);
@@ -131,7 +136,7 @@ internal sealed class RemoteCalls(RemoteMembers members) : CallInvoker
         if (response.Headers.TryGetValues(ElasticEndpoints.StatusHeader, out var code))
         {
             var detail = await response.Content.ReadAsStringAsync(cancellationToken);
-            return detail == NodeCalls.NotStarted.Detail
+            return NotBegun.Contains(detail)
                 ? null
                 : throw new RpcException(new Status((StatusCode)int.Parse(code.First(), CultureInfo.InvariantCulture), detail));
         }

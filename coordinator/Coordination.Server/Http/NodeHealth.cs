@@ -9,6 +9,7 @@ namespace Coordination.Server.Http;
 internal sealed class NodeHealth(PartitionReplica replica)
 {
     private const string DiskStalled = "the disk is stalled; the member's log names the folder";
+    private const string DiskFull = "the disk is full, and the other members continue without this one";
 
     /// <summary>An alarm that is on, whose name is not among <paramref name="excluded"/>.</summary>
     public AlarmKind? FindAlarm(IReadOnlyCollection<string?> excluded)
@@ -53,5 +54,6 @@ internal sealed class NodeHealth(PartitionReplica replica)
 
     private string? FindHungDisk() => replica.DiskStall is { IsHung: true } ? DiskStalled : null;
 
-    private string? FindStalledDisk() => replica.IsBypassed ? DiskStalled : FindHungDisk();
+    private string? FindStalledDisk() =>
+        replica.IsBypassedForStall ? DiskStalled : replica.IsBypassed ? DiskFull : FindHungDisk();
 }

@@ -29,6 +29,7 @@ internal static class CallFailure
     {
         "etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests", NotAccepted,
         "coordination: the server's disk is stalled; use another member",
+        "coordination: the server lags behind because its disk is full; use another member",
     };
 
     /// <summary>Messages of servers that rejected a token because it is missing, unknown or outdated.</summary>

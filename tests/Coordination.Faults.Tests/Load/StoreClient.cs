@@ -15,6 +15,7 @@ public sealed class StoreClient(int number, StoreRecorder history, WriteProgress
     [
         "etcdserver: too many requests", "etcdserver: requested lease not found", "etcdserver: lease already exists",
         "coordination: the server's disk is stalled; use another member",
+        "coordination: the server lags behind because its disk is full; use another member",
         "coordination: the server's disk is full; free some space, and try again", "Error connecting to subchannel.",
     ];
 

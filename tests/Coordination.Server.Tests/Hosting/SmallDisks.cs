@@ -65,6 +65,8 @@ internal sealed class SmallDisks : IAsyncDisposable
         return ByteString.CopyFrom(bytes);
     }
 
+    public GrpcChannel Channel(int member) => _channels[member];
+
     public PartitionClient Client(int member = 0) => new(_channels[member]);
 
     public KV.KVClient Keys(int member = 0) => new(_channels[member]);

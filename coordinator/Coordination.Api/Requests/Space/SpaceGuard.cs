@@ -43,7 +43,7 @@ internal sealed partial class SpaceGuard(
     {
         if (!replica.HasDiskSpace(bytes))
         {
-            throw new RefusedException(Refusals.DiskFull);
+            throw new RefusedException(Refusals.OfLagging(replica));
         }
 
         if (!quota.TryUse(bytes))

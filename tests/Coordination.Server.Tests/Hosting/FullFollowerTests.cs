@@ -1,0 +1,133 @@
+using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Coordination.Server.Tests.Hosting;
+
+/// <summary>Tests members that stay behind for lack of disk space, while others continue.</summary>
+[Trait("Tier", "System")]
+public sealed class FullFollowerTests
+{
+    private const int Full = 2;
+    private const string LeftBehind = "coordination: the server lags behind because its disk is full; use another member";
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task It_lets_nobody_in_by_outdated_users()
+    {
+        await using var disks = await StartAsync(freeMegabytes: 1);
+        var auth = new Auth.AuthClient(disks.Channel(0));
+        await auth.UserAddAsync(new() { Name = "root", Password = "secret" }, cancellationToken: Token);
+        await auth.UserGrantRoleAsync(new() { User = "root", Role = "root" }, cancellationToken: Token);
+        await auth.AuthEnableAsync(new(), cancellationToken: Token);
+
+        var maintenance = new Maintenance.MaintenanceClient(disks.Channel(Full));
+        using var snapshot = maintenance.Snapshot(new(), cancellationToken: Token);
+        using var watch = new Watch.WatchClient(disks.Channel(Full)).Watch(cancellationToken: Token);
+        Func<Task>[] calls =
+        [
+            () => new Partitions.PartitionsClient(disks.Channel(Full)).CompactPartitionAsync(new(), cancellationToken: Token).ResponseAsync,
+            () => maintenance.DefragmentAsync(new(), cancellationToken: Token).ResponseAsync,
+            () => snapshot.ResponseStream.MoveNext(Token),
+            () => watch.ResponseStream.MoveNext(Token),
+            () => disks.Keys(Full).RangeAsync(new() { Key = ByteString.CopyFromUtf8("a/0"), Serializable = true }, cancellationToken: Token)
+                .ResponseAsync,
+        ];
+        foreach (var call in calls)
+        {
+            Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(call)).Status.Detail);
+        }
+    }
+
+    [Fact]
+    public async Task It_sends_watchers_and_lease_holders_to_other_members()
+    {
+        await using var disks = await StartAsync(freeMegabytes: null);
+        using var watch = new Watch.WatchClient(disks.Channel(Full)).Watch([new("hasleader", "true")], cancellationToken: Token);
+        await watch.RequestStream.WriteAsync(new() { CreateRequest = new() { Key = ByteString.CopyFromUtf8("b/") } }, Token);
+        Assert.True(await watch.ResponseStream.MoveNext(Token));
+
+        await disks.LeaveFreeAsync(Full, megabytes: 1);
+
+        Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(Token))).Status.Detail);
+        Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(() => disks.Client(Full).GrantAsync(ttl: 60))).Status.Detail);
+        await disks.LeaveFreeAsync(Full, megabytes: 64);
+        await Eventually.Succeeds(() => disks.Client(Full).GrantAsync(ttl: 60), SmallDisks.Unavailable, disks.Describe);
+    }
+
+    [Fact]
+    public async Task It_reads_and_compacts_at_the_current_revision()
+    {
+        await using var disks = await StartAsync(freeMegabytes: 1);
+        await disks.Client(Full).PutAsync("b/0");
+        var revision = (await disks.Client().RangeAsync("b/0")).Header.Revision;
+
+        Assert.Equal(1, await disks.CountAsync("b/", Full, isSerializable: true));
+        var compacted = await new Partitions.PartitionsClient(disks.Channel(Full)).CompactPartitionAsync(new(), cancellationToken: Token);
+        Assert.Equal(revision, compacted.Revision);
+    }
+
+    [Fact]
+    public async Task It_forwards_requests_when_only_a_large_entry_does_not_fit()
+    {
+        await using var disks = await StartAsync(freeMegabytes: null, $"--max-request-bytes={4 << 20}");
+        await disks.LeaveFreeAsync(Full, megabytes: 6);
+        await disks.AwaitOutputAsync(Full, "the disk is full");
+
+        await Eventually.Succeeds(
+            () => disks.Keys().PutAsync(new() { Key = ByteString.CopyFromUtf8("b/0"), Value = SmallDisks.Noise(3 << 20) }).ResponseAsync,
+            SmallDisks.Unavailable, disks.Describe);
+
+        Assert.Equal(1, await disks.CountAsync("b/", Full));
+        await disks.Client(Full).PutAsync("b/1");
+    }
+
+    [Fact]
+    public async Task A_member_with_space_refuses_a_deletion_that_a_majority_cannot_apply()
+    {
+        await using var disks = await SmallDisks.StartAsync([160, 160, 160]);
+        await disks.PutValuesAsync("v/", 1);
+        for (var puts = 0; puts < 40; puts++)
+        {
+            Assert.True(await disks.TryPutNamesAsync("a/"));
+        }
+
+        Assert.Equal(2_000, await disks.CountAsync("a/", 1));
+        Assert.Equal(2_000, await disks.CountAsync("a/", 2));
+        await disks.LeaveFreeAsync(1, megabytes: 14);
+        await disks.LeaveFreeAsync(2, megabytes: 14);
+        await Eventually.Holds(async () => !await disks.TryPutNamesAsync("b/"), disks.Describe);
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => disks.Client().DeleteAsync("a/", "a0"));
+        Assert.Contains("that this deletion needs for the names of its keys", refusal.Status.Detail, StringComparison.Ordinal);
+        await Eventually.Succeeds(() => disks.Client().DeleteAsync("v/", "v0"), SmallDisks.Unavailable, disks.Describe);
+    }
+
+    /// <summary>Starts three members with one key. If the last one gets a full disk, waits until it sends clients away.</summary>
+    private static async Task<SmallDisks> StartAsync(int? freeMegabytes, params string[] flags)
+    {
+        var disks = await SmallDisks.StartAsync([128, 128, 128], flags);
+        try
+        {
+            await Eventually.Succeeds(() => disks.Client().PutAsync("a/0"), SmallDisks.Unavailable, disks.Describe);
+            Assert.Equal(1, await disks.CountAsync("a/", Full));
+            if (freeMegabytes is { } megabytes)
+            {
+                await disks.LeaveFreeAsync(Full, megabytes);
+                await Eventually.Holds(() => RefusesLeasesAsync(disks), disks.Describe);
+            }
+
+            return disks;
+        }
+        catch
+        {
+            await disks.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static async Task<bool> RefusesLeasesAsync(SmallDisks disks) =>
+        await Record.ExceptionAsync(() => disks.Client(Full).GrantAsync(ttl: 600)) is RpcException { Status.Detail: LeftBehind };
+}
