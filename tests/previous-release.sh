@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Builds the server of the last commit in docs/releases.md, unless it is built already, and prints its path.
+# Builds the server of the last commit in docs/reference/releases.md, unless it is built already, and prints its path.
 # Exits with 3 if git's history lacks the commit, as in a shallow clone.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-commit=$(sed -nE 's/^\| `([0-9a-f]{7,})` \|.*/\1/p' docs/releases.md | tail -n 1)
+commit=$(sed -nE 's/^\| `([0-9a-f]{7,})` \|.*/\1/p' docs/reference/releases.md | tail -n 1)
 folder=$PWD/artifacts/releases/$commit
 if [ ! -d "$folder/server" ]; then
     git cat-file -e "$commit^{commit}" 2> /dev/null || { echo "The commit $commit is missing. Run 'git fetch --unshallow'." >&2; exit 3; }

@@ -5,7 +5,7 @@ namespace Coordination.Certificates;
 
 /// <summary>
 /// Encrypts secrets for the store with AES-256-GCM. The first key of a key file encrypts, and all of them decrypt, so that keys can be
-/// changed without an outage. docs/certificates.md has the formats. Immutable.
+/// changed without an outage. docs/operations/certificates.md has the formats. Immutable.
 /// </summary>
 internal sealed class SecretKeys
 {

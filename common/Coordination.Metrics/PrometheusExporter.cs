@@ -5,7 +5,7 @@ namespace Coordination.Metrics;
 
 /// <summary>
 /// Exports the instruments of one node and of the .NET runtime in Prometheus' text format. It listens from its construction until it is
-/// disposed. <see cref="Export"/> is thread-safe. <c>docs/observability.md</c> explains why this is not a library.
+/// disposed. <see cref="Export"/> is thread-safe. <c>docs/operations/observability.md</c> explains why this is not a library.
 /// </summary>
 internal sealed class PrometheusExporter : IDisposable
 {

@@ -99,7 +99,7 @@ case $started in
             install_on $member
         done
         ;;
-    *) fail "Only $started of the machines have data. Replace the other members as docs/members.md says." ;;
+    *) fail "Only $started of the machines have data. Replace the other members as docs/operations/members.md says." ;;
 esac
 
 await_members

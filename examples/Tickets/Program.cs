@@ -1,4 +1,5 @@
-// Sells numbered tickets. Several instances can run: they share a counter under a lock, and elect a leader. See docs/tutorial.md.
+// Sells numbered tickets. Several instances can run: they share a counter under a lock, and elect a leader. See
+// docs/getting-started/tutorial.md.
 // usage: dotnet run --project examples/Tickets -- --Instance:Id=a --urls=http://127.0.0.1:5001
 using System.Globalization;
 using Coordination.Client;

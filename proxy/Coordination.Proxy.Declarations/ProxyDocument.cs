@@ -6,7 +6,7 @@ using System.Text.Json.Serialization;
 
 namespace Coordination.Proxy;
 
-/// <summary>The parsed configuration document; see docs/proxy.md. Immutable.</summary>
+/// <summary>The parsed configuration document; see docs/reference/proxy.md. Immutable.</summary>
 /// <param name="Version">The number of the version; 0 for none.</param>
 /// <param name="Services">The policies of services, by name.</param>
 /// <param name="Routes">The routes.</param>

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Coordination.Consul;
 
-/// <summary>The replies of this API, and the documents that it keeps in the store; see docs/consul.md.</summary>
+/// <summary>The replies of this API, and the documents that it keeps in the store; see docs/reference/consul.md.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     UseStringEnumConverter = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]

@@ -6,7 +6,9 @@ namespace Coordination.ServiceDiscovery;
 /// <summary>Creates the endpoints of instances.</summary>
 internal static class InstanceEndpoints
 {
-    /// <summary>The metadata with the scheme of an instance, as for the proxy (docs/proxy.md). Without it, the scheme is http.</summary>
+    /// <summary>
+    /// The metadata with the scheme of an instance, as for the proxy (docs/reference/proxy.md). Without it, the scheme is http.
+    /// </summary>
     private const string Scheme = "proxy.scheme";
 
     /// <summary>The approximate number of endpoints for instances with different weights.</summary>

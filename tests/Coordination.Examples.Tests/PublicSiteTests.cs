@@ -1,6 +1,6 @@
 namespace Coordination.Examples.Tests;
 
-/// <summary>Follows docs/public-site.md, with Pebble as the authority and static files as the issuer.</summary>
+/// <summary>Follows docs/guides/public-site.md, with Pebble as the authority and static files as the issuer.</summary>
 public sealed class PublicSiteTests
 {
     /// <summary>Replaces the reader's values. curl resolves names below "localhost" by itself.</summary>
@@ -35,7 +35,7 @@ public sealed class PublicSiteTests
         await DebianPackage.Require("pebble", "pebble", TestContext.Current.CancellationToken);
         await DebianPackage.Require("openssl", "openssl", TestContext.Current.CancellationToken);
 
-        var run = await PageScript.Run("docs/public-site.md", Internet, after: "echo orders: $(grep -c 'Added order' pebble.log)");
+        var run = await PageScript.Run("docs/guides/public-site.md", Internet, after: "echo orders: $(grep -c 'Added order' pebble.log)");
 
         Assert.EndsWith("orders: 1\n", run.Output, StringComparison.Ordinal);
     }

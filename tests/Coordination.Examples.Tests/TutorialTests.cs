@@ -1,9 +1,9 @@
 namespace Coordination.Examples.Tests;
 
-/// <summary>Follows docs/tutorial.md, and checks that its C# code is compiled.</summary>
+/// <summary>Follows docs/getting-started/tutorial.md, and checks that its C# code is compiled.</summary>
 public sealed class TutorialTests
 {
-    private const string Tutorial = "docs/tutorial.md";
+    private const string Tutorial = "docs/getting-started/tutorial.md";
 
     /// <summary>The end of the script: new processes continue with the data of the stopped ones.</summary>
     /// <remarks>The member now advertises a network address, so an instance that listens on all addresses registers that one.</remarks>

@@ -7,7 +7,7 @@ namespace Coordination.Faults.Tests;
 
 /// <summary>
 /// Two members in each of two sites and a witness in a third one, with the default timeouts and three partitions. Each site is cut off in
-/// turn, while it has all leaders and the holder of a lock. <c>docs/members.md</c> has the command and the figures.
+/// turn, while it has all leaders and the holder of a lock. <c>docs/operations/members.md</c> has the command and the figures.
 /// </summary>
 public sealed class NearSiteTrial
 {

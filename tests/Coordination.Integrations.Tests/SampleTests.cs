@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Integrations.Tests;
 
-/// <summary>Runs the sample of <c>docs/integrations.md</c>, and checks that the document has the same code.</summary>
+/// <summary>Runs the sample of <c>docs/guides/integrations.md</c>, and checks that the document has the same code.</summary>
 public sealed class SampleTests(Store store) : IClassFixture<Store>
 {
     [Fact]
@@ -57,6 +57,6 @@ public sealed class SampleTests(Store store) : IClassFixture<Store>
         var source = RepositoryFile.Read($"tests/Coordination.Integrations.Tests/{file}");
         var lines = source.Split("        // sample\n")[1].Split("        // end\n")[0].Split('\n');
         var sample = string.Join('\n', lines.Select(static line => line.Length > 8 ? line[8..] : string.Empty)).Trim();
-        Assert.Contains($"```csharp\n{sample}\n```", RepositoryFile.Read("docs/integrations.md"), StringComparison.Ordinal);
+        Assert.Contains($"```csharp\n{sample}\n```", RepositoryFile.Read("docs/guides/integrations.md"), StringComparison.Ordinal);
     }
 }

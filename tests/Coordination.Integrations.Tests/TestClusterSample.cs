@@ -2,7 +2,7 @@ using Coordination.Testing;
 
 namespace Coordination.Integrations.Tests;
 
-/// <summary>The sample of <c>docs/testing-applications.md</c>, between the marks.</summary>
+/// <summary>The sample of <c>docs/guides/testing-applications.md</c>, between the marks.</summary>
 internal static class TestClusterSample
 {
     public static async Task LoseLock()

@@ -16,7 +16,7 @@ public sealed class TestClusterTests
         var source = RepositoryFile.Read("tests/Coordination.Integrations.Tests/TestClusterSample.cs");
         var lines = source.Split("        // sample\n")[1].Split("        // end\n")[0].Split('\n');
         var sample = string.Join('\n', lines.Select(static line => line.Length > 8 ? line[8..] : string.Empty)).Trim();
-        Assert.Contains($"```csharp\n{sample}\n```", RepositoryFile.Read("docs/testing-applications.md"), StringComparison.Ordinal);
+        Assert.Contains($"```csharp\n{sample}\n```", RepositoryFile.Read("docs/guides/testing-applications.md"), StringComparison.Ordinal);
     }
 
     [Fact]

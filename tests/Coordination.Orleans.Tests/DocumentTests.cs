@@ -7,7 +7,7 @@ using Orleans.Messaging;
 
 namespace Coordination.Orleans.Tests;
 
-/// <summary>Builds the samples of <c>docs/orleans.md</c>, and checks that the document has the same code.</summary>
+/// <summary>Builds the samples of <c>docs/reference/orleans.md</c>, and checks that the document has the same code.</summary>
 public sealed partial class DocumentTests(Stores stores)
 {
     [Fact]
@@ -109,7 +109,7 @@ public sealed partial class DocumentTests(Stores stores)
     [Fact]
     public void Document_has_the_same_samples()
     {
-        var document = RepositoryFile.Read("docs/orleans.md");
+        var document = RepositoryFile.Read("docs/reference/orleans.md");
         var samples = Sample().Matches(RepositoryFile.Read("tests/Coordination.Orleans.Tests/DocumentTests.cs"));
 
         Assert.Equal(5, samples.Count);

@@ -3,7 +3,7 @@ using Coordination.Site.Tests.Steps;
 
 namespace Coordination.Site.Tests;
 
-/// <summary>A new site for each seed. <c>docs/testing.md</c> describes the variables.</summary>
+/// <summary>A new site for each seed. <c>docs/internals/testing.md</c> describes the variables.</summary>
 public sealed class LongRunTests
 {
     private static readonly int FirstSeed = TestSetting.Number("SITE_SEED") ?? Random.Shared.Next(1_000_000);

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Moves a site with Nomad from Consul to this product by docs/consul.md, while a client asks for its names in DNS. Then Nomad deploys
-# again, Traefik routes to the tasks, and Vault fails over. Machine 1 has the servers; machines 2 and 3 run the tasks.
+# Moves a site with Nomad from Consul to this product by docs/reference/consul.md, while a client asks for its names in DNS. Then Nomad
+# deploys again, Traefik routes to the tasks, and Vault fails over. Machine 1 has the servers; machines 2 and 3 run the tasks.
 set -euo pipefail
 if [ $# -ne 2 ]; then echo "usage: consul.sh FOLDER-WITH-OUR-PROGRAMS FOLDER-WITH-CONSUL-NOMAD-VAULT-TRAEFIK" >&2 && exit 2; fi
 source "$(dirname "${BASH_SOURCE[0]}")/network.sh"

@@ -54,7 +54,7 @@ for name in disk-{1..4}; do
 done
 
 # Runs the first commands below a heading of the manual.
-follow() { source <(sed -n "/^$1/,/^\`\`\`\$/p" "$repository/docs/deployment.md" | sed '1,/^```sh/d; $d'); }
+follow() { source <(sed -n "/^$1/,/^\`\`\`\$/p" "$repository/docs/operations/deployment.md" | sed '1,/^```sh/d; $d'); }
 
 echo "== The commands of the manual"
 mkdir deploy && mv packaging deploy

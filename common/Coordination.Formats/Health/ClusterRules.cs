@@ -42,7 +42,7 @@ internal static class ClusterRules
     public static IEnumerable<Finding> OfZones(IEnumerable<ZoneLoss> losses) =>
         from loss in losses
         where loss.Advice is not null
-        select Finding.Warning(Problem.ZoneCannotFail, loss.Zone, loss.Summary, loss.Advice!) with { Page = "members.md" };
+        select Finding.Warning(Problem.ZoneCannotFail, loss.Zone, loss.Summary, loss.Advice!) with { Page = "operations/members.md" };
 
     /// <summary>Returns a finding if the certificate of a member or proxy has expired, or soon will.</summary>
     public static Finding? FindExpiring(Problem problem, string server, string file, TimeSpan left) =>

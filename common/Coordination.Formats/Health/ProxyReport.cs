@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Coordination.Formats;
 
 /// <summary>
-/// The problems that one proxy sees; see docs/registry-layout.md. Empty lists are null, so a healthy proxy reports <c>{}</c>.
+/// The problems that one proxy sees; see docs/reference/registry-layout.md. Empty lists are null, so a healthy proxy reports <c>{}</c>.
 /// Earlier releases publish only a summary, which uses the same fields for refusals and certificates.
 /// </summary>
 internal sealed record ProxyReport

@@ -57,7 +57,7 @@ internal static class ProxyRules
                 : $"There is no valid certificate for {host.Host}.";
             yield return Finding.Critical(Problem.ProxyCertificateIsNotRenewed, host.Host, summary, CertificateAdvice) with
             {
-                Page = "certificates.md",
+                Page = "operations/certificates.md",
             };
         }
 
@@ -66,7 +66,7 @@ internal static class ProxyRules
             var summary = $"Proxies cannot get a certificate for {host.Host}: {error.TrimEnd('.')}.";
             yield return Finding.Warning(Problem.ProxyCertificateOrderFails, host.Host, summary, CertificateAdvice) with
             {
-                Page = "certificates.md",
+                Page = "operations/certificates.md",
             };
         }
     }
@@ -92,14 +92,14 @@ internal static class ProxyRules
         Problem.ProxyIssuerFails, issuer.Issuer, $"Tokens of the issuer {issuer.Issuer} are refused at {where}: {issuer.Reason}",
         "Check the spelling of the issuer in the access rule, and that the proxies can reach it.") with
     {
-        Page = "proxy-access.md",
+        Page = "reference/proxy-access.md",
     };
 
     private static Finding SiteIsStale(string site, string where) => Finding.Warning(
         Problem.ProxySiteIsStale, site, $"The site {site} is stale at {where}: its registry does not respond, so failover to it can fail.",
         "Check the cluster of that site, and the network to it.") with
     {
-        Page = "far-sites.md",
+        Page = "operations/far-sites.md",
     };
 
     /// <summary>Proxies read the same declarations, so the one with the most refusals stands for all.</summary>

@@ -26,7 +26,7 @@ internal static class WorkloadRules
             Problem.ServiceHasNoLeader, service.Name, $"Service {service.Name} has no healthy leader, so requests for its leader fail.",
             "'coordctl elections' shows the candidates. Read their logs.") with
         {
-            Page = "leaders.md",
+            Page = "guides/leaders.md",
         },
         _ => null,
     };

@@ -3,8 +3,9 @@ using static System.FormattableString;
 namespace Coordination.Formats;
 
 /// <summary>
-/// Decides about a step of a rollout; see docs/rollouts.md. It is a pure function of the stored counts, so all proxies decide alike. Only
-/// requests of the same step are compared, because an outage would otherwise count more for the version with the greater share at the time.
+/// Decides about a step of a rollout; see docs/operations/rollouts.md. It is a pure function of the stored counts, so all proxies decide
+/// alike. Only requests of the same step are compared, because an outage would otherwise count more for the version with the greater share
+/// at the time.
 /// </summary>
 internal static class RolloutJudge
 {

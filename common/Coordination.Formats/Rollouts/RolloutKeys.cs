@@ -1,6 +1,6 @@
 namespace Coordination.Formats;
 
-/// <summary>The keys of the rollouts of a registry; see docs/registry-layout.md.</summary>
+/// <summary>The keys of the rollouts of a registry; see docs/reference/registry-layout.md.</summary>
 /// <param name="RegistryPrefix">The key prefix of the registry.</param>
 internal sealed record RolloutKeys(string RegistryPrefix)
 {

@@ -5,7 +5,7 @@ namespace Coordination.Ctl.Doctor;
 /// <summary>Finds backups that are missing, are old or fail.</summary>
 internal static class BackupChecks
 {
-    private const string Page = "backups.md";
+    private const string Page = "operations/backups.md";
 
     public static IEnumerable<Finding> Run(Examination cluster)
     {

@@ -23,7 +23,7 @@ internal static class FolderChecks
         Problem.DataIsDamaged, folder, $"{folder} cannot be examined: {reason}",
         "If its files are damaged, replace the member. Do not delete the directory before the cluster works again.") with
     {
-        Page = "members.md",
+        Page = "operations/members.md",
     };
 
     /// <exception cref="CommandException">The directories belong to different clusters.</exception>
@@ -51,7 +51,7 @@ internal static class FolderChecks
                    "This command shows them and the next step, and changes nothing:") with
                {
                    Commands = [$"coordctl damaged-entries --data-dir={ShellWords.Quote(one.Folder)}"],
-                   Page = "operations.md",
+                   Page = "operations/nodes.md",
                },
             .. from one in all
                where one.Member.FreeBytes < FreeBytesMin

@@ -99,7 +99,7 @@ internal static class MemberChecks
             $"coordctl member add --peer-urls={ShellWords.Quote(string.Join(',', member.PeerURLs))}"
             + $"{(member.IsLearner ? " --learner" : "")} -- {ShellWords.Quote(member.Name)}",
         ],
-        Page = "members.md",
+        Page = "operations/members.md",
     };
 
     /// <summary>Both readings count, so that an election is not reported.</summary>
@@ -137,7 +137,7 @@ internal static class MemberChecks
                 "Start the members that have its replicas. If they are lost, this command explains the repair, and changes nothing:") with
             {
                 Commands = [$"coordctl partitions repair {ShellWords.Quote(partition)}"],
-                Page = "partitions.md",
+                Page = "operations/partitions.md",
             };
     }
 
@@ -182,7 +182,7 @@ internal static class MemberChecks
             var (summary, advice) = isLastOne
                 ? ("Only one voter is left, so the cluster stops if it fails.", "Add members, one at a time, until there are three.")
                 : ("The cluster has two voters, so it accepts no writes if either of them fails.", "Add a third member, or a witness.");
-            yield return Finding.Warning(Problem.NoMemberCanFail, "", summary, advice) with { Page = "members.md" };
+            yield return Finding.Warning(Problem.NoMemberCanFail, "", summary, advice) with { Page = "operations/members.md" };
         }
     }
 }

@@ -6,5 +6,9 @@ internal static class RegistryChecks
     public static IEnumerable<Finding> Run(Examination cluster) =>
         from member in cluster.Responding
         where member.Now.Find("coordination_checks_in_doubt") > 0
-        select ClusterRules.ChecksAreInDoubt(member.Name) with { Commands = ["coordctl services SERVICE"], Page = "health-checks.md" };
+        select ClusterRules.ChecksAreInDoubt(member.Name) with
+        {
+            Commands = ["coordctl services SERVICE"],
+            Page = "guides/health-checks.md",
+        };
 }

@@ -83,7 +83,7 @@ internal static class SpaceChecks
         {
             ("CORRUPT", _) => (
                 "The first command names that member. Stop it, run the second one, and replace the member:",
-                new[] { "coordctl alarm list", Disarm }, "operations.md"),
+                new[] { "coordctl alarm list", Disarm }, "operations/nodes.md"),
             (_, true) => ("First make space in its memory. Then end the alarm:", [Disarm], FullDisk),
             _ => (
                 "Remove the history, and end the alarm. If it returns, delete keys or raise --quota-backend-bytes:",

@@ -86,7 +86,7 @@ internal static class SpeedChecks
                 Problem.TooManyBusyPartitions, "", $"{busy} partitions are busy, but the members write fastest with about {sets}.",
                 $"Keep busy keys in fewer partitions, or add {ReplicaSets.Size} members for each further one.") with
             {
-                Page = "sizing.md",
+                Page = "operations/sizing.md",
             };
         }
     }

@@ -7,8 +7,8 @@ using Coordination.Recipes;
 namespace Coordination.Ctl.Overview;
 
 /// <summary>
-/// The command <c>site</c>: shows, drains and undrains the site of a cluster; see docs/far-sites.md. It learns about the other sites from
-/// the reports of the local proxies, so it needs no address or user of another cluster.
+/// The command <c>site</c>: shows, drains and undrains the site of a cluster; see docs/operations/far-sites.md. It learns about the other
+/// sites from the reports of the local proxies, so it needs no address or user of another cluster.
 /// </summary>
 internal static class SiteCommand
 {

@@ -7,8 +7,8 @@ using Coordination.Ctl.Printing;
 namespace Coordination.Ctl.Rollouts;
 
 /// <summary>
-/// The command <c>rollout</c>: starts, shows and ends rollouts; see docs/rollouts.md. The proxies drive a rollout, so it does not depend
-/// on this process.
+/// The command <c>rollout</c>: starts, shows and ends rollouts; see docs/operations/rollouts.md. The proxies drive a rollout, so it does
+/// not depend on this process.
 /// </summary>
 internal static class RolloutCommand
 {

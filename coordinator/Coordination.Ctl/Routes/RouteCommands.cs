@@ -3,7 +3,7 @@ using Coordination.Proxy;
 
 namespace Coordination.Ctl.Routes;
 
-/// <summary>The commands <c>route ...</c>; see docs/proxy-routes.md. They read the store, and need no running proxy.</summary>
+/// <summary>The commands <c>route ...</c>; see docs/reference/proxy-routes.md. They read the store, and need no running proxy.</summary>
 internal static class RouteCommands
 {
     public static readonly Command Command = new("route", "Explains how the proxy routes a request")

@@ -1,8 +1,8 @@
 namespace Coordination.Ctl.Sizing;
 
 /// <summary>
-/// Estimates what each of three members needs for a site. The costs are those of the benchmark <c>site</c>; <c>docs/sizing.md</c> has them,
-/// and explains the reserves.
+/// Estimates what each of three members needs for a site. The costs are those of the benchmark <c>site</c>;
+/// <c>docs/operations/sizing.md</c> has them, and explains the reserves.
 /// </summary>
 internal sealed record SiteSize
 {

@@ -16,7 +16,7 @@ namespace Coordination.Partitioning.Routing;
 /// </summary>
 /// <remarks>
 /// A partition rejects requests for keys of other partitions, without effect, so the router can retry them with a newer map. Requests that
-/// span partitions are rejected, except for ranges at the current revision, which are merged (docs/partitions.md).
+/// span partitions are rejected, except for ranges at the current revision, which are merged (docs/operations/partitions.md).
 /// </remarks>
 internal sealed class PartitionRouter
 {

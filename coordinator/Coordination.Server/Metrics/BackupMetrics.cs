@@ -9,8 +9,8 @@ using Coordination.StateMachine.Mvcc.Index;
 namespace Coordination.Server.Metrics;
 
 /// <summary>
-/// The metrics of backups, from the key that <c>coordctl backup save</c> writes (docs/registry-layout.md). A metric has no value while the
-/// key does not provide one.
+/// The metrics of backups, from the key that <c>coordctl backup save</c> writes (docs/reference/registry-layout.md). A metric has no value
+/// while the key does not provide one.
 /// </summary>
 internal static class BackupMetrics
 {

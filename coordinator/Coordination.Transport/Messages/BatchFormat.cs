@@ -1,7 +1,7 @@
 namespace Coordination.Transport.Messages;
 
 /// <summary>
-/// The constants of the batch format, see docs/peer-protocol.md.
+/// The constants of the batch format, see docs/internals/peer-protocol.md.
 /// </summary>
 internal static class BatchFormat
 {

@@ -1,6 +1,6 @@
 namespace Coordination.WebConsole.Proxies;
 
-/// <summary>The state of a host's automatic certificate at one proxy; see docs/registry-layout.md.</summary>
+/// <summary>The state of a host's automatic certificate at one proxy; see docs/reference/registry-layout.md.</summary>
 public sealed class AutomaticCertificate
 {
     public string Host { get; set; } = string.Empty;

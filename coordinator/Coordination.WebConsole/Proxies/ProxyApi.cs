@@ -8,7 +8,7 @@ using Coordination.WebConsole.Sessions;
 
 namespace Coordination.WebConsole.Proxies;
 
-/// <summary>Reads and changes the keys of the proxies; see docs/registry-layout.md.</summary>
+/// <summary>Reads and changes the keys of the proxies; see docs/reference/registry-layout.md.</summary>
 internal sealed class ProxyApi(HttpApi http, EtcdApi etcd, Session session)
 {
     private const string StatusPrefix = "services-proxies/";

@@ -5,7 +5,7 @@ using Coordination.WebConsole.Components;
 
 namespace Coordination.WebConsole.Proxies;
 
-/// <summary>The state that a proxy publishes; see docs/registry-layout.md.</summary>
+/// <summary>The state that a proxy publishes; see docs/reference/registry-layout.md.</summary>
 public sealed class ProxyStatus
 {
     /// <summary>Gets or sets the name of the proxy, which is the end of its key.</summary>

@@ -4,7 +4,7 @@ using Coordination.WebConsole.Api;
 
 namespace Coordination.WebConsole.Proxies;
 
-/// <summary>The request counts in the short form of a proxy's state; see docs/registry-layout.md.</summary>
+/// <summary>The request counts in the short form of a proxy's state; see docs/reference/registry-layout.md.</summary>
 internal sealed class ProxySummary
 {
     private const int MinutesMax = 60;

@@ -5,7 +5,7 @@ using Coordination.WebConsole.Sessions;
 
 namespace Coordination.WebConsole.Proxies;
 
-/// <summary>Reads and changes the keys of rollouts; see docs/registry-layout.md.</summary>
+/// <summary>Reads and changes the keys of rollouts; see docs/reference/registry-layout.md.</summary>
 internal sealed class RolloutApi(EtcdApi etcd, Session session)
 {
     private const int RolloutsMax = 1_000;

@@ -23,7 +23,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Member {{ $labels.Remote }} of {{ $labels.job }} is not connected to all other members."
-          description: "If it is down, start or replace it: docs/members.md. If it is running, check the network between the members."
+          description: "If it is down, start or replace it: docs/operations/members.md. If it is running, check the network between the members."
       - alert: CoordinatorChangesLeaderOften
         expr: increase(etcd_server_leader_changes_seen_total[15m]) >= 4
         for: 5m
@@ -36,7 +36,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Partition {{ $labels.partition }} of {{ $labels.job }} refuses writes: alarm {{ $labels.alarm }}."
-          description: "NOSPACE: delete keys, compact and defragment the store. CORRUPT: replace the damaged member. Then run 'etcdctl alarm disarm': docs/operations.md."
+          description: "NOSPACE: delete keys, compact and defragment the store. CORRUPT: replace the damaged member. Then run 'etcdctl alarm disarm': docs/operations/nodes.md."
       - alert: CoordinatorDiskIsFull
         expr: coordination_disk_full == 1
         labels: { severity: critical }
@@ -65,7 +65,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The keys of {{ $labels.instance }} use {{ $value | humanizePercentage }} of the memory that it has for them."
-          description: "At 100%, the cluster refuses writes. Delete keys, compact their history, or give the member more memory: docs/operations.md."
+          description: "At 100%, the cluster refuses writes. Delete keys, compact their history, or give the member more memory: docs/operations/nodes.md."
       - alert: CoordinatorWillBeFull
         expr: coordination_full_in_seconds < 3 * 24 * 3600
         for: 10m
@@ -141,14 +141,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The last good backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old."
-          description: "Check that 'coordctl backup save' runs, and read its log: docs/backups.md."
+          description: "Check that 'coordctl backup save' runs, and read its log: docs/operations/backups.md."
       - alert: CoordinatorBackupsFail
         expr: min by (job) (coordination_backup_failing) == 1
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "Backups or changes of {{ $labels.job }} cannot be saved."
-          description: "'coordctl backup list' shows the error: docs/backups.md."
+          description: "'coordctl backup list' shows the error: docs/operations/backups.md."
       - alert: CoordinatorSignInsFail
         expr: rate(coordination_failed_sign_ins_total[5m]) > 1
         for: 5m
@@ -178,7 +178,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} services in {{ $labels.job }} have no healthy leader."
-          description: "'coordctl doctor' and the console's overview name them: docs/leaders.md."
+          description: "'coordctl doctor' and the console's overview name them: docs/guides/leaders.md."
       - alert: JobFails
         expr: sum by (job) (coordination_jobs_failing) > 0
         for: 1m
@@ -218,14 +218,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The certificate of {{ $labels.host }} is missing or about to expire: {{ $value | humanizePercentage }} of its lifetime is left."
-          description: "The console's page Proxy and the page /admin of a proxy show the error: docs/certificates.md."
+          description: "The console's page Proxy and the page /admin of a proxy show the error: docs/operations/certificates.md."
       - alert: ProxyCertificateOrderFails
         expr: max by (job, host) (coordination_proxy_acme_failures) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "The proxies cannot get or use a new certificate for {{ $labels.host }}."
-          description: "The console's page Proxy and the page /admin of a proxy show the error: docs/certificates.md."
+          description: "The console's page Proxy and the page /admin of a proxy show the error: docs/operations/certificates.md."
       - alert: ProxyRejectsDeclaration
         expr: max by (job) (coordination_proxy_rejected_declarations) > 0
         for: 1m
@@ -246,4 +246,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The registry of the site {{ $labels.site }} does not respond."
-          description: "Failover to it can fail. Check its cluster, and the network to it: docs/far-sites.md."
+          description: "Failover to it can fail. Check its cluster, and the network to it: docs/operations/far-sites.md."

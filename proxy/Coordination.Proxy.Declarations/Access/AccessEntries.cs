@@ -1,6 +1,6 @@
 namespace Coordination.Proxy;
 
-/// <summary>The access rules of a route; see docs/proxy-access.md. A request must pass all of them.</summary>
+/// <summary>The access rules of a route; see docs/reference/proxy-access.md. A request must pass all of them.</summary>
 internal sealed record AccessEntry
 {
     /// <summary>Gets the name of a rule in <c>accessRules</c>. <see cref="NamedRules"/> replaces the entry with that rule.</summary>

@@ -1,6 +1,6 @@
 namespace Coordination.Proxy;
 
-/// <summary>The validated settings of automatic certificates; see docs/certificates.md. Immutable.</summary>
+/// <summary>The validated settings of automatic certificates; see docs/operations/certificates.md. Immutable.</summary>
 /// <param name="Authority">The URL of the authority's ACME directory.</param>
 /// <param name="Hosts">The allowed hosts in lower-case ASCII. An entry such as <c>*.example.org</c> allows the hosts of routes.</param>
 /// <param name="Challenges">The allowed types of challenges, the preferred one first.</param>

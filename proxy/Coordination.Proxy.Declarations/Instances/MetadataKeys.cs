@@ -1,6 +1,6 @@
 namespace Coordination.Proxy;
 
-/// <summary>The metadata keys by which instances configure the proxy; see docs/proxy.md.</summary>
+/// <summary>The metadata keys by which instances configure the proxy; see docs/reference/proxy.md.</summary>
 internal static class MetadataKeys
 {
     /// <summary>The prefix of all keys.</summary>

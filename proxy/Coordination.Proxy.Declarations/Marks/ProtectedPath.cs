@@ -1,6 +1,6 @@
 namespace Coordination.Proxy;
 
-/// <summary>A part of a service that a configuration document protects; see docs/registry-layout.md.</summary>
+/// <summary>A part of a service that a configuration document protects; see docs/reference/registry-layout.md.</summary>
 /// <param name="Service">The service.</param>
 /// <param name="Port">The named port; empty for the main one.</param>
 /// <param name="Path">The prefix of the paths that instances receive; empty for all paths.</param>

@@ -4,7 +4,7 @@ using Coordination.Formats;
 
 namespace Coordination.Proxy;
 
-/// <summary>The record of a host in the store; see docs/registry-layout.md. Later releases must be able to read it.</summary>
+/// <summary>The record of a host in the store; see docs/reference/registry-layout.md. Later releases must be able to read it.</summary>
 /// <param name="Certificate">The current certificate; null before the first one.</param>
 /// <param name="Order">The order in progress, so that another proxy can continue it; null for none.</param>
 /// <param name="Failure">The last attempt, if it failed.</param>

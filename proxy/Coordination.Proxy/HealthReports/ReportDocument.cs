@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace Coordination.Proxy;
 
-/// <summary>The value of a report in the store; see docs/registry-layout.md. Proxies only read the key.</summary>
+/// <summary>The value of a report in the store; see docs/reference/registry-layout.md. Proxies only read the key.</summary>
 /// <param name="Status">Always <c>critical</c>; healthy instances are not reported.</param>
 /// <param name="Reason">What failed.</param>
 internal sealed record ReportDocument(string Status, string Reason)

@@ -6,7 +6,7 @@ namespace Coordination.Proxy;
 /// <param name="Prefix">The key prefix of the registry.</param>
 internal sealed record ServedRegistry(string Name, CoordinationNamespace Root, string Prefix)
 {
-    /// <summary>Gets the key prefix of the proxies' health reports; see docs/registry-layout.md.</summary>
+    /// <summary>Gets the key prefix of the proxies' health reports; see docs/reference/registry-layout.md.</summary>
     public string ObservedPrefix => $"{Prefix.TrimEnd('/')}-observed/";
 
     /// <summary>Gets the key prefix of the proxies' states.</summary>

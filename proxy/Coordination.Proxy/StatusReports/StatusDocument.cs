@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Coordination.Proxy;
 
-/// <summary>The state of a proxy in the store; see docs/registry-layout.md.</summary>
+/// <summary>The state of a proxy in the store; see docs/reference/registry-layout.md.</summary>
 /// <param name="Document">The key prefix of the configuration document in force; null for none.</param>
 /// <param name="Version">Its version; 0 for none.</param>
 /// <param name="Seconds">The duration of the measurement; 0 before the first one.</param>

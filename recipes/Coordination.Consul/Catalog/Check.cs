@@ -8,7 +8,7 @@ namespace Coordination.Consul;
 /// <param name="Notes">A text for people.</param>
 /// <param name="TtlSeconds">The time without a heartbeat after which the check is critical; 0 for none.</param>
 /// <param name="DeregisterSeconds">The critical time after which the instance is deregistered; 0 for never.</param>
-/// <param name="Probe">The metadata with which the members check the instance; see docs/health-checks.md.</param>
+/// <param name="Probe">The metadata with which the members check the instance; see docs/guides/health-checks.md.</param>
 /// <param name="LocalProbe">
 /// The definition of a check that the local agent runs. The agent reports results as heartbeats, so the check expires if the machine fails.
 /// </param>

@@ -23,5 +23,6 @@ internal static class LeftOutRoutes
     public static ConsulException Refuse(string path) =>
         All.FirstOrDefault(part => part.Paths.Any(start => path.StartsWith(start, StringComparison.Ordinal))).Text is { } text
             ? ConsulException.LeftOut(text)
-            : ConsulException.NotFound("This path is not part of the supported Consul API. See docs/consul.md for the routes below /v1/.");
+            : ConsulException.NotFound(
+                "This path is not part of the supported Consul API. See docs/reference/consul.md for the routes below /v1/.");
 }

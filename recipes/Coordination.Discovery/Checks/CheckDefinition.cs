@@ -1,6 +1,6 @@
 namespace Coordination.Discovery;
 
-/// <summary>A check that an instance declares in its metadata. Members and proxies read it; see docs/health-checks.md.</summary>
+/// <summary>A check that an instance declares in its metadata. Members and proxies read it; see docs/guides/health-checks.md.</summary>
 internal sealed record CheckDefinition
 {
     public const string Key = "check";

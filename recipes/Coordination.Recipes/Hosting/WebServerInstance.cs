@@ -9,7 +9,7 @@ namespace Coordination.Recipes;
 /// <summary>Fills in the address and port of an instance from the web server of its host.</summary>
 internal sealed partial class WebServerInstance(IServiceProvider services, string registration)
 {
-    /// <summary>The metadata by which the proxy knows that an instance needs TLS; see docs/proxy.md.</summary>
+    /// <summary>The metadata by which the proxy knows that an instance needs TLS; see docs/reference/proxy.md.</summary>
     private const string SchemeKey = "proxy.scheme";
 
     private readonly ILogger _logger = services.GetRequiredService<ILogger<RegistrationService>>();

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 namespace Coordination.Recipes;
 
 /// <summary>
-/// The value of an instance in the store: docs/registry-layout.md. All fields except the address may be missing or null.
+/// The value of an instance in the store: docs/reference/registry-layout.md. All fields except the address may be missing or null.
 /// </summary>
 internal sealed record InstanceDocument
 {

@@ -1,6 +1,6 @@
 namespace Coordination.Recipes;
 
-/// <summary>The rules for the leader of a service that the proxy, DNS, lists and clients share; see docs/leaders.md.</summary>
+/// <summary>The rules for the leader of a service that the proxy, DNS, lists and clients share; see docs/guides/leaders.md.</summary>
 internal static class ServiceLeader
 {
     /// <summary>The request header with the fencing token of the leadership that a request is meant for.</summary>

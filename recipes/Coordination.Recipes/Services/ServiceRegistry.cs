@@ -7,9 +7,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coordination.Recipes;
 
 /// <summary>
-/// Registers and finds the instances of services. An instance is a key with a JSON value, attached to a lease (docs/registry-layout.md), so
-/// any program that can write a key can register one. Reads include every earlier registration; watches show every change once, in order.
-/// An instance that dies is removed after its time to live, half a second and possibly an election of the servers. Thread-safe.
+/// Registers and finds the instances of services. An instance is a key with a JSON value, attached to a lease
+/// (docs/reference/registry-layout.md), so any program that can write a key can register one. Reads include every earlier registration;
+/// watches show every change once, in order. An instance that dies is removed after its time to live, half a second and possibly an
+/// election of the servers. Thread-safe.
 /// </summary>
 /// <example><code>
 /// var registry = new ServiceRegistry(client.Root);

@@ -120,7 +120,7 @@ public sealed partial class RouteTests
         var served = node.Node.Services.GetRequiredService<HttpRoutes>().All
             .Where(static route => !route.Pattern.StartsWith("/v3beta/", StringComparison.Ordinal))
             .Select(static route => $"{route.Verb} {route.Pattern}");
-        var text = RepositoryFile.Read("docs/http-api.md");
+        var text = RepositoryFile.Read("docs/reference/http-api.md");
 
         Assert.Equal(
             served.Order(StringComparer.Ordinal),

@@ -26,27 +26,27 @@ public sealed partial class DocumentedNamesTests
     [Fact]
     public void Every_test_program_is_in_the_page_about_tests() =>
         AssertNamed(
-            "docs/testing.md",
+            "docs/internals/testing.md",
             RepositoryTree.Paths.Where(path => path.EndsWith(".Tests.csproj", StringComparison.Ordinal))
                 .Select(path => Path.GetFileNameWithoutExtension(path)));
 
     [Fact]
     public void Every_package_is_in_the_page_about_dependencies() =>
         AssertNamed(
-            "docs/dependencies.md",
+            "docs/internals/dependencies.md",
             PackageVersion().Matches(RepositoryTree.Read("Directory.Packages.props").Text).Select(match => match.Groups[1].Value));
 
     [Fact]
     public void Every_call_between_members_is_in_the_page_about_their_protocol()
     {
         var kinds = RepositoryTree.Read("coordinator/Coordination.Partitioning/Stores/PartitionCallKind.cs").Text;
-        var page = RepositoryTree.Read("docs/peer-protocol.md").Text;
+        var page = RepositoryTree.Read("docs/internals/peer-protocol.md").Text;
         var table = page[page.IndexOf("### Calls", StringComparison.Ordinal)..];
 
         Violations.AssertNone(
             from Match kind in EnumValue().Matches(kinds)
             where !Regex.IsMatch(table, $@"^\|.*\b{kind.Groups[2].Value} [a-z]", RegexOptions.Multiline)
-            select $"docs/peer-protocol.md: the call {kind.Groups[2].Value} ({kind.Groups[1].Value}) is missing.");
+            select $"docs/internals/peer-protocol.md: the call {kind.Groups[2].Value} ({kind.Groups[1].Value}) is missing.");
     }
 
     [Theory]

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Hosting;
 namespace Coordination.Client.Tests.Samples;
 
 /// <summary>
-/// The samples of docs/client.md and docs/locks.md, between the marks. <see cref="SampleTests"/> runs them, and checks that the documents
-/// have the same code.
+/// The samples of docs/guides/client.md and docs/guides/locks.md, between the marks. <see cref="SampleTests"/> runs them, and checks that
+/// the documents have the same code.
 /// </summary>
 public static class ClientSamples
 {

@@ -68,7 +68,8 @@ public sealed class SampleTests(SharedServers servers)
     {
         var root = FindRepository(new DirectoryInfo(AppContext.BaseDirectory));
         var source = File.ReadAllText(Path.Combine(root, "tests/Coordination.Client.Tests/Samples/ClientSamples.cs"));
-        var document = File.ReadAllText(Path.Combine(root, "docs/client.md")) + File.ReadAllText(Path.Combine(root, "docs/locks.md"));
+        var document = File.ReadAllText(Path.Combine(root, "docs/guides/client.md"))
+            + File.ReadAllText(Path.Combine(root, "docs/guides/locks.md"));
 
         Assert.Equal(
             FindBlocks(source, "// sample\n", "// end\n").Select(Unindent).Order(StringComparer.Ordinal),

@@ -5,8 +5,8 @@ using Coordination.Conformance.Tests.Clients;
 namespace Coordination.Conformance.Tests.Documents;
 
 /// <summary>
-/// Runs the commands of docs/security.md that create a cluster with TLS and users, on free ports. A user of python-etcd3 reads there, too,
-/// because that client sends tokens only with TLS.
+/// Runs the commands of docs/operations/security.md that create a cluster with TLS and users, on free ports. A user of python-etcd3 reads
+/// there, too, because that client sends tokens only with TLS.
 /// </summary>
 public sealed partial class SecurityGuideTests : IDisposable
 {
@@ -21,7 +21,7 @@ public sealed partial class SecurityGuideTests : IDisposable
         await Etcdctl.Program();
         await PythonClientTests.Require("python3-etcd3", module: "etcd3");
         File.CreateSymbolicLink(Path.Combine(_folder.FullName, "coordinator"), CoordinatorExecutable.Find());
-        var page = WithFreePorts(RepositoryFile.Read("docs/security.md"));
+        var page = WithFreePorts(RepositoryFile.Read("docs/operations/security.md"));
         string[] commands = [.. Commands().Matches(page).Select(static match => match.Groups[1].Value)];
 
         // The first two blocks create the certificates and start the members, which need a moment. On a busy machine, signing in can take

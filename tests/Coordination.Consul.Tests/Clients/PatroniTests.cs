@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Coordination.Consul.Tests.Clients;
 
 /// <summary>
-/// Three nodes of Patroni with PostgreSQL. It takes minutes, and needs root and Debian's package postgresql; see docs/testing.md.
+/// Three nodes of Patroni with PostgreSQL. It takes minutes, and needs root and Debian's package postgresql; see docs/internals/testing.md.
 /// </summary>
 public sealed class PatroniTests
 {

@@ -1,6 +1,8 @@
 namespace Coordination.Consul.Tests.Clients;
 
-/// <summary>Debian's Prometheus is built without <c>consul_sd_configs</c>, so this test needs another one; see docs/testing.md.</summary>
+/// <summary>
+/// Debian's Prometheus is built without <c>consul_sd_configs</c>, so this test needs another one; see docs/internals/testing.md.
+/// </summary>
 public sealed class PrometheusTests
 {
     [Fact(Explicit = true)]

@@ -4,7 +4,7 @@ namespace Coordination.Consul.Tests.Comparison;
 
 /// <summary>
 /// Sends the requests of all files in <c>Calls</c> and of <c>node.txt</c> to a real Consul and to a member. Each difference must match a
-/// pattern in <c>differences.txt</c>. It needs the program in CONSUL_EXECUTABLE; see docs/testing.md.
+/// pattern in <c>differences.txt</c>. It needs the program in CONSUL_EXECUTABLE; see docs/internals/testing.md.
 /// </summary>
 public sealed partial class ComparisonTests(ITestOutputHelper output)
 {

@@ -14,7 +14,8 @@ public sealed class SizeTests(SharedServer server) : IClassFixture<SharedServer>
         var estimates = (await CtlProgram.Run(server.Url, ["size", .. site.Split(' ')])).Trim().Split('\n')
             .Select(static row => row.Split('\t')[1]);
 
-        Assert.Contains($"| `{site}` | {string.Join(" | ", estimates)} |", RepositoryFile.Read("docs/sizing.md"), StringComparison.Ordinal);
+        Assert.Contains(
+            $"| `{site}` | {string.Join(" | ", estimates)} |", RepositoryFile.Read("docs/operations/sizing.md"), StringComparison.Ordinal);
     }
 
     [Fact]

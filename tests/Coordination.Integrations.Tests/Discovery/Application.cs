@@ -5,7 +5,9 @@ using Microsoft.Extensions.ServiceDiscovery;
 
 namespace Coordination.Integrations.Tests.Discovery;
 
-/// <summary>The services of an application that finds others in the registry, set up as <c>docs/integrations.md</c> recommends.</summary>
+/// <summary>
+/// The services of an application that finds others in the registry, set up as <c>docs/guides/integrations.md</c> recommends.
+/// </summary>
 internal sealed class Application : IAsyncDisposable
 {
     private readonly ServiceProvider _services;

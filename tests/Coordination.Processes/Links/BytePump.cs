@@ -15,7 +15,7 @@ internal sealed class BytePump(Socket source, Socket sink, Link link)
     private readonly Channel<(ReadOnlyMemory<byte> Bytes, long DueAt)> _chunks =
         Channel.CreateBounded<(ReadOnlyMemory<byte>, long)>(ChunksMax);
 
-    /// <summary>Gets the first bytes of a direct connection for messages, as docs/peer-protocol.md describes it.</summary>
+    /// <summary>Gets the first bytes of a direct connection for messages, as docs/internals/peer-protocol.md describes it.</summary>
     private static ReadOnlySpan<byte> MessageGreeting => [0xC0, (byte)'M', (byte)'S', 1];
 
     /// <summary>Runs until the end of the source was forwarded to the sink, or either socket is disposed of.</summary>

@@ -121,7 +121,7 @@ public sealed class AccessDocumentTests
     [Fact]
     public void The_samples_of_the_manual_are_valid()
     {
-        var samples = File.ReadAllText(RepositoryFile.Find("docs/proxy-access.md")).Split("```json\n").Skip(1)
+        var samples = File.ReadAllText(RepositoryFile.Find("docs/reference/proxy-access.md")).Split("```json\n").Skip(1)
             .Select(block => block.Split("```")[0]).ToList();
 
         Assert.NotEmpty(samples);

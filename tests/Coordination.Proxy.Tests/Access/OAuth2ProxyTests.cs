@@ -6,7 +6,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coordination.Proxy.Tests.Access;
 
-/// <summary>Runs the recipe of docs/proxy-access.md with the oauth2-proxy in OAUTH2_PROXY_EXECUTABLE, and signs in with Chromium.</summary>
+/// <summary>
+/// Runs the recipe of docs/reference/proxy-access.md with the oauth2-proxy in OAUTH2_PROXY_EXECUTABLE, and signs in with Chromium.
+/// </summary>
 [Trait("Tier", "System")]
 public sealed partial class OAuth2ProxyTests(TestStore store) : IClassFixture<TestStore>
 {
@@ -85,7 +87,7 @@ public sealed partial class OAuth2ProxyTests(TestStore store) : IClassFixture<Te
     }
 
     private static string Page([CallerFilePath] string path = "") =>
-        Path.Combine(Path.GetDirectoryName(path)!, "..", "..", "..", "docs", "proxy-access.md");
+        Path.Combine(Path.GetDirectoryName(path)!, "..", "..", "..", "docs", "reference", "proxy-access.md");
 
     [GeneratedRegex("```sh\noauth2-proxy (?<flags>[^`]+)```.*?```json\n(?<document>[^`]+)```", RegexOptions.Singleline)]
     private static partial Regex Recipe();

@@ -59,7 +59,7 @@ public sealed class CertificateSettingsTests
     {
         string[] samples =
         [
-            .. RepositoryFile.Read("docs/certificates.md").Split("```")
+            .. RepositoryFile.Read("docs/operations/certificates.md").Split("```")
                 .Where(block => block.StartsWith("json\n{\n", StringComparison.Ordinal)),
         ];
 

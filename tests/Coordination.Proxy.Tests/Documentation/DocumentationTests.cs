@@ -10,11 +10,11 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Proxy.Tests.Documentation;
 
-/// <summary>Runs the samples of <c>docs/proxy.md</c>, and compares its tables with the program.</summary>
+/// <summary>Runs the samples of <c>docs/reference/proxy.md</c>, and compares its tables with the program.</summary>
 public sealed partial class DocumentationTests(SharedProxy shared) : IClassFixture<SharedProxy>
 {
     private static readonly string Source = SourceFile();
-    private static readonly string Text = ReadPage("proxy.md");
+    private static readonly string Text = ReadPage("reference/proxy.md");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -64,7 +64,7 @@ public sealed partial class DocumentationTests(SharedProxy shared) : IClassFixtu
         await proxy.Until(config => config.Routes.Any(route => route.RouteId == "document/shop"));
 
         // The etcdctl commands write the same keys.
-        foreach (Match put in Put().Matches(ReadPage("registry-layout.md")))
+        foreach (Match put in Put().Matches(ReadPage("reference/registry-layout.md")))
         {
             var value = put.Groups[2].Value.Replace("\"$(cat proxy.json)\"", Document, StringComparison.Ordinal).Trim('\'');
             await shared.Store.Client.KeyValues.PutAsync($"config/manual{put.Groups[1].Value}", value, cancellationToken: Token);

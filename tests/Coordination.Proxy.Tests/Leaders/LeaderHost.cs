@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Coordination.Proxy.Tests.Leaders;
 
-/// <summary>An application as <c>docs/leaders.md</c> describes it, with HTTP on its main port and gRPC on a named one.</summary>
+/// <summary>An application as <c>docs/guides/leaders.md</c> describes it, with HTTP on its main port and gRPC on a named one.</summary>
 internal sealed class LeaderHost : IAsyncDisposable
 {
     private readonly WebApplication _application;

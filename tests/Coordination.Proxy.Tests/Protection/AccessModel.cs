@@ -11,7 +11,9 @@ internal sealed record ModelRoute(string[] Hosts, string Path, bool Strips, bool
     public string AtInstance => Strips ? "/" : Path;
 }
 
-/// <summary>Who may reach what, according to docs/proxy-access.md. It uses no code of the proxy. Paths end with a slash.</summary>
+/// <summary>
+/// Who may reach what, according to docs/reference/proxy-access.md. It uses no code of the proxy. Paths end with a slash.
+/// </summary>
 internal sealed class AccessModel(ModelRoute[] routes)
 {
     /// <summary>Returns the path that the instance receives for a request with a plain path; null if it receives nothing.</summary>

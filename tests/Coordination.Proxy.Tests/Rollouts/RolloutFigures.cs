@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Coordination.Proxy.Tests.Rollouts;
 
-/// <summary>Measures the figures of docs/rollouts.md.</summary>
+/// <summary>Measures the figures of docs/operations/rollouts.md.</summary>
 [Trait("Tier", "System")]
 public sealed class RolloutFigures(TestStore store, ITestOutputHelper output) : IClassFixture<TestStore>
 {

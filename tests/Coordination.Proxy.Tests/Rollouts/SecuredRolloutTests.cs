@@ -5,7 +5,7 @@ using Coordination.Server;
 
 namespace Coordination.Proxy.Tests.Rollouts;
 
-/// <summary>A store with TLS and users, which have the permissions that docs/rollouts.md names.</summary>
+/// <summary>A store with TLS and users, which have the permissions that docs/operations/rollouts.md names.</summary>
 [Trait("Tier", "System")]
 public sealed class SecuredRolloutTests
 {

@@ -192,7 +192,7 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
     [InlineData("python")]
     public async Task The_sample_of_the_manual_runs(string language)
     {
-        var sample = RepositoryFile.Read("docs/node-and-python.md").Split($"```{language}\n")[1].Split("```")[0]
+        var sample = RepositoryFile.Read("docs/guides/node-and-python.md").Split($"```{language}\n")[1].Split("```")[0]
             .Replace("http://127.0.0.1:2379", cluster.Servers.Url, StringComparison.Ordinal);
 
         var run = await (language == "js"

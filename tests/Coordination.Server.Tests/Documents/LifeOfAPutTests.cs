@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Coordination.Server.Tests.Documents;
 
-/// <summary>Compares docs/life-of-a-put.md with the methods that one put runs.</summary>
+/// <summary>Compares docs/internals/life-of-a-put.md with the methods that one put runs.</summary>
 [Trait("Tier", "System")]
 public sealed class LifeOfAPutTests
 {
@@ -17,7 +17,7 @@ public sealed class LifeOfAPutTests
     [Fact]
     public async Task The_page_names_the_methods_that_a_put_runs_in_their_order_and_leaves_out_no_class_before_the_replica()
     {
-        var steps = CalledMethods.ReadPage("docs/life-of-a-put.md");
+        var steps = CalledMethods.ReadPage("docs/internals/life-of-a-put.md");
         var called = await CalledMethods.RecordAsync(static async channel =>
         {
             var request = new PutRequest { Key = ByteString.CopyFromUtf8("a"), Value = ByteString.CopyFromUtf8("b") };

@@ -3,14 +3,14 @@ using Google.Protobuf;
 
 namespace Coordination.Server.Tests.Documents;
 
-/// <summary>Compares docs/life-of-a-watch-event.md with the methods that run from a put to the response of a watch.</summary>
+/// <summary>Compares docs/internals/life-of-a-watch-event.md with the methods that run from a put to the response of a watch.</summary>
 [Trait("Tier", "System")]
 public sealed class LifeOfAWatchEventTests
 {
     [Fact]
     public async Task The_page_names_the_methods_that_an_event_runs_in_their_order()
     {
-        var steps = CalledMethods.ReadPage("docs/life-of-a-watch-event.md");
+        var steps = CalledMethods.ReadPage("docs/internals/life-of-a-watch-event.md");
         var called = await CalledMethods.RecordAsync(static async channel =>
         {
             var token = TestContext.Current.CancellationToken;

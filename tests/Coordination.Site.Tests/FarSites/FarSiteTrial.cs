@@ -7,7 +7,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Site.Tests.FarSites;
 
-/// <summary>Prints the figures of docs/far-sites.md. It needs root. With CONSUL_EXECUTABLE, it also uses Consul's own command.</summary>
+/// <summary>
+/// Prints the figures of docs/operations/far-sites.md. It needs root. With CONSUL_EXECUTABLE, it also uses Consul's own command.
+/// </summary>
 public sealed class FarSiteTrial(ITestOutputHelper output)
 {
     private readonly List<(Caller Caller, FarSite Home)> _callers = [];

@@ -3,7 +3,7 @@ using Coordination.Site.Tests.Deployment;
 
 namespace Coordination.Site.Tests.Steps;
 
-/// <summary>The procedures of <c>docs/members.md</c>, of the runbook for a lost majority, and those for certificates.</summary>
+/// <summary>The procedures of <c>docs/operations/members.md</c>, of the runbook for a lost majority, and those for certificates.</summary>
 internal static partial class MemberProcedures
 {
     /// <summary>Twice the time in which the proxy and the clients promise to read changed files.</summary>

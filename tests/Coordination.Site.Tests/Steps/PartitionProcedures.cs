@@ -3,7 +3,7 @@ using Coordination.Protocol.V1;
 
 namespace Coordination.Site.Tests.Steps;
 
-/// <summary>The procedures of <c>docs/partitions.md</c>.</summary>
+/// <summary>The procedures of <c>docs/operations/partitions.md</c>.</summary>
 internal static class PartitionProcedures
 {
     /// <summary>Lets the partition of the locks or of the services lose its majority, while the cluster keeps its own.</summary>

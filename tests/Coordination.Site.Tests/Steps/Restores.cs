@@ -3,7 +3,7 @@ using Coordination.Site.Tests.Deployment;
 
 namespace Coordination.Site.Tests.Steps;
 
-/// <summary>The procedures of <c>docs/backups.md</c>, and the restore of a snapshot.</summary>
+/// <summary>The procedures of <c>docs/operations/backups.md</c>, and the restore of a snapshot.</summary>
 internal static class Restores
 {
     public static Task BackUpOnce(TestSite site) => site.Operator.Run("backup", "save", NewPath(site, "single-backup"));

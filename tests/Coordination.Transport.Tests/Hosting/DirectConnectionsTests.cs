@@ -8,7 +8,7 @@ using Google.Protobuf;
 
 namespace Coordination.Transport.Tests.Hosting;
 
-/// <summary>Direct connections, byte by byte as docs/peer-protocol.md describes them.</summary>
+/// <summary>Direct connections, byte by byte as docs/internals/peer-protocol.md describes them.</summary>
 public sealed class DirectConnectionsTests
 {
     private static readonly byte[] Greeting =

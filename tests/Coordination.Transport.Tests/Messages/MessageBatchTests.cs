@@ -80,7 +80,7 @@ public sealed class MessageBatchTests
             () => Batches.Encode([(new PartitionId(1), append with { PreviousIndex = new LogIndex(4) })]));
     }
 
-    /// <summary>A change of this file is a change of the protocol. See docs/peer-protocol.md.</summary>
+    /// <summary>A change of this file is a change of the protocol. See docs/internals/peer-protocol.md.</summary>
     [Fact]
     public void The_bytes_are_those_of_version_1()
     {

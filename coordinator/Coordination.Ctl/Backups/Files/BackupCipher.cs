@@ -8,7 +8,8 @@ namespace Coordination.Ctl.Backups.Files;
 
 /// <summary>
 /// Encrypts files with AES-256-GCM in chunks (the STREAM construction of Hoang, Reyhanitabar, Rogaway and Vizár, 2015). Each file has its
-/// own key, which depends on its name. Chunks that were changed, reordered or cut off are detected. docs/backups.md has the format.
+/// own key, which depends on its name. Chunks that were changed, reordered or cut off are detected. docs/operations/backups.md has the
+/// format.
 /// </summary>
 internal sealed class BackupCipher(byte[] key)
 {

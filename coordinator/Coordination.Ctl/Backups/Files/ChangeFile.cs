@@ -7,7 +7,7 @@ namespace Coordination.Ctl.Backups.Files;
 
 /// <summary>
 /// A file with the changes of keys since the previous file of a backup, and with the leases that they need. An instance writes one.
-/// docs/backups.md has the format.
+/// docs/operations/backups.md has the format.
 /// </summary>
 internal sealed class ChangeFile : IDisposable
 {

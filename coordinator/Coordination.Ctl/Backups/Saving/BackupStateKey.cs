@@ -7,7 +7,7 @@ using Grpc.Core;
 
 namespace Coordination.Ctl.Backups.Saving;
 
-/// <summary>The key with the <see cref="BackupState"/>. docs/registry-layout.md describes it.</summary>
+/// <summary>The key with the <see cref="BackupState"/>. docs/reference/registry-layout.md describes it.</summary>
 internal static class BackupStateKey
 {
     private const string Name = BackupState.Key;

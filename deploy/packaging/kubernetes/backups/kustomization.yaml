@@ -1,4 +1,4 @@
-# Two workers that save the cluster of the folder above to S3. docs/backups.md has the steps.
+# Two workers that save the cluster of the folder above to S3. docs/operations/backups.md has the steps.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Coordination.Discovery;
 
-/// <summary>The metadata by which instances configure DNS; see docs/dns.md.</summary>
+/// <summary>The metadata by which instances configure DNS; see docs/reference/dns.md.</summary>
 internal static class ServiceSettings
 {
     public const string TimeToLive = "dns.ttl";

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Coordination.Recipes;
 
-/// <summary>The value of the key that each proxy keeps for instances that drain; see docs/registry-layout.md.</summary>
+/// <summary>The value of the key that each proxy keeps for instances that drain; see docs/reference/registry-layout.md.</summary>
 /// <param name="Instances">The draining instances that the proxy still routes to or has requests for, as <c>SERVICE/ID</c>.</param>
 internal sealed record DrainReport(IReadOnlyList<string>? Instances)
 {

@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Coordination.Recipes;
 
-/// <summary>What a proxy knows about the sites. It keeps this value in its own cluster for coordctl; see docs/registry-layout.md.</summary>
+/// <summary>
+/// What a proxy knows about the sites. It keeps this value in its own cluster for coordctl; see docs/reference/registry-layout.md.
+/// </summary>
 /// <param name="Drained">Whether the proxy treats its own site as drained.</param>
 /// <param name="Sites">The other sites, in the order of failover.</param>
 /// <param name="OnlyHere">The local services that have no usable instance in another active site.</param>

@@ -1,9 +1,9 @@
 namespace Coordination.Recipes;
 
 /// <summary>
-/// Divides the traffic of one service between sites, for the proxy, DNS, Consul's API and .NET (docs/far-sites.md). Site 0 is the local
-/// one. Each site takes as much as its capacity allows, and passes the rest to the next one. The local share falls immediately and rises
-/// gradually. Immutable; the shares depend only on the levels and the time, so readers need no timer.
+/// Divides the traffic of one service between sites, for the proxy, DNS, Consul's API and .NET (docs/operations/far-sites.md). Site 0 is
+/// the local one. Each site takes as much as its capacity allows, and passes the rest to the next one. The local share falls immediately
+/// and rises gradually. Immutable; the shares depend only on the levels and the time, so readers need no timer.
 /// </summary>
 internal sealed class SiteShares
 {

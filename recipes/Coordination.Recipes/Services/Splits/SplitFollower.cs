@@ -114,7 +114,7 @@ internal sealed partial class SplitFollower(CoordinationNamespace store, string 
     {
         [LoggerMessage(
             EventId = 7683, Level = LogLevel.Information,
-            Message = "cannot read {What}, so they are ignored; docs/rollouts.md lists the permissions. {Reason}")]
+            Message = "cannot read {What}, so they are ignored; docs/operations/rollouts.md lists the permissions. {Reason}")]
         public static partial void Refused(ILogger logger, string what, string reason);
     }
 }

@@ -25,7 +25,7 @@ public sealed class BackupCipherTests
         Assert.NotEqual(Encrypt(content), Encrypt(content));
     }
 
-    /// <summary>Another implementation has encrypted the file, by the description in docs/backups.md.</summary>
+    /// <summary>Another implementation has encrypted the file, by the description in docs/operations/backups.md.</summary>
     [Fact]
     public void Documented_format_is_read() => Assert.Equal("hello"u8.ToArray(), Decrypt(Convert.FromBase64String(
         "Q09PUkRFTjEJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCbRnuSmq4fMmq4fA7ZLYd9fqP2RWIQTTk4cEC/DQ")));

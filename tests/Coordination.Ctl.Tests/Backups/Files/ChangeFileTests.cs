@@ -4,7 +4,7 @@ namespace Coordination.Ctl.Tests.Backups.Files;
 
 public sealed class ChangeFileTests : IDisposable
 {
-    /// <summary>Another implementation has written the file, by the description in docs/backups.md.</summary>
+    /// <summary>Another implementation has written the file, by the description in docs/operations/backups.md.</summary>
     private static readonly byte[] Documented = Convert.FromBase64String(
         "H4sIAAAAAAACA3P29w9ycfYwZBRnYGAwMjAyMzA0NgwxNDIAAj0gjtJLSWJiAcpx2AiwM7MDGUKsXIyJEqxwdhKQzQlSwAiRYWMAAQDxDBlWWAAAAA==");
 

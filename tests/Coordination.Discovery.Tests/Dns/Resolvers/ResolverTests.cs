@@ -9,7 +9,7 @@ using static Coordination.Discovery.Tests.Dns.Zones.TestZone;
 
 namespace Coordination.Discovery.Tests.Dns.Resolvers;
 
-/// <summary>Real programs find services, with the settings in <c>docs/dns.md</c>.</summary>
+/// <summary>Real programs find services, with the settings in <c>docs/reference/dns.md</c>.</summary>
 [Trait("Tier", "System")]
 public sealed class ResolverTests : IDisposable
 {
