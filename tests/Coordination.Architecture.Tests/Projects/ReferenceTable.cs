@@ -95,15 +95,6 @@ internal static class ReferenceTable
             ],
             ["BCrypt.Net-Next", "Microsoft.IdentityModel.JsonWebTokens", .. Grpc]),
 
-        // etcd's v2 API, on the keys of v3.
-        ["Coordination.Api.V2"] = new(
-            "coordinator",
-            [
-                "Coordination.Api", "Coordination.Partitioning", "Coordination.Transport", "Coordination.Replication",
-                "Coordination.Protocol", "Coordination.Client", "Coordination.StateMachine",
-            ],
-            []),
-
         // The web console runs in browsers and knows nothing but the public HTTP API. The other project serves its files.
         ["Coordination.WebConsole"] = new(
             "coordinator", ["Coordination.Formats"], ["Microsoft.AspNetCore.Components.WebAssembly", "MudBlazor", "YamlDotNet"]),
@@ -117,7 +108,7 @@ internal static class ReferenceTable
                 "Coordination.Transport", "Coordination.Replication", "Coordination.Silo", "Coordination.Protocol", "Coordination.Client",
                 "Coordination.Recipes", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Snapshots",
                 "Coordination.WebConsole.Hosting", "Coordination.Discovery", "Coordination.Programs", "Coordination.Consul",
-                "Coordination.Api.V2", "Coordination.Formats", "Coordination.Silo.Contracts",
+                "Coordination.Formats", "Coordination.Silo.Contracts",
             ],
 
             // The project references Microsoft.CodeAnalysis only to exclude it from published output. Its package contains the projects
@@ -208,16 +199,6 @@ internal static class ReferenceTable
             "sdk", ["Coordination.Client", "Coordination.Orleans", "Coordination.Server", "Coordination.Silo"],
             ["Microsoft.Orleans.", .. Hosted]),
 
-        // Ports and the relay of TCP, and etcd's proxies on top of them. Neither knows the registry.
-        ["Coordination.Proxy.Connections"] = new("proxy", ["Coordination.Certificates", "Coordination.Programs"], ["Yarp."]),
-        ["Coordination.Proxy.Etcd"] = new(
-            "proxy",
-            [
-                "Coordination.Proxy.Connections", "Coordination.Protocol", "Coordination.Metrics", "Coordination.Certificates",
-                "Coordination.Programs", "Coordination.Client",
-            ],
-            ["Yarp.", .. Grpc]),
-
         // Routes and settings as users declare them, for the proxy and for coordctl.
         ["Coordination.Proxy.Declarations"] = new(
             "proxy", ["Coordination.Client", "Coordination.Formats", "Coordination.Programs", "Coordination.Recipes"], []),
@@ -226,12 +207,11 @@ internal static class ReferenceTable
             [
                 "Coordination.Formats",
                 .. ForApplications, "Coordination.Protocol", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Discovery",
-                "Coordination.Programs", "Coordination.Consul",
-                "Coordination.Proxy.Connections", "Coordination.Proxy.Declarations", "Coordination.Proxy.Etcd",
+                "Coordination.Programs", "Coordination.Consul", "Coordination.Proxy.Declarations",
             ],
             [
                 "Yarp.", "Polly.", "YamlDotNet", "Microsoft.CodeAnalysis.PublicApiAnalyzers", "Microsoft.IdentityModel.JsonWebTokens",
-                .. Hosting,
+                .. Hosting, .. Grpc,
             ]),
     };
 
@@ -323,8 +303,7 @@ internal static class ReferenceTable
             [
                 "Coordination.Proxy", "Coordination.Client", "Coordination.Recipes", "Coordination.Server", "Coordination.Processes",
                 "Coordination.Certificates", "Coordination.Discovery", "Coordination.Programs", "Coordination.AspNetCore",
-                "Coordination.Proxy.Connections", "Coordination.Proxy.Declarations", "Coordination.Proxy.Etcd",
-                "Coordination.ServiceDiscovery", "Coordination.Formats",
+                "Coordination.Proxy.Declarations", "Coordination.ServiceDiscovery", "Coordination.Formats",
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Yarp.", .. Grpc]),
 
