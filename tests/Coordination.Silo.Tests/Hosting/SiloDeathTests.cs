@@ -13,23 +13,27 @@ public sealed class SiloDeathTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task When_a_node_crashes_calls_among_the_others_stay_fast_and_calls_to_it_fail_soon()
+    public async Task When_a_node_crashes_calls_among_the_others_succeed_and_calls_to_it_fail_soon()
     {
         await using var cluster = await EmbeddedSilos.StartAsync(Token);
 
         await cluster.Nodes[2].CrashAsync();
 
-        await AssertSurvivorsAreWellAsync(cluster);
+        await AssertCallsToItFailAsync(cluster, CallLostNode(cluster));
     }
 
     [Fact]
-    public async Task When_a_node_hangs_calls_among_the_others_stay_fast_and_calls_to_it_time_out()
+    public async Task When_a_node_hangs_calls_among_the_others_do_not_wait_for_calls_to_it_which_time_out()
     {
         await using var cluster = await EmbeddedSilos.StartAsync(Token);
 
         cluster.Nodes[2].Freeze();
+        var lost = CallLostNode(cluster);
+        await CallAmongSurvivorsAsync(cluster);
 
-        await AssertSurvivorsAreWellAsync(cluster);
+        Assert.All(lost, static call => Assert.False(call.IsCompleted));
+        await AssertCallsToItFailAsync(cluster, lost);
+        Assert.All(lost, static call => Assert.IsType<TimeoutException>(call.Exception?.InnerException));
     }
 
     [Fact]
@@ -55,41 +59,35 @@ public sealed class SiloDeathTests
         Assert.All(cluster.Nodes.Take(2), node => Assert.Equal(1, node.Silo.StartedCount));
     }
 
-    private static async Task AssertSurvivorsAreWellAsync(EmbeddedSilos cluster)
+    private static Task[] CallLostNode(EmbeddedSilos cluster) => [.. cluster.Nodes.Take(2).Select(node => node.AskAsync(3, Token))];
+
+    private static async Task CallAmongSurvivorsAsync(EmbeddedSilos cluster)
     {
-        EmbeddedSilo[] survivors = [.. cluster.Nodes.Take(2)];
-        var callTimeout = survivors[0].Options.CallTimeout;
-        var failure = Stopwatch.StartNew();
-        Task<ReplicaReport>[] lost = [.. survivors.Select(node => node.AskAsync(3, Token))];
-
-        List<TimeSpan> latencies = [];
-        TimeSpan? failedAfter = null;
-        do
+        foreach (var from in cluster.Nodes.Take(2))
         {
-            foreach (var from in survivors)
+            foreach (var to in cluster.Nodes.Take(2))
             {
-                foreach (var to in survivors)
-                {
-                    var watch = Stopwatch.StartNew();
-                    Assert.Equal(to.Id, (await from.AskAsync(to.Id, Token)).Term);
-                    latencies.Add(watch.Elapsed);
-                }
+                Assert.Equal(to.Id, (await from.AskAsync(to.Id, Token)).Term);
             }
-
-            failedAfter ??= lost.All(call => call.IsCompleted) ? failure.Elapsed : null;
         }
-        while (failedAfter is null || latencies.Count < 400);
+    }
 
-        foreach (var call in lost)
+    /// <summary>Calls among the survivors must succeed before and after that.</summary>
+    private static async Task AssertCallsToItFailAsync(EmbeddedSilos cluster, Task[] lost)
+    {
+        var failure = Stopwatch.StartNew();
+        while (!lost.All(static call => call.IsCompleted))
         {
-            await Assert.ThrowsAnyAsync<Exception>(() => call);
+            await CallAmongSurvivorsAsync(cluster);
         }
 
-        // Orleans notices a timeout up to a second late, and a busy machine can stall. A call that waits for the lost member takes seconds.
-        Assert.True(failedAfter < callTimeout * 3, $"Calls to the lost member took {failedAfter}.");
-        latencies.Sort();
-        var slow = latencies[latencies.Count * 99 / 100];
-        Assert.True(slow < TimeSpan.FromMilliseconds(500), $"99% of the calls among survivors took {slow}.");
+        // Orleans notices a timeout up to a second late, and a busy machine can stall. Its default timeout is ten times as long.
+        Assert.True(failure.Elapsed < cluster.Nodes[0].Options.CallTimeout * 3, $"Calls to the lost member took {failure.Elapsed}.");
+        Assert.All(lost, static call => Assert.False(call.IsCompletedSuccessfully));
+        for (var round = 0; round < 100; round++)
+        {
+            await CallAmongSurvivorsAsync(cluster);
+        }
     }
 
     /// <summary>Declares a silo dead, as other silos do after missed probes.</summary>

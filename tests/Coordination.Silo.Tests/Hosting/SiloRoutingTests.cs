@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Coordination.Silo.Partitions;
 using Coordination.Silo.Tests.Support;
 
@@ -80,11 +79,10 @@ public sealed class SiloRoutingTests
     public async Task Call_to_a_member_without_a_silo_fails_and_is_not_redirected()
     {
         await using var cluster = await EmbeddedSilos.StartAsync(Token, EmbeddedSilos.LongCallTimeout);
-        var watch = Stopwatch.StartNew();
 
         var refusal = await Assert.ThrowsAnyAsync<Exception>(() => cluster.Nodes[0].AskAsync(9, Token));
 
         Assert.Contains("Member 0000000000000009 has no active silo.", refusal.ToString(), StringComparison.Ordinal);
-        Assert.True(watch.Elapsed < cluster.Nodes[0].Options.CallTimeout, $"It took {watch.Elapsed}.");
+        Assert.IsNotType<TimeoutException>(refusal, exactMatch: false);
     }
 }
