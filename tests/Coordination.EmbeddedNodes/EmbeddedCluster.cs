@@ -21,6 +21,7 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
 
     private readonly TimeSpan? _replaceReplicasAfter;
     private readonly TlsOptions _peerTls = new();
+    private NodeClock? _clock;
     private Timer? _realTime;
 
     /// <summary>Gets or sets the time after which members that start from now on replace unreachable members.</summary>
@@ -100,11 +101,11 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
         static NodeOptions WithSilo(NodeOptions options) => options with { RunsSilo = true };
     }
 
-    /// <summary>Starts three members whose time the test can hurry. It follows real time too, so they connect and stop.</summary>
-    public static async Task<EmbeddedCluster> StartAsync(NodeClock clock)
+    /// <summary>Starts members whose time the test can hurry.</summary>
+    public static async Task<EmbeddedCluster> StartAsync(NodeClock clock, int members = 3, TimeSpan? replaceReplicasAfter = null)
     {
-        var cluster = new EmbeddedCluster(members: 3, replaceReplicasAfter: null) { Configure = clock.Configure };
-        cluster._realTime = clock.FollowRealTime();
+        var cluster = new EmbeddedCluster(members, replaceReplicasAfter);
+        cluster.Use(clock);
         await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
         return cluster;
     }
@@ -117,6 +118,9 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
         await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
         return cluster;
     }
+
+    /// <summary>Gives a clock to the members that start from now on. It follows real time too, so they connect and stop.</summary>
+    public void Use(NodeClock clock) => (_clock, _realTime) = (clock, clock.FollowRealTime());
 
     public Uri PeerUrl(string name) => _members[name][0];
 
@@ -168,6 +172,7 @@ internal sealed class EmbeddedCluster : IAsyncDisposable
                 ReplaceReplicasAfter = _replaceReplicasAfter,
                 ReplaceMembersAfter = ReplaceMembersAfter,
                 UnsafeNoFsync = true,
+                TimeProvider = _clock ?? options.TimeProvider,
                 ElectionTimeout = IsSteady ? SteadyElectionTimeout : options.ElectionTimeout,
                 ReplicaOpened = opened.SetResult,
             }),

@@ -29,9 +29,7 @@ internal sealed class NodeClock() : FakeTimeProvider(DateTimeOffset.UtcNow)
             Advance(Tick);
             foreach (var replica in replicas)
             {
-                // The first query can run in a pass that began before the tick.
-                await replica.QueryAsync(static _ => true);
-                await replica.QueryAsync(static _ => true);
+                await UntilTickedAsync(replica);
             }
         }
     }
@@ -40,11 +38,32 @@ internal sealed class NodeClock() : FakeTimeProvider(DateTimeOffset.UtcNow)
     public Task HurryAsync(EmbeddedCluster cluster, Func<Task<bool>> until) => Eventually.Holds(
         async () =>
         {
-            await PassAsync(Tick, cluster.Nodes);
+            Advance(Tick);
+
+            // A replica stops when it moves to another member, or when its member is removed.
+            await Task.WhenAll(cluster.Nodes.SelectMany(static node => node.Foundation.Store.Partitions).Select(UntilTickedAsync))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return await until();
         },
         options: Hurried);
 
+    /// <inheritdoc cref="HurryAsync(EmbeddedCluster, Func{Task{bool}})"/>
+    public Task HurryAsync(EmbeddedCluster cluster, Func<bool> until) => HurryAsync(cluster, () => Task.FromResult(until()));
+
+    /// <summary>Hurries until a task ends, and passes its failure on. The task must tolerate timeouts and elections.</summary>
+    public async Task HurryAsync(EmbeddedCluster cluster, Task waiting)
+    {
+        await HurryAsync(cluster, () => waiting.IsCompleted);
+        await waiting;
+    }
+
     /// <summary>Lets time pass by itself until the result is disposed.</summary>
     public Timer FollowRealTime() => new(_ => Advance(Tick), null, Tick, Tick);
+
+    private static async Task UntilTickedAsync(PartitionReplica replica)
+    {
+        // The first query can run in a pass that began before the tick.
+        await replica.QueryAsync(static _ => true);
+        await replica.QueryAsync(static _ => true);
+    }
 }

@@ -12,12 +12,14 @@ namespace Coordination.Partitioning.Tests.Changes;
 [Trait("Tier", "System")]
 public sealed class LostPartitionTests
 {
+    private readonly NodeClock _clock = new();
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Remaining_replica_repairs_a_partition_and_lost_members_return_without_their_replicas()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync(members: 5);
+        await using var cluster = await EmbeddedCluster.StartAsync(_clock, members: 5);
         (var last, var lost) = await LoseMajorityAsync(cluster);
         var client = new PartitionClient(cluster.Channel(last));
         var asked = new PartitionClient(cluster.Channel(cluster.Names.First(name => name != last && !lost.Contains(name))));
@@ -25,16 +27,20 @@ public sealed class LostPartitionTests
         // This write reaches only the leader's log. On a slow machine, the leader may step down first and reject it.
         var replica = await cluster.ReplicaAsync(last, 1);
         var end = await replica.FindLogEndAsync();
-        await Assert.ThrowsAsync<RpcException>(() => client.PutAsync("b/last"));
+        await Assert.ThrowsAsync<RpcException>(() => _clock.HurryAsync(cluster, client.PutAsync("b/last")));
+        await cluster.UntilLeaderAsync();
         var logged = await replica.FindLogEndAsync() == end ? "" : " b/last";
         var lease = await client.GrantAsync(1000);
-        var clock = ReadClock();
+        var clock = ReadClock(_clock);
         var repaired = await asked.RepairAsync(1);
 
         Assert.Equal(2u, repaired.Id);
         Assert.Equal($"b/1 b/2{logged} b/leased", await asked.KeysAsync("b/", "b0"));
         Assert.Equal("value", (await client.RangeAsync("b/1")).Kvs[0].Value.ToStringUtf8());
-        Assert.InRange((await client.PutAsync("b/3", lease: lease)).Header.Revision, clock, ReadClock());
+
+        // This clock stands still between ticks, and revisions do not.
+        _clock.Advance(NodeClock.Tick);
+        Assert.InRange((await client.PutAsync("b/3", lease: lease)).Header.Revision, clock, ReadClock(_clock));
         Assert.Null(cluster[last].Foundation.Store.Find(1));
 
         // Both lost members have a majority of the old group, and all its data.
@@ -53,7 +59,9 @@ public sealed class LostPartitionTests
 
         await client.RevokeAsync(lease);
         Assert.Equal("b/1 b/2 b/by-" + string.Join(" b/by-", lost.Order()) + $"{logged} b/leased", await asked.KeysAsync("b/", "b0"));
-        await Eventually.Holds(() => cluster[last].Foundation.Partitions.Current.Find(2) is { Replicas.Count: 3, IsChanging: false });
+        await _clock.HurryAsync(
+            cluster, () => cluster[last].Foundation.Partitions.Current.Find(2) is { Replicas.Count: 3, IsChanging: false });
+        await Task.WhenAll(cluster.UntilLeaderAsync(), cluster.UntilLeaderAsync(repaired.Id));
         await client.DeleteAsync("b/", "b0");
         await SlowChange.DropAsync(client, 2);
         await client.TxnAsync(Put("a"), Put("b/1"));
@@ -62,7 +70,7 @@ public sealed class LostPartitionTests
     [Fact]
     public async Task Repair_continues_when_its_member_starts_again()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync(members: 5);
+        await using var cluster = await EmbeddedCluster.StartAsync(_clock, members: 5);
         (var last, var lost) = await LoseMajorityAsync(cluster, more: 5000);
         var name = cluster.Names.First(name => name != last && !lost.Contains(name));
         var asked = new PartitionClient(cluster.Channel(name));
@@ -71,9 +79,9 @@ public sealed class LostPartitionTests
         await Moment.CatchAsync(() => cluster[name].Foundation.Partitions.Current.Find(2) is not null, Token);
         await cluster.StopAsync(last);
         await cluster.StartAsync(last);
-        await Task.WhenAny(repairing);
+        await _clock.HurryAsync(cluster, () => repairing.IsCompleted);
 
-        await Eventually.Holds(() => cluster[name].Foundation.Partitions.Current.Find(2) is { Repair: null });
+        await _clock.HurryAsync(cluster, () => cluster[name].Foundation.Partitions.Current.Find(2) is { Repair: null });
         Assert.Equal(5003, (await asked.RangeAsync("b/", "b0")).Count);
         await Eventually.Holds(() => !Directory.EnumerateFileSystemEntries(Path.Combine(cluster.GetDataDirectory(last), "repairs")).Any());
     }
@@ -115,9 +123,9 @@ public sealed class LostPartitionTests
         (var last, var lost) = await LoseMajorityAsync(cluster);
         var client = new PartitionClient(cluster.Channel(last));
 
-        var clock = ReadClock();
+        var clock = ReadClock(TimeProvider.System);
         await SlowChange.DropAsync(client, 1, force: true);
-        Assert.InRange((await client.TxnAsync(Put("a"), Put("b/new"))).Header.Revision, clock, ReadClock());
+        Assert.InRange((await client.TxnAsync(Put("a"), Put("b/new"))).Header.Revision, clock, ReadClock(TimeProvider.System));
         await Task.WhenAll(lost.Select(cluster.StartAsync));
 
         foreach (var name in lost)
@@ -143,7 +151,7 @@ public sealed class LostPartitionTests
     }
 
     /// <summary>Returns the microseconds since 1970. A later restore continues there, so revisions must not be ahead of them.</summary>
-    private static long ReadClock() => (long)(TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds;
+    private static long ReadClock(TimeProvider time) => (long)(time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds;
 
     /// <summary>Creates partition 1 with keys, and stops two of its three members.</summary>
     private static async Task<(string Last, string[] Lost)> LoseMajorityAsync(EmbeddedCluster cluster, int more = 0)

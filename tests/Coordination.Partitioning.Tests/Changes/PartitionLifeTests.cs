@@ -39,7 +39,6 @@ public sealed class PartitionLifeTests : IAsyncLifetime
 
     /// <summary>The last write before the move has the revision that the parent had then. Its event must not be skipped.</summary>
     [Fact]
-    [Trait("Tier", "System")]
     public async Task A_watch_from_the_last_revision_before_the_partition_is_compacted()
     {
         await Client.PutAsync("b/1");

@@ -60,7 +60,8 @@ public sealed class ReplicaMoveTests
     [Fact]
     public async Task A_member_that_is_gone_is_replaced_and_deletes_its_replica_when_it_comes_back()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync(members: 4, TimeSpan.FromSeconds(2));
+        var clock = new NodeClock();
+        await using var cluster = await EmbeddedCluster.StartAsync(clock, members: 4, TimeSpan.FromSeconds(10));
         var client = new PartitionClient(cluster.Channel("n1"));
         var created = await client.CreateAsync("b/", 3);
         await client.PutAsync("b/1", "before");
@@ -70,6 +71,11 @@ public sealed class ReplicaMoveTests
 
         await cluster.StopAsync(lost);
 
+        await clock.HurryAsync(
+            cluster,
+            () => cluster["n1"].Foundation.Partitions.Current.Find(created.Id) is { IsChanging: false } entry
+                && !entry.Replicas.Contains(member));
+        await cluster.UntilLeaderAsync();
         await Eventually.Holds(async () => await FindAsync(client, created.Id) is { LeavingMemberIds.Count: 0 } partition
             && partition.Replicas.All(replica => replica.MemberId != member && replica.Role is Role.Leader or Role.Follower));
         await cluster.UntilLeaderAsync(created.Id);
@@ -80,7 +86,8 @@ public sealed class ReplicaMoveTests
 
         // It may have it again once it has deleted what it had.
         var other = (await FindAsync(client, created.Id)).Replicas[0].MemberId;
-        await MoveAsync(client, created.Id, other, member);
+        await clock.HurryAsync(cluster, MoveAsync(client, created.Id, other, member));
+        await cluster.UntilLeaderAsync();
         await Eventually.Holds(() => HasVoterAsync(client, created.Id, member));
         Assert.Equal("b/1 b/2", await new PartitionClient(cluster.Channel(lost)).KeysAsync("b/", "b0"));
     }
@@ -88,16 +95,18 @@ public sealed class ReplicaMoveTests
     [Fact]
     public async Task The_only_replica_of_a_partition_moves_too()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync();
+        var clock = new NodeClock();
+        await using var cluster = await EmbeddedCluster.StartAsync(clock);
         var client = new PartitionClient(cluster.Channel("n1"));
         var created = await client.CreateAsync("b/", 1);
         await client.PutAsync("b/1");
         var from = created.Replicas.Single().MemberId;
         var to = cluster.Nodes.First(node => node.MemberId != from).MemberId;
 
-        var moved = await MoveAsync(client, created.Id, from, to);
+        var moving = MoveAsync(client, created.Id, from, to);
+        await clock.HurryAsync(cluster, moving);
 
-        Assert.Equal(to, moved.Replicas.Single().MemberId);
+        Assert.Equal(to, (await moving).Replicas.Single().MemberId);
         Assert.Equal("b/1", await client.KeysAsync("b/", "b0"));
         await client.PutAsync("b/2");
     }

@@ -34,7 +34,6 @@ public sealed class ClusterVersionTests
     }
 
     [Fact]
-    [Trait("Tier", "System")]
     public async Task Upgraded_member_raises_the_version_of_the_cluster()
     {
         await using var node = await SingleNode.StartAsync();

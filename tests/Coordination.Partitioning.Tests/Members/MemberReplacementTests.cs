@@ -18,16 +18,20 @@ public sealed class MemberReplacementTests
     [Trait("Tier", "System")]
     public async Task Learner_replaces_a_member_that_does_not_come_back()
     {
+        var clock = new NodeClock();
         await using var cluster = EmbeddedCluster.NotStarted();
-        cluster.ReplaceMembersAfter = TimeSpan.FromSeconds(2);
+        cluster.Use(clock);
+        cluster.ReplaceMembersAfter = TimeSpan.FromSeconds(10);
         await Task.WhenAll(cluster.Names.ToArray().Select(cluster.StartAsync));
         var standby = await cluster.JoinAsync("n4", "n1", isLearner: true);
         var lost = cluster["n3"].MemberId;
 
         await cluster.StopAsync("n3");
-        await Eventually.Holds(
+        await clock.HurryAsync(
+            cluster,
             () => cluster["n1"].Foundation.Store.Default.GetMembers() is { IsCommitted: true } group
                 && group.Voters.Contains(standby) && !group.Voters.Contains(lost));
+        await cluster.UntilLeaderAsync();
         await new KV.KVClient(cluster.Channel("n4")).PutAsync(new PutRequest { Key = ByteString.CopyFrom(1) }, cancellationToken: Token);
 
         var list = await new Protocol.Etcd.Cluster.ClusterClient(cluster.Channel("n1"))

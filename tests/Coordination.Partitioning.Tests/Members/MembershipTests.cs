@@ -62,16 +62,18 @@ public sealed class MembershipTests
     [Fact]
     public async Task Sleeping_partition_replaces_a_leader_that_was_removed_from_the_cluster()
     {
-        await using var cluster = await EmbeddedCluster.StartAsync(members: 4);
+        var clock = new NodeClock();
+        await using var cluster = await EmbeddedCluster.StartAsync(clock, members: 4);
         var partition = await cluster.CreatePartitionAsync();
         var replicas = cluster.Nodes.Select(node => node.Foundation.Store.Find(partition.Id)).OfType<PartitionReplica>().ToList();
-        await Eventually.Holds(() => replicas.All(static replica => replica.GetStatus().IsQuiesced));
+        await clock.HurryAsync(cluster, () => replicas.All(static replica => replica.GetStatus().IsQuiesced));
+        await cluster.UntilLeaderAsync();
         var leader = cluster.Names.Single(name => cluster[name].MemberId == replicas[0].GetStatus().Leader);
         var others = cluster.Names.Where(name => name != leader).ToList();
 
         await cluster.RemoveAsync(leader, asked: others[0]);
 
-        await Eventually.Holds(() => others.All(name =>
+        await clock.HurryAsync(cluster, () => others.All(name =>
             cluster[name].Foundation.Store.Find(partition.Id)?.GetMembers().Voters.Contains(cluster[leader].MemberId) == false));
     }
 

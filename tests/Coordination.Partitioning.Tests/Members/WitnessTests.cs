@@ -90,7 +90,9 @@ public sealed class WitnessTests
     [Fact]
     public async Task Fourth_voter_joins_a_witness_when_all_members_support_it_and_then_two_can_fail()
     {
+        var clock = new NodeClock();
         await using var cluster = EmbeddedCluster.NotStarted(members: 4);
+        cluster.Use(clock);
         cluster.IsSteady = true;
         cluster.Configure = static options => options with { Witness = "n3", StrictMemberChecks = false };
         await Task.WhenAll(cluster.StartAsync("n1"), cluster.StartAsync("n2"), cluster.StartAsync("n3"), cluster.StartAsync("n4"));
@@ -109,7 +111,7 @@ public sealed class WitnessTests
         await cluster.JoinAsync("n5", "n1");
         await Eventually.Holds(() => cluster["n5"].Foundation.Store.Default.GetMembers() is { IsCommitted: true, Voters.Count: 5 });
         await Task.WhenAll(cluster.StopAsync("n1"), cluster.StopAsync("n2"));
-        await cluster.UntilLeaderAsync();
+        await clock.HurryAsync(cluster, cluster.UntilLeaderAsync());
         await PutAsync(cluster, "n5", "a");
     }
 
