@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Proxy.Tests.EndToEnd;
 
@@ -194,27 +194,46 @@ public sealed class RoutingTests(TestStore store) : IClassFixture<TestStore>
     [Fact]
     public async Task A_thousand_registrations_are_a_few_plans_and_applied_within_a_second()
     {
-        await using var proxy = await TestProxy.StartAsync(store.Url);
-
-        // A stall of the machine spoils one measurement, and a slow proxy spoils all.
-        for (var round = 1; ; round++)
+        var time = new DebounceClock();
+        var starting = TestProxy.StartAsync(store.Url, time: time);
+        await Eventually.Holds(() =>
         {
-            var service = $"many-{round}";
-            var before = proxy.Plans;
-            var watch = Stopwatch.StartNew();
-            await Parallel.ForEachAsync(
-                Enumerable.Range(0, 1_000),
-                Token,
-                async (number, _) => await store.Put(service, $"many-{number}", """{"address":"127.0.0.1","port":1}"""));
-            var registered = watch.Elapsed;
-            await proxy.UntilDestinations(service, 1_000);
-            var (applied, plans) = (watch.Elapsed - registered, proxy.Plans - before);
-            if (applied <= TimeSpan.FromSeconds(1) && plans <= 5 + (registered / TimeSpan.FromMilliseconds(100)))
+            time.Advance(PlanApplier.DebounceQuiet);
+            return starting.IsCompleted;
+        });
+        await using var proxy = await starting;
+        var view = proxy.Services.GetRequiredService<RegistryView>();
+        var before = proxy.Plans;
+
+        await Parallel.ForEachAsync(
+            Enumerable.Range(0, 1_000),
+            Token,
+            async (number, _) => await store.Put("many", $"many-{number}", """{"address":"127.0.0.1","port":1}"""));
+        await Eventually.Holds(() => view.Known?.Snapshot.Services.GetValueOrDefault("many")?.Count == 1_000 && time.IsDebouncing);
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        await proxy.UntilDestinations("many", 1_000);
+
+        // Plans of the start can be counted late.
+        Assert.InRange(proxy.Plans - before, 0, 3);
+    }
+
+    /// <summary>A clock that shows whether the proxy waits for further changes.</summary>
+    private sealed class DebounceClock : FakeTimeProvider
+    {
+        private long _dueTicks;
+
+        public bool IsDebouncing => Interlocked.Read(ref _dueTicks) > GetUtcNow().UtcTicks;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            if (dueTime == PlanApplier.DebounceQuiet)
             {
-                return;
+                Interlocked.Exchange(ref _dueTicks, (GetUtcNow() + dueTime).UtcTicks);
             }
 
-            Assert.True(round < 3, $"The registrations took {registered} and {plans} plans, and were applied {applied} later.");
+            return timer;
         }
     }
 }

@@ -17,7 +17,8 @@ public sealed class ProblemReportTests
         await using var store = new TestStore();
         await store.InitializeAsync();
         await store.Put("down", "a", """{"address":"127.0.0.1","port":1,"status":"critical"}""");
-        await using var proxy = await TestProxy.StartAsync(store.Url);
+        var time = new HeldInterval(ProblemReporter.Interval);
+        await using var proxy = await TestProxy.StartAsync(store.Url, time: time);
         var key = ProxyReport.PrefixOf("services/") + proxy.Services.GetRequiredService<ProxyIdentity>().Id;
         async Task<KeyValue?> Read() => (await store.Client.KeyValues.GetAsync(key, cancellationToken: Token)).KeyValue;
         Assert.Equal("{}", (await Eventually.Returns(Read, static found => found is not null))!.Value.ToString());
@@ -27,7 +28,8 @@ public sealed class ProblemReportTests
             Assert.Equal(503, await proxy.GetStatus("/down/"));
         }
 
-        var changed = await Eventually.Returns(Read, static found => found?.Version == 2);
+        KeyValue? changed = null;
+        await time.PassUntil(async () => (changed = await Read())?.Version == 2);
         var failing = Assert.Single(ProxyReport.Find(changed!.Value.Bytes.ToArray())!.Failing!);
         Assert.Equal(("down", 3, 3), (failing.Service, failing.Requests, failing.Errors));
         Assert.StartsWith("status 503 from the proxy: ", failing.Cause, StringComparison.Ordinal);

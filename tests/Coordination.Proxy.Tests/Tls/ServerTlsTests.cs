@@ -104,13 +104,15 @@ public sealed class ServerTlsTests(TestStore store) : IClassFixture<TestStore>, 
     public async Task Changed_files_are_detected_automatically()
     {
         var files = _authority.Issue("before", "here.test");
-        await using var proxy = await StartAsync([files]);
+        var time = new HeldInterval(TlsReloader.Interval);
+        await using var proxy = await StartAsync([files], time: time);
         var next = _authority.Issue("after", "here.test");
         File.Copy(next.CertificateFile!, files.CertificateFile!, overwrite: true);
         File.Copy(next.KeyFile!, files.KeyFile!, overwrite: true);
 
         var tls = proxy.Services.GetRequiredService<ServerTls>();
-        await Eventually.Holds(() => tls.Choose("here.test").Leaf.Subject == "CN=after");
+        Assert.Equal("CN=before", tls.Choose("here.test").Leaf.Subject);
+        await time.PassUntil(() => Task.FromResult(tls.Choose("here.test").Leaf.Subject == "CN=after"));
     }
 
     [Fact]
@@ -170,12 +172,15 @@ public sealed class ServerTlsTests(TestStore store) : IClassFixture<TestStore>, 
         Assert.Equal(ListenAddress.HasHttp3, response.Headers.Contains("Alt-Svc"));
     }
 
-    private Task<TestProxy> StartAsync(IReadOnlyList<TlsFiles> certificates, Action<ProxySettings>? configure = null) =>
-        TestProxy.StartAsync(store.Url, settings =>
+    private Task<TestProxy> StartAsync(
+        IReadOnlyList<TlsFiles> certificates, Action<ProxySettings>? configure = null, TimeProvider? time = null) => TestProxy.StartAsync(
+        store.Url,
+        settings =>
         {
             settings.Listen = [Secure];
             settings.TlsCertificateFiles = [.. certificates.Select(files => files.CertificateFile!)];
             settings.TlsKeyFiles = [.. certificates.Select(files => files.KeyFile!)];
             configure?.Invoke(settings);
-        });
+        },
+        time);
 }
