@@ -2,6 +2,7 @@ using Coordination.Benchmarks.ClientPort;
 using Coordination.Benchmarks.Copies;
 using Coordination.Benchmarks.Discovery;
 using Coordination.Benchmarks.History;
+using Coordination.Benchmarks.Leaders;
 using Coordination.Benchmarks.Light;
 using Coordination.Benchmarks.Load;
 using Coordination.Benchmarks.Locks;
@@ -11,6 +12,7 @@ using Coordination.Benchmarks.Profile;
 using Coordination.Benchmarks.Proxies;
 using Coordination.Benchmarks.Raft;
 using Coordination.Benchmarks.Recipes;
+using Coordination.Benchmarks.Rollouts;
 using Coordination.Benchmarks.Scale;
 using Coordination.Benchmarks.Shop;
 using Coordination.Benchmarks.Silos;
@@ -38,6 +40,8 @@ return args switch
     [LockCallers.Role, var store, var address] => await LockCallers.ServeAsync(store, address),
     ["proxies", .. var rest] => await ProxiesCommand.RunAsync(rest),
     [PlainYarp.Role, var services, .. var settings] => await PlainYarp.RunAsync(services, settings),
+    ["leaders", .. var rest] => await LeadersCommand.RunAsync(rest),
+    ["rollouts", .. var rest] => await RolloutsCommand.RunAsync(rest),
     ["silos", .. var rest] => await SilosCommand.RunAsync(rest),
     ["grains", var coordinator] => await GrainLocksCommand.RunAsync(coordinator),
     ["web", .. var rest] => await WebCommand.RunAsync(rest),
@@ -60,6 +64,7 @@ static int Usage()
         + "history COORDINATOR [seconds] | outage COORDINATOR [options] | copies COORDINATOR [megabytes [copy]] | "
         + "backup COORDINATOR COORDCTL MEGABYTES | "
         + "partitions COORDINATOR | recipes COORDINATOR | locks COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
+        + "leaders PROXY COORDINATOR | rollouts simulated | rollouts PROXY COORDINATOR | "
         + "grains COORDINATOR | web COORDINATOR | shop | site COORDINATOR [part] | discovery COORDINATOR | console COORDINATOR | "
         + "scale COORDINATOR [options] | allocations PID SECONDS");
     return 2;

@@ -27,7 +27,7 @@ internal static class ReferenceTable
     private static readonly string[] TestLibraries =
     [
         "Coordination.Simulation", "Coordination.StateMachine.Model", "Coordination.Linearizability",
-        "Coordination.Processes", "Coordination.EmbeddedNodes", OrleansClients, Fixtures,
+        "Coordination.Processes", "Coordination.EmbeddedNodes", "Coordination.ProxyScenarios", OrleansClients, Fixtures,
     ];
 
     /// <summary>Parts of the server that are also tested through nodes, so their tests may reference what the server's tests may.</summary>
@@ -243,6 +243,12 @@ internal static class ReferenceTable
             "tests", ["Coordination.Server", .. Product["Coordination.Server"].Projects, "Coordination.Processes"],
             ["xunit.v3.assert", "xunit.v3.extensibility.core", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc]),
 
+        // Instances of services and simulated rollouts, for the proxy's tests and benchmarks.
+        ["Coordination.ProxyScenarios"] = new(
+            "tests",
+            [.. ForApplications, "Coordination.AspNetCore", "Coordination.Formats", "Coordination.Proxy", "Coordination.Processes"],
+            ["xunit.v3.assert", "xunit.v3.extensibility.core", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc]),
+
         // A simple state machine as a reference for tests of the real one.
         ["Coordination.StateMachine.Model"] = new("tests", ["Coordination.StateMachine"], []),
 
@@ -303,7 +309,7 @@ internal static class ReferenceTable
             [
                 "Coordination.Proxy", "Coordination.Client", "Coordination.Recipes", "Coordination.Server", "Coordination.Processes",
                 "Coordination.Certificates", "Coordination.Discovery", "Coordination.Programs", "Coordination.AspNetCore",
-                "Coordination.Proxy.Declarations", "Coordination.ServiceDiscovery", "Coordination.Formats",
+                "Coordination.Proxy.Declarations", "Coordination.ServiceDiscovery", "Coordination.Formats", "Coordination.ProxyScenarios",
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Yarp.", .. Grpc]),
 

@@ -28,8 +28,8 @@ internal static partial class TidyRules
         // The pause between two checks of a condition.
         "tests/Coordination.Fixtures/Eventually.cs",
 
-        // An explicit measurement, in which requests have a rate and responses have a latency.
-        "tests/Coordination.Proxy.Tests/Rollouts/RolloutFigures.cs",
+        // A measurement, in which responses have a latency.
+        "tests/Coordination.Benchmarks/Rollouts/RealRollouts.cs",
     ];
 
     /// <summary>The files and folders of tests that may have a periodic timer, each with a comment that says why.</summary>

@@ -34,16 +34,7 @@ internal sealed class DiscoveryProxy : IAsyncDisposable
                 services.SelectMany(static service => service.Instances.Select((instance, number) => (service.Name, instance, number))),
                 new ParallelOptions { MaxDegreeOfParallelism = PutsAtATime, CancellationToken = cancellation },
                 async (one, stop) => await RegisterAsync(client, one.Name, one.number, one.instance, port.IsGrpc, stop));
-            var admin = $"http://127.0.0.1:{ReservedPorts.Next()}";
-            string[] listen = port.IsGrpc ? ["--listen=", $"--listen-http2={port.Url}"] : [$"--listen={port.Url}"];
-            string[] tls = port.Certificate is { } files ? ["--tls-cert", files.CertificateFile, "--tls-key", files.KeyFile] : [];
-            return new DiscoveryProxy(store, client, Contender.Start(
-                "coordination-proxy", port.Url, new ServerCommand(proxy),
-                folder =>
-                [
-                    "--coordinators", store.Url.ToString(), .. listen, .. tls, "--admin", admin,
-                    "--state-file", Path.Combine(folder.FullName, "state"),
-                ]));
+            return new DiscoveryProxy(store, client, StartProxy(proxy, store, port));
         }
         catch
         {
@@ -62,6 +53,17 @@ internal sealed class DiscoveryProxy : IAsyncDisposable
         await Contender.DisposeAsync();
         await _client.DisposeAsync();
         await _coordinator.DisposeAsync();
+    }
+
+    public static Contender StartProxy(string program, Contender store, ProxyPort port)
+    {
+        string[] listen = port.IsGrpc ? ["--listen=", $"--listen-http2={port.Url}"] : [$"--listen={port.Url}"];
+        string[] tls = port.Certificate is { } files ? ["--tls-cert", files.CertificateFile, "--tls-key", files.KeyFile] : [];
+        return Contender.Start("coordination-proxy", port.Url, new ServerCommand(program), folder =>
+        [
+            "--coordinators", store.Url.ToString(), .. listen, .. tls, "--admin", port.AdminUrl,
+            "--state-file", Path.Combine(folder.FullName, "state"),
+        ]);
     }
 
     public static Contender StartCoordinator(string program)

@@ -19,6 +19,9 @@ internal sealed record ProxyPrograms(string Proxy, string Coordinator, string Ng
         await DebianPackage.Require("haproxy", "haproxy", cancellation), await DebianPackage.Require("wrk", "wrk", cancellation),
         await DebianPackage.Require("nghttp2-client", "h2load", cancellation));
 
+    public static string Existing(string program) =>
+        File.Exists(program) ? Path.GetFullPath(program) : throw new LoadException($"there is no program {program}.");
+
     private static string? FindOptional(string command)
     {
         var found = DebianPackage.FindOnPath(command);
@@ -27,7 +30,4 @@ internal sealed record ProxyPrograms(string Proxy, string Coordinator, string Ng
             : $"Leaving out {command}. Run `micromamba create -p DIR -c conda-forge traefik caddy`, and add DIR/bin to the PATH.");
         return found;
     }
-
-    private static string Existing(string program) =>
-        File.Exists(program) ? Path.GetFullPath(program) : throw new LoadException($"there is no program {program}.");
 }

@@ -1,6 +1,5 @@
 using System.Net.WebSockets;
 using Coordination.Proxy.Tests.Forwarding;
-using Coordination.Proxy.Tests.Protocols;
 using Grpc.Core;
 using Grpc.Net.Client;
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Coordination.Proxy.Tests.EndToEnd;
 using Coordination.Proxy.Tests.Tls;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;

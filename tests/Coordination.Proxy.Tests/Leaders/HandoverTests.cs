@@ -1,8 +1,6 @@
-using System.Diagnostics;
 using System.Net;
 using System.Threading.Channels;
 using Coordination.Proxy.Tests.EndToEnd;
-using Coordination.Proxy.Tests.Protocols;
 using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -24,41 +22,27 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
     [Trait("Tier", "System")]
     public Task Many_handovers_fail_no_request() => HandOverUnderLoad("many", handovers: 100, clientsOfEachKind: 4);
 
-    [Fact(Explicit = true)]
-    [Trait("Tier", "System")]
-    public async Task Traffic_reaches_the_new_leader_within_200_ms_of_its_election_after_a_crash()
+    [Fact]
+    public async Task Traffic_reaches_the_new_leader_after_a_crash_while_the_old_one_is_still_registered()
     {
-        static void Configure(IServiceCollection services) => services.Configure<LeaderServiceSettings>(
-            "crash", static election => (election.TimeToLive, election.StopMargin) = (TimeSpan.FromSeconds(3), TimeSpan.Zero));
+        static void Configure(IServiceCollection services) =>
+            services.Configure<ServiceRegistrationSettings>("crash", static instance => instance.TimeToLive = TimeSpan.FromMinutes(10));
 
         await using var proxy = await TestProxy.StartAsync(store.Url);
-        var election = new Election(store.Client.Root, "elections/crash");
-        var leader = await LeaderHost.StartAsync(store.Url, "crash", "0", Configure);
-        await AwaitLeader("crash", "0");
-        await proxy.UntilDestinations("crash", 1);
-        List<double> delays = [];
-        await using var load = new WriteLoad([.. Enumerable.Repeat(WriteLoad.Post(proxy.Client, "/crash/write"), 8)]);
-        for (var round = 1; round <= 20; round++)
-        {
-            var id = $"{round}";
-            var next = await LeaderHost.StartAsync(store.Url, "crash", id, Configure);
-            await AwaitCandidates("crash", 2);
-            await leader.KillAsync();
-            await election.ObserveAsync(Token).FirstAsync(elected => elected?.Proposal == id, Token);
-            var electedAt = Stopwatch.GetTimestamp();
-            await AwaitLeader("crash", id);
-            await load.WaitForRequests(3);
-            var first = load.Successes.First(success => success.Response.StartsWith($"{id} ", StringComparison.Ordinal));
-            delays.Add(Math.Round(Stopwatch.GetElapsedTime(electedAt, first.At).TotalMilliseconds));
-            await leader.DisposeAsync();
-            leader = next;
-        }
+        await using var first = await LeaderHost.StartAsync(store.Url, "crash", "0", Configure);
+        await Service("crash").UntilLeader("0");
+        await using var second = await LeaderHost.StartAsync(store.Url, "crash", "1");
+        await Service("crash").UntilCandidates(2);
+        await proxy.UntilDestinations("crash", 2);
+        var write = WriteLoad.Post(proxy.Client, "/crash/write");
+        Assert.Equal("0 before", await write("before"));
 
-        await load.DisposeAsync();
-        await leader.DisposeAsync();
-        TestContext.Current.TestOutputHelper?.WriteLine(
-            $"ms from the election to the first response: {string.Join(' ', delays)}; {load.Failures.Count} requests failed");
-        Assert.InRange(delays.Max(), double.MinValue, 200);
+        await first.KillAsync();
+        await Service("crash").ExpireLeaderAsync();
+        await Service("crash").UntilLeader("1");
+
+        Assert.Equal("1 after", await write("after"));
+        Assert.NotNull((await store.Client.KeyValues.GetAsync("services/crash/0", cancellationToken: Token)).KeyValue);
     }
 
     [Fact]
@@ -68,9 +52,9 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
             services.Configure<LeaderServiceSettings>("slow", static election => election.HandoverTimeout = Long);
 
         await using var first = await LeaderHost.StartAsync(store.Url, "slow", "a", Configure);
-        var token = (await AwaitLeader("slow", "a")).LeaderToken!.Value.Value;
+        var token = (await Service("slow").UntilLeader("a")).LeaderToken!.Value.Value;
         await using var second = await LeaderHost.StartAsync(store.Url, "slow", "b", Configure);
-        await AwaitCandidates("slow", 2);
+        await Service("slow").UntilCandidates(2);
         Assert.Equal(HttpStatusCode.MisdirectedRequest, await Send(second, HttpMethod.Post, "/write"));
         Assert.Equal(HttpStatusCode.MisdirectedRequest, await Send(second, HttpMethod.Get, "/read", $"{token}"));
         Assert.Equal(HttpStatusCode.MisdirectedRequest, await Send(first, HttpMethod.Post, "/write", $"{token - 1}"));
@@ -81,14 +65,14 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
         var slow = Send(first, HttpMethod.Post, "/write", $"{token}");
         await entered.Task.WaitAsync(Token);
 
-        var handover = new Election(store.Client.Root, "elections/slow").HandOverAsync("b", Long, Token);
+        var handover = Service("slow").Election.HandOverAsync("b", Long, Token);
         await Eventually.Equal(HttpStatusCode.MisdirectedRequest, () => Send(first, HttpMethod.Post, "/write"));
 
         Assert.Null(await Registry.FindLeaderAsync("slow", Token));
         Assert.False(handover.IsCompleted);
         released.SetResult();
         Assert.Equal(HttpStatusCode.OK, await slow);
-        Assert.Equal((await handover).FencingToken, (await AwaitLeader("slow", "b")).LeaderToken);
+        Assert.Equal((await handover).FencingToken, (await Service("slow").UntilLeader("b")).LeaderToken);
     }
 
     [Fact]
@@ -103,26 +87,26 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
             services.Configure<ServiceRegistrationSettings>("shared", instance => instance.Checks.Add(check));
             Assert.Throws<ArgumentException>(() => services.AddLeaderService("shared", static (_, _, _) => Task.CompletedTask));
         });
-        var first = await AwaitLeader("shared", "a");
+        var first = await Service("shared").UntilLeader("a");
         Assert.Equal(("elections/shared", await epochs.Reader.ReadAsync(Token)), (first.Election, first.LeaderToken));
 
         check.Health = InstanceHealth.Critical;
-        await AwaitCandidates("shared", 0);
+        await Service("shared").UntilCandidates(0);
         Assert.Null(await Registry.FindLeaderAsync("shared", Token));
         check.Health = InstanceHealth.Passing;
 
-        Assert.True((await AwaitLeader("shared", "a")).LeaderToken > first.LeaderToken);
+        Assert.True((await Service("shared").UntilLeader("a")).LeaderToken > first.LeaderToken);
         Assert.False(epochs.Reader.TryRead(out _));
     }
 
     private async Task HandOverUnderLoad(string service, int handovers, int clientsOfEachKind)
     {
         await using var first = await LeaderHost.StartAsync(store.Url, service, "0");
-        await AwaitLeader(service, "0");
+        await Service(service).UntilLeader("0");
         await using var second = await LeaderHost.StartAsync(store.Url, service, "1");
         await using var third = await LeaderHost.StartAsync(store.Url, service, "2");
         LeaderHost[] hosts = [first, second, third];
-        await AwaitCandidates(service, hosts.Length);
+        await Service(service).UntilCandidates(hosts.Length);
         await new ConfigurationDocument(store.Client.Root, $"config/{service}").PublishAsync(
             $$"""{"routes":[{"name":"rpc","service":"{{service}}","grpc":["{{GrpcEcho.Service}}"],"port":"grpc","order":-1}]}""", Token);
         await using var proxy = await TestProxy.StartAsync(store.Url, settings =>
@@ -141,13 +125,13 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
         ];
         await using var load = new WriteLoad([.. kinds.SelectMany(kind => Enumerable.Repeat(kind, clientsOfEachKind))]);
         await load.WaitForRequests(2);
-        var (warm, leader) = (Stopwatch.GetTimestamp(), 0);
+        var leader = 0;
 
         for (var round = 0; round < handovers; round++)
         {
             leader = (leader + 2) % hosts.Length;
-            await new Election(store.Client.Root, $"elections/{service}").HandOverAsync($"{leader}", Long, Token);
-            await AwaitCandidates(service, hosts.Length);
+            await Service(service).Election.HandOverAsync($"{leader}", Long, Token);
+            await Service(service).UntilCandidates(hosts.Length);
             await load.WaitForRequests(2);
         }
 
@@ -155,9 +139,6 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
         await load.WaitForRequests(2);
         await load.DisposeAsync();
 
-        var longest = load.Successes.Where(success => success.At > warm).Max(static success => success.Duration);
-        TestContext.Current.TestOutputHelper?.WriteLine(
-            $"{load.Successes.Count} requests, {load.Failures.Count} failed, the longest took {longest.TotalMilliseconds:0} ms");
         Assert.Empty(load.Failures);
         string[] writers = [.. load.Successes.Select(static success => success.Response.Split(' ')).Where(static words => words.Length > 1)
             .Select(static words => words[0])];
@@ -167,12 +148,7 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
             async text => await channel.CreateCallInvoker().AsyncUnaryCall(GrpcEcho.Unary, null, default, text);
     }
 
-    private async Task<ServiceInstance> AwaitLeader(string service, string id) =>
-        ServiceLeader.Find(await Registry.WatchAsync(service, InstanceFilter.All, Token)
-            .FirstAsync(instances => ServiceLeader.Find(instances)?.Id == id, Token))!;
-
-    private async Task AwaitCandidates(string service, int count) =>
-        await PrefixFeed.FollowAsync(store.Client.Root, $"elections/{service}/", Token).FirstAsync(all => all.Keys.Count == count, Token);
+    private ElectedService Service(string name) => new(store.Client, name, Token);
 
     private static async Task<HttpStatusCode> Send(LeaderHost host, HttpMethod method, string path, string? token = null)
     {

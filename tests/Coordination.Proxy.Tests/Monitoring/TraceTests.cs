@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Coordination.Proxy.Tests.EndToEnd;
 using Microsoft.AspNetCore.Http;
 
 namespace Coordination.Proxy.Tests.Monitoring;

@@ -1,6 +1,5 @@
 using System.Net.WebSockets;
 using System.Text;
-using Coordination.Proxy.Tests.EndToEnd;
 
 namespace Coordination.Proxy.Tests.Protocols;
 

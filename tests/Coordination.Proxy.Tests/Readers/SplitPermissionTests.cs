@@ -1,7 +1,6 @@
 using System.Net;
 using Coordination.Formats;
 using Coordination.Proxy.Tests.Leaders;
-using Coordination.Proxy.Tests.Rollouts;
 using Coordination.Server;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.ServiceDiscovery;

@@ -96,6 +96,17 @@ public sealed class RolloutJudgeTests
         Assert.All(scenarios, static scenario => Assert.DoesNotContain(Simulate(scenario), static outcome => outcome.IsRolledBack));
     }
 
+    [Fact(Explicit = true)]
+    [Trait("Tier", "System")]
+    public void Versions_within_the_margins_are_rolled_back_no_more_often_than_promised()
+    {
+        const int Seeds = 1_000;
+
+        Assert.All(Scenario.WithinMargins, static scenario => Assert.InRange(
+            RolloutSimulation.Run(scenario, RolloutSettings.Default, Seeds).Count(static outcome => outcome.IsRolledBack),
+            0, Seeds * RolloutJudge.FalseAlarmsMax));
+    }
+
     [Fact]
     public void Bad_versions_are_rolled_back_after_few_requests()
     {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Coordination.Proxy.Tests.EndToEnd;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

@@ -1,6 +1,8 @@
 using Coordination.Formats;
+using Coordination.Proxy;
+using Microsoft.Extensions.Time.Testing;
 
-namespace Coordination.Proxy.Tests.Rollouts;
+namespace Coordination.ProxyScenarios;
 
 /// <summary>Runs rollouts with the proxy's counter and decision, simulated requests and simulated time. It decides once a second.</summary>
 internal static class RolloutSimulation

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Coordination.Proxy.Tests.EndToEnd;
+namespace Coordination.ProxyScenarios;
 
 /// <summary>An instance of a service: an HTTP server in this process that responds with its name and the path.</summary>
 internal sealed class Backend : IAsyncDisposable

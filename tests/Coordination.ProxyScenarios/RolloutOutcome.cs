@@ -1,4 +1,4 @@
-namespace Coordination.Proxy.Tests.Rollouts;
+namespace Coordination.ProxyScenarios;
 
 /// <summary>The result of one rollout.</summary>
 /// <param name="IsRolledBack">Whether it was rolled back; otherwise it has completed.</param>

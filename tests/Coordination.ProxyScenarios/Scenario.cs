@@ -1,4 +1,4 @@
-namespace Coordination.Proxy.Tests.Rollouts;
+namespace Coordination.ProxyScenarios;
 
 /// <summary>The behaviour of two versions of a service. Durations are log-normal, with a median of 20 ms and a σ of 0.5.</summary>
 /// <param name="Name">The name in tables.</param>
@@ -7,6 +7,16 @@ namespace Coordination.Proxy.Tests.Rollouts;
 internal sealed record Scenario(string Name, double OldErrors = 0.001, double NewErrors = 0.001)
 {
     private static readonly double[] Milliseconds = CreateDurations();
+
+    public static Scenario Equal { get; } = new("equal, 0.1 % errors");
+
+    /// <summary>Gets good versions whose requests are independent. The bound for false alarms applies to them.</summary>
+    public static IReadOnlyList<Scenario> WithinMargins { get; } =
+    [
+        Equal, new("equal, 5 % errors", 0.05, 0.05), Equal with { Name = "equal, 5 requests a second", RequestsPerSecond = 5 },
+        new("at the error margin, 1.1 % against 1 %", 0.01, 0.011), new("at the latency margin") { Slowdown = 1.5 },
+        new("common outages") { HasOutages = true }, new("cold start") { ColdSeconds = 15 },
+    ];
 
     public int RequestsPerSecond { get; init; } = 100;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Coordination.Proxy.Tests.Protocols;
+using Coordination.Processes;
 using Grpc.AspNetCore.Server.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
-namespace Coordination.Proxy.Tests.Leaders;
+namespace Coordination.ProxyScenarios;
 
 /// <summary>An application as <c>docs/guides/leaders.md</c> describes it, with HTTP on its main port and gRPC on a named one.</summary>
 internal sealed class LeaderHost : IAsyncDisposable

@@ -1,7 +1,6 @@
 using Coordination.Formats;
-using Coordination.Proxy.Tests.EndToEnd;
 
-namespace Coordination.Proxy.Tests.Rollouts;
+namespace Coordination.ProxyScenarios;
 
 /// <summary>A service with one instance of each version, and its rollout from version 1 to 2.</summary>
 internal sealed record TestRollout(CoordinationClient Client, string Service)
@@ -24,11 +23,6 @@ internal sealed record TestRollout(CoordinationClient Client, string Service)
         .. (await Client.KeyValues.GetRangeAsync(KeyRange.Prefix(RolloutKeys.Default.CountsOf(Service)), cancellationToken: Token))
             .KeyValues.Select(static key => StepCounts.Find(key.Value.Bytes.Span)!),
     ];
-
-    /// <summary>Waits until a proxy has both instances, and sends a percentage of the requests to version 2.</summary>
-    public Task UntilPercent(TestProxy proxy, int percent) => proxy.Until(config => config.Clusters.Any(cluster =>
-        cluster.ClusterId == Service && cluster.Destinations?.Count == 2
-        && ClusterPolicy.Of(cluster).Split?.FirstOrDefault(static share => share.Version == "2")?.Weight == percent));
 
     /// <summary>Sends requests until the rollout has a property.</summary>
     public Task<Rollout> SendUntil(Func<Task> send, Func<Rollout, bool> isWanted) => Eventually.Returns(

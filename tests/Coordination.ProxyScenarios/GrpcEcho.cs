@@ -2,7 +2,7 @@ using System.Text;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 
-namespace Coordination.Proxy.Tests.Protocols;
+namespace Coordination.ProxyScenarios;
 
 /// <summary>A gRPC service with text messages and a method of each kind.</summary>
 internal sealed class GrpcEcho

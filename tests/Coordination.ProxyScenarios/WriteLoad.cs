@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 
-namespace Coordination.Proxy.Tests.Leaders;
+namespace Coordination.ProxyScenarios;
 
 /// <summary>Clients that send writes until they are stopped, and the results.</summary>
 internal sealed class WriteLoad : IAsyncDisposable
