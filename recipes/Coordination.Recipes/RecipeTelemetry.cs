@@ -17,10 +17,17 @@ internal static class RecipeTelemetry
     private static readonly InstrumentAdvice<double> Durations =
         new() { HistogramBucketBoundaries = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1_800, 7_200] };
 
-    private static readonly Histogram<double> LockWaits = CreateHistogram("lock.wait.duration", "The wait for locks that were acquired.");
-    private static readonly Histogram<double> LockHolds = CreateHistogram("lock.hold.duration", "The time for which locks were held.");
-    private static readonly Histogram<double> Deliveries = CreateHistogram("queue.process.duration", "The work on messages.");
-    private static readonly Histogram<double> Runs = CreateHistogram("job.run.duration", "The runs of scheduled jobs.");
+    private static readonly Histogram<double> LockWaits =
+        CreateHistogram("coordination.lock.wait.duration", "The time until a lock was acquired.");
+
+    private static readonly Histogram<double> LockHolds =
+        CreateHistogram("coordination.lock.hold.duration", "The time for which locks were held.");
+
+    private static readonly Histogram<double> Deliveries =
+        CreateHistogram("coordination.queue.process.duration", "The time to process a message.");
+
+    private static readonly Histogram<double> Runs =
+        CreateHistogram("coordination.job.run.duration", "The duration of runs of scheduled jobs.");
 
     private static readonly UpDownCounter<long> Leaderships =
         Meter.CreateUpDownCounter<long>("coordination.election.leading", "{election}", "Elections that this process leads.");
@@ -55,7 +62,7 @@ internal static class RecipeTelemetry
         Runs.Record(Seconds(duration), new("coordination.job.name", job), new("coordination.outcome", outcome));
 
     private static Histogram<double> CreateHistogram(string name, string description) =>
-        Meter.CreateHistogram($"coordination.{name}", "s", description, tags: null, Durations);
+        Meter.CreateHistogram(name, "s", description, tags: null, Durations);
 
     /// <summary>Wall clocks can be set back.</summary>
     private static double Seconds(TimeSpan duration) => Math.Max(0, duration.TotalSeconds);

@@ -18,15 +18,15 @@ internal sealed class ServiceMetrics
     {
         _time = time;
         var meter = meters.Create(NodeMeter.Name);
-        Histogram<double> Create(string name, string help, double first, int count) => meter.CreateHistogram(
+        Histogram<double> Histogram(string name, string help, double first, int count) => meter.CreateHistogram(
             name, null, help, null,
             new InstrumentAdvice<double> { HistogramBucketBoundaries = [.. Enumerable.Range(0, count).Select(i => first * (1L << i))] });
 
-        _defragmentations = Create("etcd_disk_backend_defrag_duration_seconds", "How long defragmentations took.", 0.1, 13);
-        _hashes = Create("etcd_mvcc_hash_duration_seconds", "How long hashes of the store took.", 0.01, 15);
-        _revisionHashes = Create("etcd_mvcc_hash_rev_duration_seconds", "How long hashes of a revision took.", 0.01, 15);
-        _snapshots = Create("etcd_disk_backend_snapshot_duration_seconds", "How long it took to send snapshots to clients.", 0.01, 17);
-        _leaseTtls = Create("etcd_debugging_lease_ttl_total", "Times to live of granted leases, in seconds.", 1, 24);
+        _defragmentations = Histogram("etcd_disk_backend_defrag_duration_seconds", "How long defragmentations took.", 0.1, 13);
+        _hashes = Histogram("etcd_mvcc_hash_duration_seconds", "How long hashes of the store took.", 0.01, 15);
+        _revisionHashes = Histogram("etcd_mvcc_hash_rev_duration_seconds", "How long hashes of a revision took.", 0.01, 15);
+        _snapshots = Histogram("etcd_disk_backend_snapshot_duration_seconds", "How long it took to send snapshots to clients.", 0.01, 17);
+        _leaseTtls = Histogram("etcd_debugging_lease_ttl_total", "TTLs of granted leases, in seconds.", 1, 24);
         meter.CreateObservableCounter(
             "etcd_debugging_lease_renewed_total", () => Volatile.Read(ref _renewals), null, "Leases renewed by clients of this member.");
         meter.CreateObservableGauge(

@@ -7,7 +7,7 @@ namespace Coordination.Ctl.Backups;
 /// <summary>The commands <c>backup ...</c>.</summary>
 internal static class BackupCommands
 {
-    public static readonly Command Command = new("backup", "Makes verified backups, lists them, and restores any saved moment")
+    public static readonly Command Command = new("backup", "Makes verified backups, lists them, and does point-in-time recovery")
     {
         IsAddition = true,
         Commands =

@@ -14,14 +14,14 @@ internal static class SizeCommand
     private static readonly Flag[] Flags =
     [
         Flag.Number("instances", "registered instances of services"),
-        Flag.Duration("time-to-live", "the time to live of their leases", "15s"),
+        Flag.Duration("time-to-live", "the TTL of their leases", "15s"),
         Flag.Number("proxies", "proxies and other clients that follow all instances"),
         Flag.Number("keys", "other keys"),
         Flag.Number("value-bytes", "the size of their values", 256),
         Flag.Number("watches", "other watches"),
         Flag.Number("connections", "other connections of clients"),
         Flag.Number("partitions", "partitions", 1),
-        Flag.Number("changes", "changes a second, of instances and other keys", 10),
+        Flag.Number("changes", "changes per second, of instances and other keys", 10),
         Flag.Duration("retention", "how long changes are kept, as in --auto-compaction-retention", "1h"),
     ];
 

@@ -71,7 +71,7 @@ internal static class ClusteringSettings
             "Time after which an unreachable member is removed, and a learner gets its vote; 0s for never."),
         Section.Option(
             "orleans-silo", SettingForms.Boolean, static node => node.RunsSilo, static (node, value) => node with { RunsSilo = value },
-            "Whether this member runs an Orleans silo, whose grains host its replicas. Native programs and witnesses have none."),
+            "Whether this member runs an Orleans silo, whose grains host its replicas. Native AOT binaries and witnesses have none."),
         Section.Option(
             "orleans-gateway",
             SettingForms.Choice(("loopback", OrleansGateway.Loopback), ("all", OrleansGateway.All), ("off", OrleansGateway.Off)),

@@ -67,7 +67,7 @@ internal static class DiscoverySettings
         Section.Option(
             "discovery-cacert", SettingForms.Text, static node => Of(node).AuthorityFile,
             static (node, value) => node with { Discovery = Of(node) with { AuthorityFile = value } },
-            "File with the authorities for its certificates; empty for those of the system."),
+            "File with its trusted CA certificates; empty for those of the system."),
         Section.Option(
             "discovery-insecure-skip-tls-verify", SettingForms.Boolean, static node => Of(node).SkipsCertificateChecks,
             static (node, value) => node with { Discovery = Of(node) with { SkipsCertificateChecks = value } },

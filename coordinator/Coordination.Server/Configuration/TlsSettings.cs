@@ -34,7 +34,7 @@ internal static class TlsSettings
         Client(
             "trusted-ca-file", SettingForms.OptionalText, static tls => tls.AuthorityFile,
             static (tls, value) => tls with { AuthorityFile = value },
-            "File with the authorities for client certificates. If it is set, clients need a certificate.", ["ca-file"]),
+            "File with the trusted CA certificates for clients. If it is set, clients need a certificate.", ["ca-file"]),
         Client(
             "client-crl-file", SettingForms.OptionalText, static tls => tls.RevocationListFile,
             static (tls, value) => tls with { RevocationListFile = value },
@@ -73,7 +73,7 @@ internal static class TlsSettings
         Peer(
             "peer-trusted-ca-file", SettingForms.OptionalText, static tls => tls.AuthorityFile,
             static (tls, value) => tls with { AuthorityFile = value },
-            "File with the authorities for certificates of members. If it is set, members need a certificate.", ["peer-ca-file"]),
+            "File with the trusted CA certificates for members. If it is set, members need a certificate.", ["peer-ca-file"]),
         Peer(
             "peer-crl-file", SettingForms.OptionalText, static tls => tls.RevocationListFile,
             static (tls, value) => tls with { RevocationListFile = value },

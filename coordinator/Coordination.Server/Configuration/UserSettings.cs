@@ -23,11 +23,11 @@ internal static class UserSettings
         Section.Option(
             "user-requests-per-second", SettingForms.Int32(0, int.MaxValue), static node => node.UserLimits.RequestsPerSecond,
             static (node, value) => node with { UserLimits = node.UserLimits with { RequestsPerSecond = value } },
-            "Number of requests that each user can send to this member in a second; 0 for no limit."),
+            "Rate limit for each user on this member, in requests per second; 0 for no limit."),
         Section.Option(
             "user-bytes-per-second", SettingForms.Int32(0, int.MaxValue), static node => node.UserLimits.BytesPerSecond,
             static (node, value) => node with { UserLimits = node.UserLimits with { BytesPerSecond = value } },
-            "Size of the requests, responses and watch events of each user in a second, in bytes; 0 for no limit."),
+            "Rate limit for the requests, responses and watch events of each user, in bytes per second; 0 for no limit."),
         Section.Option(
             "user-watches", SettingForms.Int32(0, int.MaxValue), static node => node.UserLimits.Watches,
             static (node, value) => node with { UserLimits = node.UserLimits with { Watches = value } },

@@ -19,7 +19,7 @@ internal sealed class CheckHost(
     {
         meters.Create(NodeMetrics.MeterName).CreateObservableGauge(
             "coordination_checks_in_doubt", () => _checker.IsDoubtful ? 1 : 0, null,
-            "1 while most checked instances do not reply, so that this member suspects its network and takes none of them out.");
+            "1 while most health checks time out, so that this member suspects its own network and ignores the timeouts.");
         return _checker.RunAsync(stoppingToken);
     }
 }

@@ -13,8 +13,8 @@ internal sealed class HealthMetrics
     public HealthMetrics(IMeterFactory meters)
     {
         var meter = meters.Create(NodeMetrics.MeterName);
-        _successes = meter.CreateCounter<long>("etcd_server_health_success", null, "Answers of /health that said healthy.");
-        _failures = meter.CreateCounter<long>("etcd_server_health_failures", null, "Answers of /health that said unhealthy.");
+        _successes = meter.CreateCounter<long>("etcd_server_health_success", null, "Successful checks of /health.");
+        _failures = meter.CreateCounter<long>("etcd_server_health_failures", null, "Failed checks of /health.");
         _checks = meter.CreateCounter<long>("etcd_server_healthchecks_total", null, "Checks of /livez and /readyz, by outcome.");
         _successes.Add(0);
         _failures.Add(0);

@@ -13,6 +13,6 @@ internal static class ClientMemoryMetrics
             "coordination_client_memory_bytes", () => memory.UsedBytes, null,
             "The memory that is reserved for connections, calls, watches, large messages and the copy of the registry.");
         meter.CreateObservableGauge(
-            "coordination_client_memory_limit_bytes", () => memory.Capacity, null, "The memory that keys, logs and caches leave for them.");
+            "coordination_client_memory_limit_bytes", () => memory.Capacity, null, "The memory that is left for clients.");
     }
 }

@@ -61,9 +61,9 @@ internal sealed class NodeMetrics
     /// <summary>Begins to measure the silo.</summary>
     public void Observe(NodeSilo silo)
     {
-        Gauge("coordination_silo_active", "Whether this member can ask others about their replicas.", () => silo.CanCallMembers ? 1 : 0);
+        Gauge("coordination_silo_active", "Whether this member's Orleans silo can call other members.", () => silo.CanCallMembers ? 1 : 0);
         Counter(
-            "coordination_silo_starts_total", "Silos that became active; each after the first came for one that was declared dead.",
+            "coordination_silo_starts_total", "Starts of the Orleans silo. It restarts when it is declared dead.",
             () => silo.Host?.StartedCount ?? 0);
     }
 
@@ -78,15 +78,15 @@ internal sealed class NodeMetrics
 
     private void ObserveIdentity(PartitionHost store, ClusterMembers members, NodeOptions options)
     {
-        Label("coordination_version", "Which release of the coordinator is running: 1 for it.", "version", () => ProductVersion.Release);
-        Label("etcd_server_version", "Which version is running: 1 for it.", "server_version", static () => EtcdVersion.Server);
+        Label("coordination_version", "The running release, as a label. Always 1.", "version", () => ProductVersion.Release);
+        Label("etcd_server_version", "The etcd version, as a label. Always 1.", "server_version", static () => EtcdVersion.Server);
         Label(
-            "etcd_cluster_version", "Which version all members support: 1 for it.", "cluster_version",
+            "etcd_cluster_version", "The version that all members support, as a label. Always 1.", "cluster_version",
             () => members.Version.Current.ToString(2));
         var id = store.MemberId.ToString("x", CultureInfo.InvariantCulture);
-        Label("etcd_server_id", "The member's id, in hexadecimal digits: 1 for it.", "server_id", () => id);
+        Label("etcd_server_id", "The member's hexadecimal id, as a label. Always 1.", "server_id", () => id);
         Gauge(
-            "etcd_server_quota_backend_bytes", "Bytes from which the store refuses to grow; 0 for never.", () => options.QuotaBytes ?? 0);
+            "etcd_server_quota_backend_bytes", "The quota of the store in bytes; 0 for none.", () => options.QuotaBytes ?? 0);
         Gauge(
             "coordination_removed_members", "Members that were ever removed from the cluster.",
             () => MemberRows.CountRemoved(store.Default.View.Metadata));
@@ -107,7 +107,7 @@ internal sealed class NodeMetrics
         Counter("etcd_server_leader_changes_seen_total", "Changes of the leader.", () => replica.GetStatus().LeaderChanges);
         Gauge("etcd_server_proposals_committed_total", "The last committed entry.", () => (long)replica.GetStatus().CommittedIndex);
         Gauge("etcd_server_proposals_applied_total", "The last applied entry.", () => (long)replica.GetStatus().AppliedIndex);
-        Gauge("etcd_server_proposals_pending", "Proposals that wait for their end.", () => replica.GetStatus().PendingProposals);
+        Gauge("etcd_server_proposals_pending", "Proposals that have no result yet.", () => replica.GetStatus().PendingProposals);
         Counter("etcd_server_proposals_failed_total", "Proposals that failed.", () => replica.Counters.FailedProposals);
         Counter("etcd_server_read_indexes_failed_total", "Linearizable reads that failed.", () => replica.Counters.FailedReads);
         Counter("etcd_server_slow_apply_total", "Batches that took too long to apply.", () => replica.Counters.SlowApplies);

@@ -10,7 +10,7 @@ internal sealed class ProcessMetrics
     {
         var meter = meters.Create(NodeMetrics.MeterName);
         meter.CreateObservableCounter(
-            "process_cpu_seconds_total", () => Environment.CpuUsage.TotalTime.TotalSeconds, null, "Processor time used, in seconds.");
+            "process_cpu_seconds_total", () => Environment.CpuUsage.TotalTime.TotalSeconds, null, "CPU time used, in seconds.");
         meter.CreateObservableGauge(
             "process_resident_memory_bytes", () => Environment.WorkingSet, null, "Memory that the process occupies.");
         meter.CreateObservableGauge("process_virtual_memory_bytes", ReadVirtualMemory, null, "Address space of the process.");

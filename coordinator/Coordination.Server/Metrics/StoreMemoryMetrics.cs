@@ -14,10 +14,10 @@ internal static class StoreMemoryMetrics
         var memory = host.Memory;
         var meter = meters.Create(NodeMetrics.MeterName);
         meter.CreateObservableGauge(
-            "coordination_store_memory_limit_bytes", () => memory.Bytes, null, "Bytes that the stores may take together.");
+            "coordination_store_memory_limit_bytes", () => memory.Bytes, null, "The limit for RocksDB's memory, for all partitions.");
         meter.CreateObservableGauge(
             "coordination_store_memory_bytes", () => memory.UsedBytes, null,
-            "Bytes that the stores take for blocks and unflushed commits.");
+            "Bytes of RocksDB's block cache and write buffers.");
         meter.CreateObservableGauge(
             "coordination_store_unflushed_bytes", () => memory.UnflushedBytes, null,
             "Bytes of commits that are not in the stores' files yet.");

@@ -57,7 +57,7 @@ internal sealed partial class CertificateWatch : IAsyncDisposable
                 () => Authorities(ports).Select(static trusted => new Measurement<long>(
                     new DateTimeOffset(trusted.Certificate.NotAfter).ToUnixTimeSeconds(), new("file", trusted.File),
                     new("subject", trusted.Certificate.Subject))),
-                null, "When a trusted authority expires, in seconds since 1970.");
+                null, "When a trusted CA certificate expires, in seconds since 1970.");
         }
 
         return new CertificateWatch(ports, time, logger);

@@ -17,7 +17,7 @@ internal static class ConnectionSettings
             "tls-key", "FILE", "The keys of the certificates, in the same order; none if the certificates' files contain them.",
             "cannot be read", text => text, (settings, files) => settings.TlsKeyFiles = files),
         ProxySetting.Text(
-            "tls-client-ca", "FILE", "The authorities for client certificates, which are required then; not required by default.",
+            "tls-client-ca", "FILE", "The trusted CA certificates for clients, which then need a certificate; none by default.",
             (settings, text) => settings.TlsClientAuthorityFile = NullIfEmpty(text)),
         ProxySetting.Text(
             "secret-key-file", "FILE",
@@ -25,7 +25,7 @@ internal static class ConnectionSettings
                 + "proxies; create it with 'openssl rand -hex 32'.",
             (settings, text) => settings.SecretKeyFile = NullIfEmpty(text)),
         ProxySetting.Text(
-            "acme-ca", "FILE", "The trusted authorities for the server of a private ACME authority; those of the system by default.",
+            "acme-ca", "FILE", "The trusted CA certificates for a private ACME server; those of the system by default.",
             (settings, text) => settings.AcmeAuthorityFile = NullIfEmpty(text)),
         ProxySetting.Boolean(
             "http3", "Whether https URLs also support HTTP/3, if the machine has libmsquic; false by default.",
@@ -87,7 +87,7 @@ internal static class ConnectionSettings
         string prefix, string servers, Action<ProxySettings, Func<TlsFiles, TlsFiles>> change) =>
     [
         ProxySetting.Text(
-            $"{prefix}-ca", "FILE", $"The trusted authorities for {servers}; those of the system by default.",
+            $"{prefix}-ca", "FILE", $"The trusted CA certificates for {servers}; those of the system by default.",
             (settings, text) => change(settings, files => files with { AuthorityFile = NullIfEmpty(text) })),
         ProxySetting.Text(
             $"{prefix}-cert", "FILE", $"The client certificate for {servers}; none by default.",

@@ -48,7 +48,7 @@ internal sealed class ProxyMetrics : IClusterChangeListener
         _refusals = meter.CreateCounter<long>(
             "coordination_proxy_refusals_total", null,
             "Requests that the proxy rejected because of a rate, a concurrency limit, open circuits or access rules.");
-        _breaks = meter.CreateCounter<long>("coordination_proxy_breaks_total", null, "Opened circuits of instances.");
+        _breaks = meter.CreateCounter<long>("coordination_proxy_breaks_total", null, "Circuit breakers of instances that opened.");
         _mirrored = meter.CreateCounter<long>(
             "coordination_proxy_mirrored_total", null, "Requests to be mirrored, by result.");
     }

@@ -39,7 +39,7 @@ internal sealed class DiscoveryFlags
         var zone = Add("dns-zone", SettingForms.OptionalText, defaults.Zone, "Zone whose instances come first in replies.");
         var replies = Add(
             "dns-replies-per-second", SettingForms.Int32(0, int.MaxValue), defaults.RepliesPerSecond,
-            "Number of UDP replies in a second to a network of clients, which use TCP then; 0 for no limit.");
+            "Rate limit for UDP replies to each client network, per second. Above it, clients must use TCP; 0 for no limit.");
         var udpSize = Add(
             "dns-udp-size", SettingForms.Int32(0, int.MaxValue), defaults.UdpReplyBytes,
             "Size of the largest UDP reply to another machine, in bytes.");

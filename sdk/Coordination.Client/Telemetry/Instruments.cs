@@ -5,8 +5,6 @@ namespace Coordination.Client;
 /// <summary>The metrics of a client. Names, units and attributes follow OpenTelemetry's conventions. Thread-safe.</summary>
 internal sealed class Instruments
 {
-    private const string Prefix = "coordination.client.";
-
     /// <summary>
     /// The bounds of durations, in seconds. OpenTelemetry's own are made for milliseconds: nearly all operations would be in the first
     /// bucket, which ends at 5 s.
@@ -21,18 +19,18 @@ internal sealed class Instruments
     {
         var meter = factory?.Create(new MeterOptions(ClientTelemetry.Name)) ?? Shared;
         Duration = meter.CreateHistogram(
-            $"{Prefix}operation.duration", "s", "The duration of operations, including retries.", tags: null, Durations);
-        Retries = meter.CreateCounter<long>($"{Prefix}operation.retries", "{retry}", "Retries of operations.");
+            "coordination.client.operation.duration", "s", "The duration of operations, including retries.", tags: null, Durations);
+        Retries = meter.CreateCounter<long>("coordination.client.operation.retries", "{retry}", "Retries of operations.");
         EndpointFailures = meter.CreateCounter<long>(
-            $"{Prefix}endpoint.failures", "{failure}", "Failures of endpoints.");
-        Tokens = meter.CreateCounter<long>($"{Prefix}tokens", "{token}", "Tokens that servers issued.");
-        Watches = meter.CreateUpDownCounter<long>($"{Prefix}watch.active", "{watch}", "Active watches.");
-        WatchEvents = meter.CreateCounter<long>($"{Prefix}watch.events", "{event}", "Changes that watches returned.");
-        WatchReconnects = meter.CreateCounter<long>($"{Prefix}watch.reconnects", "{reconnect}", "Reconnects of watches.");
-        Sessions = meter.CreateUpDownCounter<long>($"{Prefix}session.active", "{session}", "Active lease sessions.");
-        SessionLosses = meter.CreateCounter<long>($"{Prefix}session.losses", "{session}", "Lost lease sessions.");
+            "coordination.client.endpoint.failures", "{failure}", "Failures of endpoints.");
+        Tokens = meter.CreateCounter<long>("coordination.client.tokens", "{token}", "Tokens that servers issued.");
+        Watches = meter.CreateUpDownCounter<long>("coordination.client.watch.active", "{watch}", "Active watches.");
+        WatchEvents = meter.CreateCounter<long>("coordination.client.watch.events", "{event}", "Changes that watches returned.");
+        WatchReconnects = meter.CreateCounter<long>("coordination.client.watch.reconnects", "{reconnect}", "Reconnects of watches.");
+        Sessions = meter.CreateUpDownCounter<long>("coordination.client.session.active", "{session}", "Active lease sessions.");
+        SessionLosses = meter.CreateCounter<long>("coordination.client.session.losses", "{session}", "Lost lease sessions.");
         CacheReloads = meter.CreateCounter<long>(
-            $"{Prefix}cache.reloads", "{reload}", "Reloads of caches after a compaction.");
+            "coordination.client.cache.reloads", "{reload}", "Reloads of caches after a compaction.");
     }
 
     public Histogram<double> Duration { get; }

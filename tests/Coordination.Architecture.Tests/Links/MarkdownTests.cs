@@ -1,3 +1,4 @@
+using Coordination.Architecture.Tests.Manual;
 using Coordination.Architecture.Tests.Repository;
 
 namespace Coordination.Architecture.Tests.Links;
@@ -33,7 +34,7 @@ public sealed class MarkdownTests
 
         Violations.AssertNone(
             from path in RepositoryTree.Paths.Except(reached)
-            where path.StartsWith("docs/", StringComparison.Ordinal)
+            where path.StartsWith("docs/", StringComparison.Ordinal) && !ManualTests.IsRedirect(path)
             select $"{path}: no chain of links leads here from README.md.");
     }
 

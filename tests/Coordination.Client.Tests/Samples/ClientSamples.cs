@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 namespace Coordination.Client.Tests.Samples;
 
 /// <summary>
-/// The samples of docs/guides/client.md and docs/guides/locks.md, between the marks. <see cref="SampleTests"/> runs them, and checks that
+/// The samples of the guides to the client, in docs/guides, between the marks. <see cref="SampleTests"/> runs them, and checks that
 /// the documents have the same code.
 /// </summary>
 public static class ClientSamples

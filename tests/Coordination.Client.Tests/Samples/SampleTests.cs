@@ -68,8 +68,8 @@ public sealed class SampleTests(SharedServers servers)
     {
         var root = FindRepository(new DirectoryInfo(AppContext.BaseDirectory));
         var source = File.ReadAllText(Path.Combine(root, "tests/Coordination.Client.Tests/Samples/ClientSamples.cs"));
-        var document = File.ReadAllText(Path.Combine(root, "docs/guides/client.md"))
-            + File.ReadAllText(Path.Combine(root, "docs/guides/locks.md"));
+        string[] guides = ["client", "services", "locks", "elections", "jobs-and-queues"];
+        var document = string.Concat(guides.Select(guide => File.ReadAllText(Path.Combine(root, $"docs/guides/{guide}.md"))));
 
         Assert.Equal(
             FindBlocks(source, "// sample\n", "// end\n").Select(Unindent).Order(StringComparer.Ordinal),

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coordination.Discovery.Tests.Lists;
 
-/// <summary>Debian's Prometheus follows the registry, with the settings in <c>docs/guides/discovery.md</c>.</summary>
+/// <summary>Debian's Prometheus follows the registry, with the settings in <c>docs/reference/discovery.md</c>.</summary>
 [Trait("Tier", "System")]
 public sealed class PrometheusTests
 {

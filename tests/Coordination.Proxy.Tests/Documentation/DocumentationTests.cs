@@ -10,15 +10,15 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Proxy.Tests.Documentation;
 
-/// <summary>Runs the samples of <c>docs/reference/proxy.md</c>, and compares its tables with the program.</summary>
+/// <summary>Runs the samples of the proxy's guide and reference, and compares their tables with the program.</summary>
 public sealed partial class DocumentationTests(SharedProxy shared) : IClassFixture<SharedProxy>
 {
     private static readonly string Source = SourceFile();
-    private static readonly string Text = ReadPage("reference/proxy.md");
+    private static readonly string Text = ReadPage("guides/proxy.md") + ReadPage("reference/proxy.md");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private static string Document => BlocksOf("json").Single();
+    private static string Document => BlocksOf("json").Last();
 
     [Fact]
     [Trait("Tier", "System")]
@@ -53,7 +53,7 @@ public sealed partial class DocumentationTests(SharedProxy shared) : IClassFixtu
     [Fact]
     public async Task The_document_is_valid_and_can_be_published()
     {
-        Assert.Empty(ProxyDocument.Read(new StoredDocument(1, Document)).Refusals);
+        Assert.All(BlocksOf("json"), static json => Assert.Empty(ProxyDocument.Read(new StoredDocument(1, json)).Refusals));
         using var client = new HttpClient { BaseAddress = shared.Store.Url };
         await using var proxy = await TestProxy.StartAsync(shared.Store.Url);
 

@@ -14,9 +14,9 @@ internal sealed class ListeningMetrics
     {
         var meter = meters.Create(MeterName);
         _silent = meter.CreateUpDownCounter<int>(
-            "coordination.port.silent_connections", "{connection}", "Connections that were accepted and have not said what they speak.");
+            "coordination.port.silent_connections", "{connection}", "Accepted connections whose protocol is not known yet.");
         _dropped = meter.CreateCounter<long>(
-            "coordination.port.dropped_connections", "{connection}", "Connections that ended before anybody took them.");
+            "coordination.port.dropped_connections", "{connection}", "Connections that closed before a server accepted them.");
     }
 
     public void OnAccepted() => _silent.Add(1);

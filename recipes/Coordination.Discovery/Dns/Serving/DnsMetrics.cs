@@ -22,7 +22,7 @@ internal sealed class DnsMetrics
 
     public DnsMetrics(IMeterFactory meters) => _replies = meters.Create("Coordination.Discovery").CreateCounter<long>(
         "coordination_dns_replies_total", null,
-        "Replies to DNS questions by their code; 'limited' are those that ask a network with too many questions to use TCP.");
+        "DNS replies by their code. 'forwarded' came from a resolver, and 'limited' exceeded the rate limit.");
 
     public void OnReply(DnsResponseCode code) =>
         _replies.Add(1, code == DnsResponseCode.BadVersion ? BadVersion : Results[(int)code]);

@@ -6,7 +6,7 @@ namespace Coordination.Recipes;
 
 /// <summary>
 /// The copy of a registry that the proxy, DNS, lists, health checks, Consul's API and .NET's service discovery read
-/// (docs/guides/discovery.md). A <see cref="RegistryFollower"/> writes it. It stays as it is while the store is away. If the store loses
+/// (docs/reference/discovery.md). A <see cref="RegistryFollower"/> writes it. It stays as it is while the store is away. If the store loses
 /// data, the earlier instances are kept for a time together with the current ones. A change costs work only for its service. Thread-safe.
 /// </summary>
 /// <param name="name">The name of the registry, which becomes the suffix of its services; empty for the first or only one.</param>

@@ -1,0 +1,4 @@
+- name: Manual
+  href: ../../docs/
+- name: .NET API
+  href: ../../artifacts/manual/api/
