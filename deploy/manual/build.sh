@@ -19,7 +19,8 @@ if [ "$*" = --no-api ]; then
     echo "- name: Built without the API reference" > artifacts/manual/api/toc.yml
 else
     dotnet restore --verbosity quiet
-    dotnet docfx metadata docfx.json --logLevel warning
+    # The compiler checks the comments. The warnings here are only about the lists of the public API, which docfx loads twice.
+    dotnet docfx metadata docfx.json --logLevel error
 fi
 
 dotnet docfx build docfx.json --logLevel warning --warningsAsErrors --disableGitFeatures

@@ -18,7 +18,7 @@ public sealed partial class ManualTests
     /// <summary>The paths in the messages, alerts, unit files and release notes of earlier versions. Never remove one.</summary>
     private static readonly string[] PrintedPages =
     [
-        "backups", "certificates", "consul", "deployment", "far-sites", "health-checks", "leaders", "members", "partitions",
+        "backups", "certificates", "consul", "deployment", "far-sites", "health-checks", "leaders", "members", "operations", "partitions",
         "proxy-access", "rollouts", "sites", "sizing", "runbooks/full-disk", "runbooks/lost-majority", "runbooks/new-authority",
         "runbooks/wrong-clock",
     ];
