@@ -17,7 +17,7 @@ internal sealed class OrleansApplication(Cluster cluster, Certificates certifica
     public async Task Check(Client.CoordinationClient root)
     {
         var hasSilos = cluster.Machines.TrueForAll(static machine => machine.Program == Build.Ordinary.Server);
-        var members = await Wait.For(() => cluster.Call(cluster.Machines[0], static (channel, options) =>
+        var members = await Wait.For(() => cluster.Call(cluster.Running, static (channel, options) =>
             new Protocol.Etcd.Cluster.ClusterClient(channel).MemberListAsync(new Protocol.Etcd.MemberListRequest(), options)));
         if (!hasSilos || _running?.Orleans.ClusterId != members.Header.ClusterId)
         {

@@ -16,6 +16,9 @@ internal sealed class Cluster(Certificates certificates)
     /// <summary>Gets the client URLs of all members, separated by commas.</summary>
     public string Endpoints => string.Join(',', Machines.Select(static machine => machine.ClientUrl));
 
+    /// <summary>Gets the first machine whose member runs. Some steps check the site while a member is down.</summary>
+    public Machine Running => Machines.Find(static machine => machine.Process.FindId() is not null) ?? Machines[0];
+
     /// <summary>Gives all machines the settings of a new cluster.</summary>
     public void Configure() => Machines.ForEach(machine => machine.ClusterFlags =
         [$"--initial-cluster={string.Join(',', Machines.Select(static member => $"{member.Name}={member.PeerUrl}"))}"]);
@@ -27,7 +30,7 @@ internal sealed class Cluster(Certificates certificates)
     }
 
     public async Task<IReadOnlyList<Partition>> Partitions(Machine? through = null) =>
-        (await Call(through ?? Machines[0], static (channel, options) =>
+        (await Call(through ?? Running, static (channel, options) =>
             new Partitions.PartitionsClient(channel).ListPartitionsAsync(new ListPartitionsRequest(), options))).Partitions;
 
     public async Task<Partition?> FindPartition(string prefix) =>
@@ -41,7 +44,7 @@ internal sealed class Cluster(Certificates certificates)
     }
 
     public async Task<ulong> Term(Machine? through = null) => (await Wait.For(() => Call(
-        through ?? Machines[0],
+        through ?? Running,
         static (channel, options) =>
             new KV.KVClient(channel).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("~") }, options)))).Header.RaftTerm;
 
