@@ -61,7 +61,7 @@ internal sealed class ProtectedServices(string source, List<Refusal> refusals)
             Routes =
             [
                 .. document.Routes.Select(route => closed.Contains(route.Service) ? route.With(RouteProtection.Closed)
-                    : all.TryGetValue(route.Service, out var routes) ? Protect(route, routes)
+                    : all.TryGetValue(route.Service, out var routes) ? routes.IncludeHead(Protect(route, routes))
                     : route),
             ],
         };

@@ -29,6 +29,8 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
             route => new ProtectedPath(route.Service, PortOf(route), route.InstancePath, hash, headers)
             {
                 Route = route.Name,
+                DenyOnly = AdmitsStrangers(route),
+                Removed = route.RemovedPrefix.Length == 0 ? null : route.RemovedPrefix,
                 Shared = routes.Any(other => !other.IsRestricted
                     && AreSame(PortOf(other), PortOf(route)) && AreSame(other.InstancePath, route.InstancePath)),
             });
@@ -58,9 +60,12 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
     {
         var ofPort = routes.Where(route => AreSame(PortOf(route), earlier.Port)).ToList();
 
-        // A port that no route uses any more may have been renamed. But a public "/" says nothing about another port.
-        ofPort = ofPort.Count > 0 ? ofPort : [.. routes.Where(route => route.IsRestricted || earlier.Path.Length > 0)];
-        var exact = ofPort.FindAll(route => AreSame(route.InstancePath, earlier.Path));
+        // The port may have been renamed. But neither a rule nor a public "/" says anything about another port.
+        ofPort = ofPort.Count > 0 ? ofPort : [.. routes.Where(route => AdmitsStrangers(route) && earlier.Path.Length > 0)];
+
+        // An open /health that removes its prefix leads to all paths too, but says nothing about them.
+        var exact = ofPort.FindAll(route => AreSame(route.InstancePath, earlier.Path)
+            && (!AdmitsStrangers(route) || route.RemovedPrefix.Length == 0 || AreSame(route.RemovedPrefix, earlier.Removed ?? "")));
         var outer = ofPort.Where(route => AdmitsStrangers(route) && IsBelow(earlier.Path, route.InstancePath));
         return exact.Count > 0 && exact.TrueForAll(static route => route.Rules.Access is not null)
             && (exact.Exists(static route => route.IsRestricted) || outer.All(wide => exact.Exists(open => IsAsWide(open, wide))));
@@ -130,6 +135,12 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         };
     }
 
+    /// <summary>Extends a rule for GET to HEAD, which runs the same code in most servers, unless a route names that method.</summary>
+    public RouteDeclaration IncludeHead(RouteDeclaration route) =>
+        route.IsRestricted && route.Methods.Contains("GET") && !routes.Any(static other => other.Methods.Contains("HEAD"))
+            ? route with { Methods = [.. route.Methods, "HEAD"] }
+            : route;
+
     /// <summary>Returns whether a route is public, or only denies some addresses.</summary>
     public static bool AdmitsStrangers(RouteDeclaration route) =>
         route.Rules.Access is null or { Networks: null, Jwt: null, Forward: null };
@@ -173,9 +184,9 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         && (route.Hosts.Count == 0
             || (other.Hosts.Count > 0 && other.Hosts.All(inner => route.Hosts.Any(outer => HostNames.Includes(outer, inner)))));
 
-    /// <summary>A deny list for a whole site does not replace the rule for one of its parts.</summary>
+    /// <summary>A deny list only replaces the deny list of the same path.</summary>
     private static bool Guards(RouteDeclaration route, ProtectedPath path) =>
-        route.IsRestricted && (!AdmitsStrangers(route) || AreSame(route.InstancePath, path.Path));
+        route.IsRestricted && (!AdmitsStrangers(route) || (path.DenyOnly && AreSame(route.InstancePath, path.Path)));
 
     private static IGrouping<int, RouteDeclaration>? FindOwners(IEnumerable<RouteDeclaration> candidates, ProtectedPath path) =>
         candidates.Where(route => AreSame(path.Path, route.InstancePath) || IsBelow(path.Path, route.InstancePath))

@@ -39,12 +39,23 @@ internal static class DocumentChanges
         return
         [
             .. conflicts.Select(static refusal => $"{refusal.Subject}: {refusal.Reason}"),
+            .. FindInheritedRules(after).Except(FindInheritedRules(before)),
+            .. routed.Where(static route => route.IsRestricted && route.Path.Contains("/:", StringComparison.Ordinal))
+                .Select(static route => $"route {route.Name}: paths have no parameters, so it protects only the text {route.Path}."),
+            .. before.Sources.Rollouts.Except(after.Sources.Rollouts)
+                .Select(static rollout => $"service {rollout.Service}: its split changes, which ends its rollout or rollback."),
             .. from name in named.OfType<string>().Select(static name => name.Trim()).Distinct(StringComparer.OrdinalIgnoreCase)
                where !after.Instances.Contains(name) && !name.Contains(RegistryState.Separator, StringComparison.Ordinal)
                let meant = Spelling.FindClosest(name, registered)
                select $"the service '{name}' has no registered instance.{(meant is null ? "" : $" Did you mean '{meant}'?")}",
         ];
     }
+
+    private static IEnumerable<string> FindInheritedRules(RoutePreview preview) =>
+        from path in preview.Sources.Protection.Get(string.Empty, preview.Sources.Name).Derived
+        where path is { Omitted: true, Refused: false }
+        select $"service {path.Service}: {ProtectedPath.Describe(path)} no longer has its own rule. A route for a shorter path may admit "
+            + "more clients to it.";
 
     private static IEnumerable<string> GetOwnRoutes(RoutePreview preview) =>
         preview.Routes.Where(static used => !used.Route.IsFromDocument)

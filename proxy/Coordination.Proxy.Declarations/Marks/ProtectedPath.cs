@@ -16,6 +16,12 @@ internal sealed record ProtectedPath(
     /// <summary>Gets a value that indicates whether the document has a public route for it too, as for another host or method.</summary>
     public bool Shared { get; init; }
 
+    /// <summary>Gets a value that indicates whether its rule only denies some addresses.</summary>
+    public bool DenyOnly { get; init; }
+
+    /// <summary>Gets the prefix that its route removes; null for none.</summary>
+    public string? Removed { get; init; }
+
     /// <summary>Gets the name of the route in a rejected version; null if it is accepted or has no name.</summary>
     public string? Route { get; init; }
 
@@ -34,5 +40,6 @@ internal sealed record ProtectedPath(
         + "Check the route's \"service\", \"path\" and \"access\". To open the path, give it a route with \"strip\": false and "
         + "\"access\": { \"public\": true }.";
 
-    private static string Describe(ProtectedPath path) => path.Port.Length == 0 ? $"{path.Path}/" : $"{path.Path}/ of the port {path.Port}";
+    /// <summary>Returns the path as messages show it.</summary>
+    public static string Describe(ProtectedPath path) => path.Port.Length == 0 ? $"{path.Path}/" : $"{path.Path}/ of the port {path.Port}";
 }

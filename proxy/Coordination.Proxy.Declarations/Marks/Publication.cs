@@ -81,8 +81,10 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
 
     /// <summary>
     /// A restore can give keys new revisions. The version numbers then reveal it, unless the document was created again. A gray release
-    /// raises the newest number, but leaves the restored version in force.
+    /// raises the newest number, but leaves the restored version in force. Restored keys in a running cluster can look like a rollback or
+    /// like a new document, so their state says that they are restored.
     /// </summary>
     private bool IsOlderThan(ProtectedPath path) => Found.Revision < path.Revision
+        || (Found.IsRestored && Found.Revision != path.Revision)
         || ((path.Lost ? Found.Version?.Number ?? 0 : Found.Last) < path.Last && Found.CreateRevision <= path.Revision);
 }

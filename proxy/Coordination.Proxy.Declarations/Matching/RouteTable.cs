@@ -17,6 +17,7 @@ internal static class RouteTable
         Dictionary<(int Order, string Requests), RouteDeclaration> winners = [];
         HashSet<string> taken = new(StringComparer.Ordinal);
         Dictionary<(string Path, int Rank, string Host), int> ties = [];
+        HashSet<string> closed = new(StringComparer.OrdinalIgnoreCase);
         foreach (var route in ByPrecedence(declarations))
         {
             var rank = RouteRank.Of(route);
@@ -33,6 +34,13 @@ internal static class RouteTable
                 if (!route.IsRemoved)
                 {
                     refusals.Add(new Refusal($"route {route.Name}", route.Source, obstacle) { Service = route.Service });
+                }
+
+                // Without a winner that takes the same requests, another route of the service would.
+                if (route.IsRestricted && !winners.ContainsKey((route.Order, requests)) && closed.Add(route.Service))
+                {
+                    var reason = ClosedReason(route.Name);
+                    refusals.Add(new Refusal($"service {route.Service}", route.Source, reason) { Service = route.Service });
                 }
 
                 continue;
@@ -53,8 +61,11 @@ internal static class RouteTable
             refusals.Add(report);
         }
 
-        return used;
+        return used.ConvertAll(one => closed.Contains(one.Route.Service) ? (one.Route.With(RouteProtection.Closed), one.Order) : one);
     }
+
+    /// <summary>Returns why a service is closed after one of its rules was left out.</summary>
+    public static string ClosedReason(string route) => $"it gets no requests, because its route '{route}' has rules and cannot be used.";
 
     /// <summary>
     /// Sorts the routes so that the first of several routes for the same requests gets them. The order only depends on the declarations,

@@ -3,6 +3,9 @@ namespace Coordination.Proxy;
 /// <summary>Converts a declared entry to routes: one for its path, hosts and headers, and one for each gRPC service.</summary>
 internal static class RouteReader
 {
+    /// <summary>The methods that YARP accepts in a route. Routes without methods take all others too.</summary>
+    private static readonly string[] Methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE"];
+
     /// <summary>Reads an entry, or rejects it as a whole.</summary>
     /// <param name="entry">The entry.</param>
     /// <param name="name">The name of the route.</param>
@@ -96,9 +99,9 @@ internal static class RouteReader
             yield return $"it has more than {DeclarationCheck.HeadersMax} headers.";
         }
 
-        foreach (var method in (entry.Methods ?? []).Where(method => !DeclarationCheck.IsToken(method)))
+        foreach (var method in (entry.Methods ?? []).Except(Methods, StringComparer.OrdinalIgnoreCase))
         {
-            yield return $"'{method}' is not a method.";
+            yield return $"'{method}' is not a method that routes can name: {string.Join(", ", Methods)}.";
         }
 
         foreach (var service in (entry.Grpc ?? []).Where(service => !DeclarationCheck.IsGrpcService(service)))

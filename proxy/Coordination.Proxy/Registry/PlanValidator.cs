@@ -26,13 +26,21 @@ internal sealed class PlanValidator(IConfigValidator validator)
 
         var names = clusters.Select(cluster => cluster.ClusterId).ToHashSet(StringComparer.OrdinalIgnoreCase);
         List<RouteConfig> routes = [];
+        HashSet<string> closed = new(StringComparer.OrdinalIgnoreCase);
         foreach (var route in plan.Routes.Where(route => names.Contains(route.ClusterId!) || route.ClusterId == RedirectReader.Service))
         {
             if (await IsValidAsync(route, () => validator.ValidateRouteAsync(route), $"route {route.RouteId}", refusals))
             {
                 routes.Add(route);
             }
+            else if (RoutePolicy.Of(route).Protection is not null)
+            {
+                closed.Add(route.ClusterId!);
+                refusals.Add(new Refusal($"service {route.ClusterId}", "its declaration", RouteTable.ClosedReason(route.RouteId)));
+            }
         }
+
+        routes.RemoveAll(route => closed.Contains(route.ClusterId!));
 
         return refusals.Count == 0
             ? plan

@@ -11,6 +11,9 @@ internal sealed partial record ConfigurationState(long Last, long Current, GrayR
 {
     private static readonly ConfigurationState None = new(0, 0, null);
 
+    /// <summary>Gets the value of <see cref="Last"/> when the keys were set back from a backup; null if they never were.</summary>
+    public long? Restored { get; init; }
+
     /// <summary>Reads the state from its key. Without the key there is no current version.</summary>
     /// <exception cref="JsonException">The value cannot be read. The message names the key, the reason, and what to write.</exception>
     public static ConfigurationState Read(KeyValue? key)

@@ -18,6 +18,9 @@ internal sealed record NamedVersion(Key Key, ConfigurationVersion? Version, stri
 
     /// <summary>Gets the number of the newest version, which a rollback does not lower; 0 if it is unknown.</summary>
     public long Last { get; init; }
+
+    /// <summary>Gets a value that indicates whether its keys were set back from a backup, and no version was published since.</summary>
+    public bool IsRestored { get; init; }
 }
 
 /// <summary>
@@ -76,7 +79,8 @@ internal static class NamedConfiguration
         try
         {
             var numbers = ConfigurationState.Read(state);
-            (number, found) = (numbers.VersionFor(NoLabels), found with { Last = Math.Max(numbers.Last, numbers.Current) });
+            number = numbers.VersionFor(NoLabels);
+            found = found with { Last = Math.Max(numbers.Last, numbers.Current), IsRestored = numbers.Restored == numbers.Last };
         }
         catch (JsonException failure)
         {

@@ -1,9 +1,7 @@
 using Coordination.Ctl.CommandLine;
-using Coordination.Ctl.Connections;
 using Coordination.Ctl.Keys;
 using Coordination.Ctl.Partitioning;
 using Coordination.Protocol.Etcd;
-using Coordination.Snapshots;
 
 namespace Coordination.Ctl.Backups.Restoring;
 
@@ -36,9 +34,11 @@ internal static class RestorePrefixCommand
         using var store = await point.OpenStoreAsync();
         (var start, var end) = KeyArguments.Prefix(parsed[1]);
         long count = 0;
-        foreach (var slice in (await PartitionLayout.ReadAsync(invocation.Connection)).Split(start, end))
+        var layout = await PartitionLayout.ReadAsync(invocation.Connection);
+        var documents = new ProtectedDocuments(invocation.Connection, store, layout);
+        foreach (var slice in layout.Split(start, end))
         {
-            await foreach (var request in FindChangesAsync(invocation.Connection, store, slice))
+            await foreach (var request in FindChangesAsync(slice.JoinAsync(invocation.Connection, store), documents))
             {
                 if (parsed.Is("force"))
                 {
@@ -59,21 +59,24 @@ internal static class RestorePrefixCommand
     }
 
     /// <summary>Returns the transactions that give a slice its saved state.</summary>
-    private static async IAsyncEnumerable<TxnRequest> FindChangesAsync(Connection connection, RestoredStore store, KeySlice slice)
+    private static async IAsyncEnumerable<TxnRequest> FindChangesAsync(
+        IAsyncEnumerable<(KeyValue? Saved, KeyValue? Current)> slice, ProtectedDocuments documents)
     {
         var request = new TxnRequest();
         var bytes = 0;
-        await foreach ((var saved, var current) in slice.JoinAsync(connection, store))
+        await foreach ((var saved, var current) in slice)
         {
+            var value = saved is null ? null : await documents.GetValueAsync(saved);
+
             // A key with a lease belongs to a running process, such as a lock holder.
-            if (saved?.Value == current?.Value || saved is { Lease: not 0 } || current is { Lease: not 0 })
+            if (value == current?.Value || saved is { Lease: not 0 } || current is { Lease: not 0 })
             {
                 continue;
             }
 
             var operation = saved is null
                 ? new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = current!.Key } }
-                : new RequestOp { RequestPut = new PutRequest { Key = saved.Key, Value = saved.Value } };
+                : new RequestOp { RequestPut = new PutRequest { Key = saved.Key, Value = value } };
             if (request.Success.Count == OperationsMax || (bytes > 0 && bytes + operation.CalculateSize() > TransactionBytesMax))
             {
                 yield return request;
