@@ -9,6 +9,9 @@ internal readonly struct MemoryShares(long available)
 {
     private const long LogBytesMax = 64L << 20;
 
+    /// <summary>All other writes wait while one loads its result, so more memory must not allow a larger one.</summary>
+    private const long ResultBytesMax = 256L << 20;
+
     /// <summary>What the program itself takes, which matters only if there is little memory.</summary>
     private const long ProgramBytes = 32L << 20;
 
@@ -34,7 +37,7 @@ internal readonly struct MemoryShares(long available)
     public long RetainedLog => Math.Max(Log, (available / 4) - ProgramBytes);
 
     /// <summary>Gets the memory for the keys and values that one write returns.</summary>
-    public long Results => available / 8;
+    public long Results => Math.Min(ResultBytesMax, available / 8);
 
     /// <summary>Gets the memory for the events that wait for watches, and again for the responses with one revision.</summary>
     public long Events => available / 16;

@@ -79,6 +79,12 @@ internal struct WriteEstimator(StoreView view)
 
         var size = Scan(range.Range, needsBytes: range.Revision <= 0);
         _steps += isPlain ? 0 : WriteCost.SortSteps * (range.Revision > 0 ? size.Entries : view.Index.CountLive(range.Range));
+        if (Sorter.NeedsValues(range) && !range.CountOnly)
+        {
+            // Sorting loads all values, whatever the limit is, and compares them.
+            _steps += WriteCost.StepsToLoad(size.Entries, 2 * size.Bytes);
+        }
+
         var keys = range.CountOnly ? 0 : range.Limit > 0 && !Sorter.NeedsValues(range) ? Math.Min(range.Limit, size.Entries) : size.Entries;
         return range.Revision > 0 ? keys * UnknownBytes : Math.Min(size.Bytes, keys * size.LargestBytes);
     }

@@ -41,6 +41,17 @@ public sealed class RequestCostTests
     }
 
     [Fact]
+    public void Sorting_a_few_large_values_counts_their_bytes()
+    {
+        Apply(new TxnOperation([], [.. Enumerable.Range(0, 20).Select(static i => new PutOperation([1, (byte)i], new byte[100_000]))], []));
+        var sorted = new RangeOperation(KeyRange.OfPrefix([1])) { Limit = 1, KeysOnly = true, Target = SortTarget.Value };
+
+        Assert.InRange(_state.View.EstimateCost(sorted).Steps, 1, _state.View.WriteStepsMax);
+        var many = new TxnOperation([], [.. Enumerable.Repeat(sorted, 127)], []);
+        Assert.True(_state.View.EstimateCost(many).Steps > _state.View.WriteStepsMax);
+    }
+
+    [Fact]
     public void Scans_of_earlier_puts_of_the_transaction_count()
     {
         var scans = Enumerable.Repeat(new RangeOperation(KeyRange.OfPrefix("new/"u8)), 128);
