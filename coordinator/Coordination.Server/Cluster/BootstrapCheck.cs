@@ -44,7 +44,7 @@ internal sealed partial class BootstrapCheck(
             }
 
             var asked = 1 + answers.Count(static answer => answer.HasBegun is not null);
-            if (asked >= quorum)
+            if (asked >= quorum && !answers.Any(static answer => answer.IsRestored))
             {
                 return answers.Select(static answer => answer.Incarnation).MaxBy(static incarnation => incarnation?.Term ?? 0);
             }
@@ -75,6 +75,13 @@ internal sealed partial class BootstrapCheck(
                 }
 
                 return new Answer(answer.HasRun(identity.MemberId), null, answer.Report?.Incarnation);
+            }
+
+            if (answer.Report is { Incarnation.IsPending: true })
+            {
+                // Empty members would form a cluster without its data and its users.
+                var restored = "it was restored, and waits for a majority. Stop this member, delete its directory, and restore it too";
+                return new Answer(null, $"'{member.Name}': {restored}", IsRestored: true);
             }
 
             problem = answer.Problem
@@ -111,5 +118,6 @@ internal sealed partial class BootstrapCheck(
     /// <param name="HasBegun">Whether this member has run before; null if the other one did not answer.</param>
     /// <param name="Problem">Why the other member did not answer.</param>
     /// <param name="Incarnation">The incarnation of the other member.</param>
-    private readonly record struct Answer(bool? HasBegun, string? Problem, Incarnation? Incarnation = null);
+    /// <param name="IsRestored">Whether the other member has restored data, and has not started with them yet.</param>
+    private readonly record struct Answer(bool? HasBegun, string? Problem, Incarnation? Incarnation = null, bool IsRestored = false);
 }

@@ -94,6 +94,29 @@ public sealed class IncarnationTests
     }
 
     [Fact]
+    public async Task Empty_majority_waits_beside_a_restored_member()
+    {
+        using var logs = new CapturedLogs();
+        using var loggers = LoggerFactory.Create(logging => logging.AddProvider(logs));
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await SaveAsync(cluster);
+        await StopAsync(cluster, "n1", "n2", "n3");
+        (cluster.Loggers, cluster.StartCancellation) = (loggers, ending.Token);
+        cluster.LoseData("n2");
+        cluster.LoseData("n3");
+        var restored = RestoreAsync(cluster, "n1");
+        await Eventually.Holds(() => logs.Warnings.Any(static line => line.Contains("'n2'", StringComparison.Ordinal)));
+
+        Task[] starts = [restored, cluster.StartAsync("n2"), cluster.StartAsync("n3")];
+
+        await Eventually.Equal(
+            2, () => Task.FromResult(logs.Warnings.Count(static line => line.Contains("'n1': it was restored", StringComparison.Ordinal))));
+        await ending.CancelAsync();
+        await Assert.AllAsync(starts, static start => Assert.ThrowsAnyAsync<OperationCanceledException>(() => start));
+    }
+
+    [Fact]
     public async Task Old_witness_is_rejected()
     {
         await using var cluster = EmbeddedCluster.NotStarted();
