@@ -15,6 +15,26 @@ internal sealed class CongestedLinks(RaftNode node, PartitionId partition, IRepl
 {
     private readonly long _silentTicksMax = (long)(options.RequestTimeout / options.TickInterval);
     private long _silentTicks;
+    private (Term Term, LogIndex Index, long Tick) _awaited;
+    private long _measuredTick;
+    private long _commitDelayTicks;
+
+    /// <summary>Returns the ticks that an entry had waited for a majority; 0 if that was not measured lately. Thread-safe.</summary>
+    public long FindCommitDelay(long tick, long gapTicksMax) =>
+        tick - Volatile.Read(ref _measuredTick) > gapTicksMax ? 0 : Volatile.Read(ref _commitDelayTicks);
+
+    /// <summary>Follows one entry at a time on the leader, from when it is durable there until it is committed.</summary>
+    public void MeasureCommitDelay(long tick, long gapTicksMax)
+    {
+        if (node.Role != ReplicaRole.Leader || _awaited.Term != node.Term || _awaited.Index <= node.Committed
+            || tick - _measuredTick > gapTicksMax)
+        {
+            _awaited = (node.Term, node.GetStatus().Durable, tick);
+        }
+
+        Volatile.Write(ref _commitDelayTicks, tick - _awaited.Tick);
+        Volatile.Write(ref _measuredTick, tick);
+    }
 
     /// <summary>Called after the core has processed a message.</summary>
     public void OnReceived(Message message)

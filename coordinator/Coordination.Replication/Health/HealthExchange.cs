@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Coordination.Raft.Identity;
-using Coordination.Replication.Network;
 
 namespace Coordination.Replication.Health;
 
@@ -8,7 +7,7 @@ namespace Coordination.Replication.Health;
 /// Exchanges reports with the other members, in rounds. A member with a problem reports to all others, which then do the same. So a healthy
 /// cluster sends none. Only the thread of the ticks uses it, except for <see cref="Receive"/>.
 /// </summary>
-internal sealed class HealthExchange(ulong self, IReplicaNetwork network)
+internal sealed class HealthExchange(ulong self, Func<ReplicaId, bool> isConnected, Action<ReplicaId, HealthReport> send)
 {
     /// <summary>The number of rounds in an election timeout.</summary>
     public const int RoundsPerPeriod = 4;
@@ -28,7 +27,7 @@ internal sealed class HealthExchange(ulong self, IReplicaNetwork network)
     public HealthView Run(ulong[] peers, HealthReport own)
     {
         Interlocked.Increment(ref _round);
-        var disconnected = Array.FindAll(peers, peer => !network.IsConnected(new ReplicaId(peer)));
+        var disconnected = Array.FindAll(peers, peer => !isConnected(new ReplicaId(peer)));
         var reports = new Dictionary<ulong, HealthReport>();
         foreach (var received in _received)
         {
@@ -42,21 +41,28 @@ internal sealed class HealthExchange(ulong self, IReplicaNetwork network)
             }
         }
 
-        own = own with { HasProblem = own.HasProblem || disconnected.Length > 0, Peers = Array.FindAll(peers, reports.ContainsKey) };
+        // A member that cannot connect to this one is cut off too. Only a third member can tell, and so passes its problem on.
+        var unheard = peers.Where(peer => !reports.ContainsKey(peer) && reports.Values.Any(report => report.Peers.Contains(peer))).ToList();
+        own = own with
+        {
+            HasProblem = own.HasProblem || disconnected.Length > 0,
+            RelaysProblem = reports.Values.Any(static report => report.HasProblem),
+            Peers = Array.FindAll(peers, reports.ContainsKey),
+        };
         reports[self] = own;
         var view = new HealthView(
             self,
             reports,
-            KeepLasting(ref _disconnectedSince, disconnected),
+            KeepLasting(ref _disconnectedSince, [.. disconnected.Union(unheard)]),
             KeepLasting(ref _detachedSince, [.. own.Peers.Where(peer => own.HasLeader && !reports[peer].HasLeader)]));
-        if (!reports.Values.Any(static report => report.HasProblem))
+        if (!reports.Values.Any(static report => report.HasProblem || report.RelaysProblem))
         {
             return HealthView.Empty;
         }
 
         foreach (var peer in peers)
         {
-            network.ReportHealth(new ReplicaId(peer), own);
+            send(new ReplicaId(peer), own);
         }
 
         return view;

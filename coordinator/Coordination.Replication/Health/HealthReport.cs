@@ -5,13 +5,22 @@ namespace Coordination.Replication.Health;
 /// <summary>What a member reports to the others while any member has a problem. Its format is a part of the peer protocol.</summary>
 /// <param name="HasProblem">Whether the member asks the others for their reports.</param>
 /// <param name="HasLeader">Whether it knows the leader of partition 0.</param>
-/// <param name="WasBypassed">Whether its disk was much slower than the others a short time ago.</param>
+/// <param name="WasBypassed">Whether its disk or its links were much slower than those of the others a short time ago.</param>
 /// <param name="DiskLatency">The duration of its latest disk operations, including one that has not ended.</param>
 /// <param name="Peers">The members that it is connected to, and receives reports from.</param>
 public sealed record HealthReport(bool HasProblem, bool HasLeader, bool WasBypassed, TimeSpan DiskLatency, IReadOnlyList<ulong> Peers)
 {
     private const int CountOffset = 1 + sizeof(uint);
     private const int PeersOffset = CountOffset + sizeof(ushort);
+
+    /// <summary>Gets a value that indicates whether it asks for reports in the name of a member that has a problem.</summary>
+    public bool RelaysProblem { get; init; }
+
+    /// <summary>Gets a value that indicates whether messages of another member have recently arrived slowly.</summary>
+    public bool IsCongested { get; init; }
+
+    /// <summary>Gets a value that indicates whether it leads a partition whose entries wait long for a majority.</summary>
+    public bool IsSlowLeader { get; init; }
 
     /// <summary>Decodes a report; null if it is invalid. Further flags and bytes are left to later releases.</summary>
     internal static HealthReport? Decode(ReadOnlySpan<byte> bytes)
@@ -29,13 +38,19 @@ public sealed record HealthReport(bool HasProblem, bool HasLeader, bool WasBypas
         }
 
         var latency = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32LittleEndian(bytes[1..]));
-        return new HealthReport((bytes[0] & 1) != 0, (bytes[0] & 2) != 0, (bytes[0] & 4) != 0, latency, peers);
+        return new HealthReport((bytes[0] & 1) != 0, (bytes[0] & 2) != 0, (bytes[0] & 4) != 0, latency, peers)
+        {
+            RelaysProblem = (bytes[0] & 8) != 0,
+            IsCongested = (bytes[0] & 16) != 0,
+            IsSlowLeader = (bytes[0] & 32) != 0,
+        };
     }
 
     internal byte[] Encode()
     {
         var bytes = new byte[PeersOffset + (Peers.Count * sizeof(ulong))];
-        bytes[0] = (byte)((HasProblem ? 1 : 0) | (HasLeader ? 2 : 0) | (WasBypassed ? 4 : 0));
+        bytes[0] = (byte)((HasProblem ? 1 : 0) | (HasLeader ? 2 : 0) | (WasBypassed ? 4 : 0)
+            | (RelaysProblem ? 8 : 0) | (IsCongested ? 16 : 0) | (IsSlowLeader ? 32 : 0));
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(1), uint.CreateSaturating(DiskLatency.TotalMilliseconds));
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(CountOffset), (ushort)Peers.Count);
         for (var i = 0; i < Peers.Count; i++)

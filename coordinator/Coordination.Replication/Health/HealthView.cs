@@ -7,7 +7,7 @@ namespace Coordination.Replication.Health;
 /// </summary>
 /// <param name="Self">This member.</param>
 /// <param name="Reports">The current reports of this member and of those that it is connected to.</param>
-/// <param name="Disconnected">The members that it has had no connection to for a while.</param>
+/// <param name="Disconnected">The members that it has had no connection to or from for a while.</param>
 /// <param name="Detached">The members that have not known the leader of partition 0 for a while, although this member does.</param>
 internal sealed record HealthView(
     ulong Self, IReadOnlyDictionary<ulong, HealthReport> Reports, IReadOnlyList<ulong> Disconnected, IReadOnlyList<ulong> Detached)
@@ -44,6 +44,11 @@ internal sealed record HealthView(
         .. FindLeaders(group, static (_, report) => !report.WasBypassed).Where(leader =>
             IsFitToLead(group, leader) && MembersOf(group).Any(member => Disconnected.Contains(member) && Reaches(leader, member))),
     ];
+
+    /// <summary>Returns whether a majority of a group waits for the messages of a slow leader, and can do without it.</summary>
+    public bool CanReplaceSlowLeader(ReplicaMembers group, ulong leader, TimeSpan diskLatencyMax) =>
+        Reports.GetValueOrDefault(leader) is { IsSlowLeader: true } && Reports[Self].IsCongested
+        && FindLeaders(group, (member, report) => member != leader && report.IsCongested && report.DiskLatency < diskLatencyMax).Length > 0;
 
     /// <summary>Returns whether a group has a majority on the side of partition 0's leader.</summary>
     public bool CanDoWithoutDetached(ReplicaMembers group) =>

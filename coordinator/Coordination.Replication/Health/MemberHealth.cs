@@ -17,14 +17,15 @@ namespace Coordination.Replication.Health;
 /// <param name="logger">The logger.</param>
 internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network, TimeSpan tickInterval, int periodTicks, ILogger logger)
 {
-    /// <summary>The time after a stall in which leadership is not handed back to this member.</summary>
+    /// <summary>The time after a stall of the disk or the links in which leadership is not handed back to this member.</summary>
     public const int ProbationPeriods = 30;
 
     /// <summary>The time between transfers to a better connected member. Writes wait during each attempt.</summary>
     private const int TransferPausePeriods = 5;
 
     private readonly DiskWatch _disk = new(tickInterval, periodTicks, logger);
-    private readonly HealthExchange? _exchange = network is null ? null : new HealthExchange(self, network);
+    private readonly SlowLeaders _slowLeaders = new(tickInterval, periodTicks);
+    private readonly HealthExchange? _exchange = network is null ? null : new(self, network.IsConnected, network.ReportHealth);
     private readonly int _roundTicks = Math.Max(1, periodTicks / HealthExchange.RoundsPerPeriod);
     private volatile HealthView _view = HealthView.Empty;
     private ulong[] _peers = [];
@@ -57,7 +58,7 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
         var isRound = _tick % _roundTicks == 0;
         if (isRound)
         {
-            Exchange(hosted[0].Loop);
+            Exchange(hosted);
         }
 
         // A stream of watches can have keys of any partition, so it ends with the bypass of partition 0.
@@ -79,6 +80,7 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
             var isCongested = network.PollCongestion(new ReplicaId(peer));
             for (var i = 0; isCongested && i < hosted.Count; i++)
             {
+                _slowLeaders.OnCongested(_tick);
                 ReportCongestion(hosted[i].Loop, peer);
             }
         }
@@ -92,13 +94,23 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
         }
     }
 
-    private void Exchange(ReplicaLoop first)
+    private void Exchange(IReadOnlyList<HostedPartition> hosted)
     {
+        var first = hosted[0].Loop;
+        var isSlowLeader = _slowLeaders.IsSlowLeader(hosted, _view, _tick);
+        _probationEndTick = isSlowLeader ? _tick + (ProbationPeriods * (long)periodTicks) : _probationEndTick;
         var members = first.Members.View.Published;
         _peers = [.. members.Voters.Union(members.OutgoingVoters).Union(members.Learners).Where(member => member != self)];
         var (hasLeader, wasBypassed) = (first.Published.Leader != 0, _tick < _probationEndTick);
-        var hasProblem = _disk.IsSuspect || wasBypassed || !hasLeader;
-        _view = _exchange!.Run(_peers, new HealthReport(hasProblem, hasLeader, wasBypassed, _disk.Latency, []));
+        var isCongested = _slowLeaders.IsCongested(_tick);
+        var hasProblem = _disk.IsSuspect || wasBypassed || !hasLeader || isCongested;
+        _view = _exchange!.Run(
+            _peers,
+            new HealthReport(hasProblem, hasLeader, wasBypassed, _disk.Latency, [])
+            {
+                IsCongested = isCongested,
+                IsSlowLeader = isSlowLeader,
+            });
     }
 
     /// <summary>Leaves a partition to the other members while their disks are much faster, or only they have space.</summary>
@@ -120,17 +132,21 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     }
 
     /// <summary>Keeps the leadership of a partition on the side of partition 0's leader, because a lock needs both.</summary>
+    /// <remarks>A slow leader is left in the same way.</remarks>
     private void CheckSide(ReplicaLoop loop)
     {
         var takesSide = _view.Detached.Count > 0 && loop.Partition.Value != 0 && _view.CanDoWithoutDetached(loop.Members.View.Published);
         var (before, leader) = (loop.Filter.Detached, loop.Published.Leader);
-        loop.Filter.Detached = takesSide ? _view.Detached : [];
-        if (takesSide && _view.Detached.Contains(leader))
+        var detached = takesSide ? _view.Detached : [];
+        var slow = _slowLeaders.FindLeft(loop, _view, _tick);
+        loop.Filter.Detached = slow == 0 ? detached : [.. detached, slow];
+        if (loop.Filter.Detached.Contains(leader))
         {
             loop.Unreachable(new ReplicaId(leader), isGone: true);
             if (!before.Contains(leader))
             {
-                LogLeaving(logger, leader, loop.Partition.Value);
+                var reason = leader == slow ? "its entries arrive too slowly" : "it cannot reach the leader of partition 0";
+                LogLeaving(logger, leader, loop.Partition.Value, reason);
             }
         }
     }
@@ -139,7 +155,7 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     private void CheckLinks(HostedPartition hosted)
     {
         if (_view.Disconnected.Count == 0 || !hosted.Loop.Published.IsLeader
-            || _view.FindBetterConnectedLeaders(hosted.Loop.Members.View.Published) is not { Length: > 0 } leaders)
+            || FindBetterConnectedLeaders(hosted) is not { Length: > 0 } leaders)
         {
             // A member that returns connects to the others one after another.
             hosted.NextTransferTick = Math.Max(hosted.NextTransferTick, _tick + periodTicks);
@@ -150,6 +166,10 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
             HandOver(hosted.Loop, leaders, "that member reaches members that this one cannot reach");
         }
     }
+
+    /// <summary>A member with a full disk would give the leadership back.</summary>
+    private ulong[] FindBetterConnectedLeaders(HostedPartition hosted) =>
+        Array.FindAll(_view.FindBetterConnectedLeaders(hosted.Loop.Members.View.Published), member => !hosted.Replica.IsDiskFull(member));
 
     private void HandOver(ReplicaLoop loop, ulong[] leaders, string reason)
     {
@@ -176,7 +196,6 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
 
     [LoggerMessage(
         8103, LogLevel.Warning,
-        "no longer following member {Member:x} in partition {PartitionId}, because it cannot reach the leader of partition 0; check the"
-        + " network between them")]
-    private static partial void LogLeaving(ILogger logger, ulong member, uint partitionId);
+        "no longer following member {Member:x} in partition {PartitionId}, because {Reason}; check its network")]
+    private static partial void LogLeaving(ILogger logger, ulong member, uint partitionId, string reason);
 }

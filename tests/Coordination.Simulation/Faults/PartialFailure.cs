@@ -29,4 +29,7 @@ internal enum PartialFailure
 
     /// <summary>Both <see cref="CutLink"/> and <see cref="HungDisk"/>. The victim's successor can be beyond the cut.</summary>
     CutLinkAndHungDisk,
+
+    /// <summary>Only the victim sends slowly, and as a leader it gets more entries than its links carry.</summary>
+    SlowLeader,
 }

@@ -1,3 +1,4 @@
+using Coordination.Raft.Roles;
 using Coordination.Simulation.Nodes;
 using Coordination.Simulation.Replication.Clients;
 using Coordination.Simulation.Replication.Hosts;
@@ -27,7 +28,7 @@ internal sealed class PartialFault(
     {
         world.Trace?.Add(world.Now, $"partial failure: {this}");
         Excused = kind is PartialFailure.HungDisk or PartialFailure.SlowDisk or PartialFailure.CrashLoop or PartialFailure.GreedyClient
-            && !world.Options.IsWitness(_victim.Index) ? 1 : 0;
+            or PartialFailure.SlowLeader && !world.Options.IsWitness(_victim.Index) ? 1 : 0;
         switch (kind)
         {
             case PartialFailure.HungDisk:
@@ -52,6 +53,10 @@ internal sealed class PartialFault(
                 world.Network.Slow = (random.NextBool() ? ulong.MaxValue : Between(1 << _victim.Index, ~0), 3 * _timeout / LargeBytes);
                 Write(1, LargeBytes);
                 break;
+            case PartialFailure.SlowLeader:
+                var links = population.Machines.Aggregate(0UL, (all, other) => all | world.Network.Link(_victim.Index, other.Index));
+                world.Network.Slow = (links, 7 * _timeout / LargeBytes);
+                break;
             case PartialFailure.OldMember:
                 _victim.PausedUntil = world.Now + random.Next(3 * _timeout, 6 * _timeout);
                 break;
@@ -64,6 +69,11 @@ internal sealed class PartialFault(
         if (kind == PartialFailure.GreedyClient && random.Chance(300))
         {
             Write(BurstWrites, 100);
+        }
+        else if (kind == PartialFailure.SlowLeader
+            && _victim.Replicas.FirstOrDefault(static one => one.Node.Role == ReplicaRole.Leader && !one.IsWitness) is { } leader)
+        {
+            ReplicationClients.Propose(leader, new PutCommand(new PutOperation("end"u8.ToArray(), new byte[LargeBytes])));
         }
         else if (kind == PartialFailure.CrashLoop && _victim.State == NodeState.Down)
         {

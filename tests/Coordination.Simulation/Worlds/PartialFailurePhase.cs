@@ -33,8 +33,11 @@ internal sealed class PartialFailurePhase : ILivenessPhase
         _machines = [.. population.Machines.Cast<HostedMachine>()];
         _fault = fault;
 
-        // After an earlier fault of its disk, the member between the ends of a link does not take over yet.
-        _time = fault.Kind is PartialFailure.CutLink or PartialFailure.CutLinkAndHungDisk ? -MemberHealth.ProbationPeriods : 0;
+        // After an earlier fault of its disk, the member between the ends of a link does not take over yet. And followers
+        // leave a slow leader only once in that time.
+        _time = fault.Kind is PartialFailure.CutLink or PartialFailure.CutLinkAndHungDisk or PartialFailure.SlowLeader
+            ? -MemberHealth.ProbationPeriods
+            : 0;
         ScheduleCheck();
     }
 

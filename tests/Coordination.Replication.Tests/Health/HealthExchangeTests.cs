@@ -1,0 +1,71 @@
+using Coordination.Replication.Health;
+using Coordination.Replication.Members;
+
+namespace Coordination.Replication.Tests.Health;
+
+public sealed class HealthExchangeTests
+{
+    private static readonly HealthReport Healthy = new(HasProblem: false, HasLeader: true, WasBypassed: false, TimeSpan.Zero, []);
+
+    private static readonly ReplicaMembers Group =
+        new() { Voters = [1, 2, 3], OutgoingVoters = [], Learners = [], IsCommitted = true, CommitIndex = 0, Progress = [] };
+
+    private readonly Dictionary<ulong, HealthExchange> _members = [];
+    private (ulong From, ulong To) _blocked;
+    private int _sent;
+
+    public HealthExchangeTests()
+    {
+        foreach (var self in Group.Voters)
+        {
+            _members[self] = new HealthExchange(self, peer => _blocked != (self, peer.Value), (peer, report) =>
+            {
+                if (_blocked != (self, peer.Value))
+                {
+                    _sent++;
+                    _members[peer.Value].Receive(self, report);
+                }
+            });
+        }
+    }
+
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
+    public void A_link_that_is_blocked_in_one_direction_counts_as_cut(ulong from, ulong to)
+    {
+        _blocked = (from, to);
+
+        var views = Run();
+
+        Assert.Equal([3UL], views[1].FindBetterConnectedLeaders(Group));
+        Assert.Empty(views[3].FindBetterConnectedLeaders(Group));
+    }
+
+    [Fact]
+    public void Reports_end_with_the_problem()
+    {
+        _blocked = (2, 1);
+        Run();
+        _blocked = default;
+        Run();
+        _sent = 0;
+
+        Assert.All(Run().Values, static view => Assert.Same(HealthView.Empty, view));
+        Assert.Equal(0, _sent);
+    }
+
+    private Dictionary<ulong, HealthView> Run()
+    {
+        Dictionary<ulong, HealthView> views = [];
+        for (var round = 0; round < 5 * HealthExchange.RoundsPerPeriod; round++)
+        {
+            foreach (var (self, exchange) in _members)
+            {
+                views[self] = exchange.Run([.. Group.Voters.Where(peer => peer != self)], Healthy);
+            }
+        }
+
+        return views;
+    }
+}
