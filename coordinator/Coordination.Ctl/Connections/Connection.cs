@@ -13,6 +13,7 @@ namespace Coordination.Ctl.Connections;
 internal sealed class Connection : IDisposable
 {
     private const string AuthenticationDisabled = "etcdserver: authentication is not enabled";
+    private static readonly Metadata.Entry NeedsLeader = new("hasleader", "true");
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly CoordinationClientOptions _options;
@@ -63,7 +64,11 @@ internal sealed class Connection : IDisposable
     public async Task<T> CallAsync<T>(Func<Endpoint, CallOptions, AsyncUnaryCall<T>> call, TimeSpan? timeout = null)
     {
         using var limit = new CancellationTokenSource(timeout ?? Timeout);
-        return await RetryAsync(only: null, server => SendAsync(server, call, limit.Token), limit.Token);
+        var attempts = 0;
+
+        // A member that is cut off would use up the time. If none has a leader, some calls work without one.
+        return await RetryAsync(
+            only: null, server => SendAsync(server, call, Servers.Count > 1 && attempts++ < Servers.Count, limit.Token), limit.Token);
     }
 
     /// <summary>Sends a call to one server, and waits until it can be reached.</summary>
@@ -71,7 +76,7 @@ internal sealed class Connection : IDisposable
     public async Task<T> CallAsync<T>(ServerEndpoint server, Func<Endpoint, CallOptions, AsyncUnaryCall<T>> call)
     {
         using var limit = new CancellationTokenSource(Timeout);
-        return await RetryAsync(server, chosen => SendAsync(chosen, call, limit.Token), limit.Token);
+        return await RetryAsync(server, chosen => SendAsync(chosen, call, needsLeader: false, limit.Token), limit.Token);
     }
 
     /// <summary>Opens a stream on a server that responds.</summary>
@@ -121,12 +126,12 @@ internal sealed class Connection : IDisposable
     }
 
     private async Task<T> SendAsync<T>(
-        ServerEndpoint server, Func<Endpoint, CallOptions, AsyncUnaryCall<T>> call, CancellationToken timeout)
+        ServerEndpoint server, Func<Endpoint, CallOptions, AsyncUnaryCall<T>> call, bool needsLeader, CancellationToken timeout)
     {
         try
         {
             var headers = await SignInAsync(server, timeout);
-            using var running = call(server.Calls, new CallOptions(headers, cancellationToken: timeout));
+            using var running = call(server.Calls, new CallOptions(needsLeader ? [.. headers, NeedsLeader] : headers, null, timeout));
             return await running.ResponseAsync;
         }
         catch (Exception error) when (error is RpcException or OperationCanceledException && timeout.IsCancellationRequested)
@@ -158,7 +163,8 @@ internal sealed class Connection : IDisposable
         try
         {
             var request = new AuthenticateRequest { Name = user, Password = _options.Password ?? "" };
-            var answer = await server.Calls.Auth.AuthenticateAsync(request, cancellationToken: cancellationToken);
+            var answer = await server.Calls.Auth.AuthenticateAsync(
+                request, Servers.Count > 1 ? [NeedsLeader] : null, cancellationToken: cancellationToken);
             return new Metadata { { "token", answer.Token } };
         }
         catch (RpcException error) when (error.Status.Detail == AuthenticationDisabled)
