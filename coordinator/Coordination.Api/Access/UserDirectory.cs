@@ -2,6 +2,7 @@ using Coordination.Api.Requests.Space;
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication;
 using Coordination.Replication.Metadata;
 using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Metadata;
@@ -12,7 +13,7 @@ namespace Coordination.Api.Access;
 /// Reads and changes users and roles in the cluster's metadata. Each change also writes the status, on condition that it is unchanged, so
 /// changes come one after another, and each is checked against all earlier ones. Thread-safe.
 /// </summary>
-internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers members, SpaceGuard space)
+internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers members, SpaceGuard space, PartitionReplica home)
 {
     /// <summary>A new password can make a row this much longer, because its counter has a variable length.</summary>
     private const int FreeGrowthBytes = 2;
@@ -30,6 +31,12 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
     /// <exception cref="Grpc.Core.RpcException">The cluster has no leader.</exception>
     public async Task<MetadataSnapshot> ReadAsync()
     {
+        if (home.IsBypassed)
+        {
+            // The read would wait for entries that this member does not store.
+            throw EtcdErrors.Refuse(Refusals.OfLagging(home));
+        }
+
         var read = await metadata.ReadAsync().ConfigureAwait(false);
         return read.IsConfirmed ? read.Snapshot : throw EtcdErrors.Refuse(Refusals.Of(read.End));
     }

@@ -4,6 +4,7 @@ using Coordination.Api.Audit;
 using Coordination.Api.Requests.Space;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
@@ -18,7 +19,7 @@ namespace Coordination.Api.Calls;
 internal sealed partial class CallBoundary(
     LeaderMonitor leaders, ClientVersions versions, CallerIdentification callers, AccessMetrics metrics, UserLimits limits,
     AuditLog audit, WitnessCalls witness, EtcdServiceOptions options, TimeProvider time, IHostApplicationLifetime lifetime,
-    ClientMemory memory, ILogger<CallBoundary> logger)
+    ClientMemory memory, PartitionReplica home, ILogger<CallBoundary> logger)
 {
     private const string RequireLeaderHeader = "hasleader";
 
@@ -128,7 +129,19 @@ internal sealed partial class CallBoundary(
             binding,
             async (caller, ended) =>
             {
-                response = await method(request, caller, ended).ConfigureAwait(false);
+                // The wait would miss its turn, because this member gets no events. Another one can continue it.
+                var bypassed = home.Bypassed;
+                using var waiting = CancellationTokenSource.CreateLinkedTokenSource(ended, bypassed);
+                try
+                {
+                    response = await method(request, caller, waiting.Token).ConfigureAwait(false);
+                }
+                catch (Exception stopped) when (stopped is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled }
+                    && bypassed.IsCancellationRequested && !ended.IsCancellationRequested)
+                {
+                    throw EtcdErrors.Refuse(Refusals.TimedOut);
+                }
+
                 limits.OnMessage(caller, response);
             },
             features, left, request).ConfigureAwait(false);

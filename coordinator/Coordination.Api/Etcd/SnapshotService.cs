@@ -8,6 +8,7 @@ using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
+using Coordination.Replication.Hosting;
 using Coordination.Snapshots;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
@@ -50,6 +51,7 @@ internal sealed class SnapshotService
     private const int MeasuredPart = 4;
 
     private static readonly TimeSpan MoveInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(10);
 
     private readonly LocalPartition _partition;
     private readonly PartitionMaps _maps;
@@ -103,7 +105,7 @@ internal sealed class SnapshotService
         }
     }
 
-    private static async Task SendAsync(
+    private async Task SendAsync(
         string copy, Func<IStateStore, SnapshotWriter> describe, CopyPace pace, IAsyncStreamWriter<SnapshotResponse> responses,
         CancellationToken cancellationToken)
     {
@@ -121,6 +123,7 @@ internal sealed class SnapshotService
         var buffered = new WriteOptions(WriteFlags.BufferHint);
         var remaining = snapshot.Length;
         var sent = 0;
+        using var stalled = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         foreach (var chunk in Split(snapshot.Write()))
         {
             await pace.TakeAsync(chunk.Length, cancellationToken).ConfigureAwait(false);
@@ -128,11 +131,26 @@ internal sealed class SnapshotService
             remaining -= chunk.Length;
             sent++;
             responses.WriteOptions = sent % ChunksPerFlush == 0 ? null : buffered;
-            await responses.WriteAsync(Part(chunk, remaining), cancellationToken).ConfigureAwait(false);
+            await WaitForClientAsync(responses.WriteAsync(Part(chunk, remaining), stalled.Token), stalled).ConfigureAwait(false);
         }
 
         responses.WriteOptions = null;
         await responses.WriteAsync(Part(digest.GetHashAndReset(), 0), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Ends the stream of a client that has stopped reading if the disk is full, because the copy keeps deleted files.</summary>
+    private async Task WaitForClientAsync(Task write, CancellationTokenSource stalled)
+    {
+        while (!write.IsCompleted)
+        {
+            await write.WaitAsync(StallMax, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!write.IsCompleted && _partition.Replica.Disk != DiskState.Free)
+            {
+                await stalled.CancelAsync().ConfigureAwait(false);
+            }
+        }
+
+        await write.ConfigureAwait(false);
     }
 
     /// <summary>Collects pages to messages. Each message keeps its bytes until it is sent, so each gets its own.</summary>

@@ -109,6 +109,9 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         voters.Select(voter => StateOf(voter) == DiskState.Free ? long.MaxValue : _deletionRoom.GetValueOrDefault(voter, long.MaxValue))
             .OrderDescending().Skip(voters.Count / 2).DefaultIfEmpty(long.MaxValue).First());
 
+    /// <summary>Returns whether a majority can store entries of clients.</summary>
+    public bool HasFreeMajority(IReadOnlyList<ulong> voters) => HasMajority(voters, DiskState.Free);
+
     /// <summary>Returns whether a leader and a majority without this member have space.</summary>
     public bool CanOthersContinue(ulong leader, IReadOnlyList<ulong> voters) =>
         HasSpace(leader) && voters.Count(voter => voter != memberId && HasSpace(voter)) > voters.Count / 2;
@@ -161,7 +164,7 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         }
     }
 
-    private bool HasSpace(ulong member) => StateOf(member) == DiskState.Free
+    private bool HasSpace(ulong member) => CanStore(member, DiskState.Free)
         && !(_shortages.TryGetValue(member, out var report) && time.GetElapsedTime(report.Received) < ReportAgeMax);
 
     private List<ReplicaId> FindOthers()
@@ -192,5 +195,9 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
     }
 
     private bool HasMajority(IReadOnlyList<ulong> voters, DiskState worst) =>
-        voters.Count == 0 || voters.Count(voter => StateOf(voter) <= worst) > voters.Count / 2;
+        voters.Count == 0 || voters.Count(voter => CanStore(voter, worst)) > voters.Count / 2;
+
+    /// <summary>A member that is down reports no full disk, and stores nothing either.</summary>
+    private bool CanStore(ulong member, DiskState worst) =>
+        StateOf(member) <= worst && (member == memberId || network?.IsConnected(new ReplicaId(member)) != false);
 }

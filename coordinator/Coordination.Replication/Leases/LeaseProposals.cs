@@ -1,7 +1,6 @@
 using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Raft.Log;
-using Coordination.Replication.Hosting;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine.Commands;
 
@@ -90,7 +89,7 @@ internal sealed class LeaseProposals(PartitionId partition, PartitionReplicaOpti
             _due, Math.Max(RevocationsMin, RevocationsMax - node.Unapplied.Length),
             id => 1 + ((applier.State.FindLeaseKeys(id)?.Count ?? 0) / KeysPerRevocation));
         var fullDisks = _due.Count > 0 && options.Disks is { IsAnyFull: true } ? options.Disks : null;
-        ulong[] voters = fullDisks is null ? [] : [.. node.Membership.Voters.Select(static voter => voter.Value)];
+        var voters = fullDisks is null ? [] : VotersOf(node);
         var deletedBytes = 0L;
         foreach (var id in _due)
         {
@@ -113,17 +112,10 @@ internal sealed class LeaseProposals(PartitionId partition, PartitionReplicaOpti
     }
 
     /// <summary>Renewals wait for the removal of a checkpoint, and must continue while a majority's disks are full.</summary>
-    private bool CanRemoveCheckpoints(RaftNode node)
-    {
-        var voters = node.Membership.Voters;
-        var full = 0;
-        for (var i = 0; i < voters.Count; i++)
-        {
-            full += options.Disks?.StateOf(voters[i].Value) is null or DiskState.Free ? 0 : 1;
-        }
+    private bool CanRemoveCheckpoints(RaftNode node) =>
+        options.Disks is not { IsAnyFull: true } disks || disks.HasFreeMajority(VotersOf(node));
 
-        return 2 * full < voters.Count;
-    }
+    private static ulong[] VotersOf(RaftNode node) => [.. node.Membership.Voters.Select(static voter => voter.Value)];
 
     private void Checkpoint(RaftNode node, LeaseTimers leases, IReadOnlyList<LeaseRemaining> remaining)
     {

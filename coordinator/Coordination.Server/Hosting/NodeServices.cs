@@ -97,7 +97,7 @@ internal static class NodeServices
         services.AddSingleton<ITokenFormat, SimpleTokens>();
         services.AddSingleton(static provider => new UserDirectory(
             provider.GetRequiredService<PartitionReplica>().Metadata, provider.GetRequiredService<ClusterMembers>(),
-            provider.GetRequiredService<LocalPartition>().Space));
+            provider.GetRequiredService<LocalPartition>().Space, provider.GetRequiredService<PartitionReplica>()));
         services.AddSingleton<UserService>();
         services.AddSingleton<RoleService>();
     }

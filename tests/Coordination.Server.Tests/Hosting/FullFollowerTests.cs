@@ -53,8 +53,23 @@ public sealed class FullFollowerTests
 
         Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(Token))).Status.Detail);
         Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(() => disks.Client(Full).GrantAsync(ttl: 60))).Status.Detail);
+        var signIn = new Auth.AuthClient(disks.Channel(Full)).AuthenticateAsync(new() { Name = "any" }, cancellationToken: Token);
+        Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(() => signIn.ResponseAsync)).Status.Detail);
         await disks.LeaveFreeAsync(Full, megabytes: 64);
         await Eventually.Succeeds(() => disks.Client(Full).GrantAsync(ttl: 60), SmallDisks.Unavailable, disks.Describe);
+    }
+
+    [Fact]
+    public async Task A_member_that_is_down_does_not_count_as_having_space()
+    {
+        await using var disks = await StartAsync(freeMegabytes: 1);
+
+        await disks.Cluster.Kill(1, Token);
+
+        await Eventually.Holds(
+            async () => await Record.ExceptionAsync(() => disks.Client().PutAsync("b/0"))
+                is RpcException { Status.Detail: SmallDisks.DiskFull },
+            disks.Describe);
     }
 
     [Fact]
