@@ -63,6 +63,10 @@ internal static class CallFailure
     public static bool IsResponseTooLarge(Exception refusal) =>
         refusal.Message.StartsWith("coordination: the response is too large", StringComparison.Ordinal);
 
+    /// <summary>Returns whether a member's memory for watches is used up, possibly by another client. Others can have some.</summary>
+    public static bool IsOutOfWatchMemory(string detail) =>
+        detail.StartsWith("coordination: this member has no memory for more watches", StringComparison.Ordinal);
+
     public static FailureKind KindOf(RpcException error)
     {
         if (NotBegun.Contains(error.Status.Detail) || error.Status.Detail.StartsWith(IsWitness, StringComparison.Ordinal)

@@ -209,7 +209,7 @@ public sealed class WatchClient
         var reason = response.CancelReason;
         if (reason.StartsWith(StatusPrefix, StringComparison.Ordinal)
             && reason[StatusPrefix.Length..].Split(" desc = ", 2) is [var code, var detail]
-            && Enum.TryParse(code, out StatusCode status)
+            && Enum.TryParse(code, out StatusCode status) && !CallFailure.IsOutOfWatchMemory(detail)
             && CallFailure.KindOf(new RpcException(new Status(status, detail))) == FailureKind.Refused)
         {
             return CallFailure.Refusal(new Status(status, detail), cause: null);

@@ -178,6 +178,29 @@ public sealed class WatchContinuityTests : IAsyncLifetime
             "etcdserver: permission denied: the user of the client certificate may not read all keys", refusal.Message);
     }
 
+    [Fact]
+    public async Task A_watch_moves_on_from_a_member_without_memory_for_it()
+    {
+        await using var watch = _client.Watches.WatchRangeAsync(KeyRange.All, cancellationToken: Cancelled).GetAsyncEnumerator(Cancelled);
+        var moving = watch.MoveNextAsync().AsTask();
+        var first = await _server.Watches.NextCall();
+        await first.NextRequest();
+        await first.Send(new Etcd.WatchResponse
+        {
+            Created = true,
+            Canceled = true,
+            WatchId = -1,
+            CancelReason = "rpc error: code = ResourceExhausted desc = coordination: this member has no memory for more watches",
+        });
+        await Reconnect();
+
+        var second = await _other.Watches.NextCall();
+        await second.Create(revision: 10);
+        await second.Send(WatchCall.Put("a", 11));
+
+        Assert.True(await moving);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _client.DisposeAsync();
