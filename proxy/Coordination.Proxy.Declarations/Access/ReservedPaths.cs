@@ -31,15 +31,15 @@ internal sealed class ReservedPaths(IEnumerable<string> prefixes, string? exactP
         }
 
         // Some servers remove path parameters before they decode slashes, and others afterwards.
-        return Check(Normalize(path)) ?? CheckWithoutHost(path) ?? (path.Contains(';', StringComparison.Ordinal)
-            ? Check(Normalize(string.Join('/', path.Split('/').Select(static segment => segment.Split(';')[0]))))
-            : null);
+        return Check(Normalize(path)) ?? CheckWithoutHost(path) ?? CheckWithoutHost(path.Replace('\\', '/'))
+            ?? (path.Contains(';', StringComparison.Ordinal)
+                ? Check(Normalize(string.Join('/', path.Split('/').Select(static segment => segment.Split(';')[0]))))
+                : null);
     }
 
     /// <summary>A URL parser reads <c>//x/admin</c> as a host and a path. The instance can get it after a prefix was removed.</summary>
-    private AccessRefusal? CheckWithoutHost(string path)
+    private AccessRefusal? CheckWithoutHost(string text)
     {
-        var text = path.Replace('\\', '/');
         var start = text.IndexOf("//", StringComparison.Ordinal);
         var host = start < 0 ? [] : text.AsSpan(start).TrimStart('/');
         return host.IndexOf('/') is >= 0 and var end ? Check(Normalize(string.Concat(text.AsSpan(0, start), host[end..]))) : null;

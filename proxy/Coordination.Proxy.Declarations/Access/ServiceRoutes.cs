@@ -22,7 +22,8 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         // The hash is stored, so later releases must compute the same one.
         var hash = HashOf(string.Join('\n', routes.Select(static route => string.Join(
             '|', RuleOf(route), route.Path, route.InstancePath, route.Rules.Port, string.Join(',', route.Hosts),
-            string.Join(',', route.Methods), string.Join(',', route.Headers.Select(static header => $"{header.Key}={header.Value}"))))
+            string.Join(',', route.Methods), string.Join(',', route.Headers.Select(static header => $"{header.Key}={header.Value}")))
+            + (route.Order == 0 ? "" : FormattableString.Invariant($"|{route.Order}")))
             .Order(StringComparer.Ordinal)));
         var headers = _headers.Length == 0 ? null : string.Join(',', _headers);
         return _restricted.Select(static one => one.Route).Select(
@@ -52,7 +53,8 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
 
         // A public route beside a restricted one is only right if the other document has one too, or already had this restricted route.
         return owners.All(route => Guards(route, wanted))
-            || owners.Any(route => Guards(route, wanted) && (wanted.Pending ? route.Name == wanted.Route : wanted.Shared));
+            || ((wanted.Shared || wanted is { Pending: true, Hash: null })
+                && owners.Any(route => Guards(route, wanted) && (!wanted.Pending || route.Name == wanted.Route)));
     }
 
     /// <summary>Returns whether a route for exactly a path of an earlier version has a rule, or opens it for all requests.</summary>

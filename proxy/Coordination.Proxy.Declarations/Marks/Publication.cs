@@ -41,9 +41,11 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
         var declared = GetDeclared();
         var routes = Document.Routes.ToLookup(static route => route.Service, StringComparer.OrdinalIgnoreCase);
 
-        // A path that is newer than the document starts again at this state, so that the next version can end it in any store.
+        // A path that is newer than the document starts again at this state, so that the next version can end it in any store. The
+        // version's own paths are computed again, because another release may have described them differently.
         var kept = earlier
             .Select(path => IsOlderThan(path) ? path with { Revision = Found.Revision, Last = Found.Last + 1, Lost = true } : path)
+            .Where(path => Accepted is null || path.Revision != Found.Revision || path.Lost || path.Omitted)
             .Select(path => Accepted is null || path.Revision == Found.Revision ? path
                 : path.Pending ? null
                 : declared.Contains(path.Service) ? FindOmitted(path, routes[path.Service])

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Net.Http.Headers;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
+using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
@@ -91,13 +92,25 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         var address = client is { IsIPv4MappedToIPv6: true } ? client.MapToIPv4() : client;
         request.Headers.TryAddWithoutValidation(ForwardedTransform.For, address?.ToString());
         request.Headers.TryAddWithoutValidation(ForwardedTransform.Proto, scheme.IsHttps(context) ? Uri.UriSchemeHttps : Uri.UriSchemeHttp);
-        request.Headers.TryAddWithoutValidation(ForwardedTransform.Host, original.Host.ToUriComponent());
+        request.Headers.TryAddWithoutValidation(ForwardedTransform.Host, GetMatchedHost(original.Host));
         request.Headers.TryAddWithoutValidation("X-Forwarded-Method", original.Method);
 
         // The normalized path: otherwise "/public/../admin" or "/%61dmin" could pass a rule of the authentication service.
-        var path = original.PathBase.Add(original.Path).ToUriComponent();
+        var path = original.PathBase.Add(GetMatchedPath(context)).ToUriComponent();
         request.Headers.TryAddWithoutValidation("X-Forwarded-Uri", path + RequestTarget.Escape(original.QueryString.ToUriComponent()));
         return request;
+    }
+
+    /// <summary>Routes ignore letter case and a final dot. The rules of the authentication service may not.</summary>
+    private static string GetMatchedHost(HostString host) =>
+        host.ToUriComponent().Replace(".:", ":", StringComparison.Ordinal).TrimEnd('.').ToLowerInvariant();
+
+    /// <summary>Returns the path with its prefix as the route spells it, because the instance may not see the prefix.</summary>
+    private static PathString GetMatchedPath(HttpContext context)
+    {
+        var pattern = context.GetEndpoint()?.Metadata.GetMetadata<RouteModel>()?.Config.Match.Path ?? "/";
+        var prefix = new PathString(pattern[..pattern.LastIndexOf('/')]);
+        return context.Request.Path.StartsWithSegments(prefix, out var rest) ? new(prefix.Value + rest.Value) : context.Request.Path;
     }
 
     private void Admit(HttpContext context, HttpHeadersNonValidated headers)

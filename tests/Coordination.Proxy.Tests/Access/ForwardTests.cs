@@ -43,6 +43,16 @@ public sealed class ForwardTests(GuardedSite site)
     }
 
     [Fact]
+    public async Task The_service_gets_the_host_and_the_prefix_as_they_were_matched()
+    {
+        var reply = await site.Get("/PORTAL/Admin", "Host: Wiki.test.:8080");
+
+        Assert.Superset(
+            new HashSet<string> { "X-Forwarded-Host: wiki.test:8080", "X-Forwarded-Uri: /portal/Admin" },
+            reply.Body.Split('\n').ToHashSet());
+    }
+
+    [Fact]
     public async Task A_refusal_without_a_body_stays_as_it_is_and_gRPC_clients_get_a_status()
     {
         var empty = await site.Get("/portal", "Cookie: session=401; body=none");

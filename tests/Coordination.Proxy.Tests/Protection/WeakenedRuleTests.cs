@@ -69,6 +69,7 @@ public sealed class WeakenedRuleTests(TestStore store) : IClassFixture<TestStore
 
         Assert.Equal(403, (int)response.StatusCode);
         Assert.Equal((200, 403), (await proxy.GetStatus("/app//x/y"), await proxy.GetStatus("/app//x/admin")));
+        Assert.Equal(403, await proxy.GetStatus("/app//u%5C@x/admin"));
     }
 
     [Fact]
@@ -114,6 +115,35 @@ public sealed class WeakenedRuleTests(TestStore store) : IClassFixture<TestStore
 
         await site.Publish(Document(Public), proxy);
         Assert.Equal(200, await proxy.GetStatus("/app"));
+    }
+
+    [Fact]
+    public async Task A_restore_does_not_undo_an_order_that_let_a_rule_win()
+    {
+        static string With(int order) =>
+            Document($""" "hosts": "a.test", {Public}""", Route("read", "/app", $""" "methods": "GET", "order": {order}, {Office}"""));
+
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await site.Publish(With(0), proxy);
+        await site.Publish(With(-1), proxy);
+        Assert.Equal(403, await proxy.GetStatus("/app", "a.test"));
+
+        await site.Put("config/proxy/state", """{"last":1,"current":1}""");
+
+        await Eventually.Equal(503, () => proxy.GetStatus("/app", "a.test"));
+    }
+
+    [Fact]
+    public async Task A_rejected_version_that_widens_a_rule_closes_the_service()
+    {
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await site.Publish(Document(Public, Route("write", "/app", $""" "methods": "POST", {Office}""")), proxy);
+
+        await site.Publish($$"""{ "routes": [ {{Route("write", "/app", Office)}} ], "typo": 1 }""", proxy);
+
+        Assert.Equal(503, await proxy.GetStatus("/app"));
     }
 
     private static string Route(string name, string path, string fields, string service = "app") =>

@@ -35,7 +35,7 @@ internal static class RestorePrefixCommand
         (var start, var end) = KeyArguments.Prefix(parsed[1]);
         long count = 0;
         var layout = await PartitionLayout.ReadAsync(invocation.Connection);
-        var documents = new ProtectedDocuments(invocation.Connection, store, layout);
+        var documents = new RestoredDocuments(invocation.Connection, store, layout);
         foreach (var slice in layout.Split(start, end))
         {
             await foreach (var request in FindChangesAsync(slice.JoinAsync(invocation.Connection, store), documents))
@@ -60,7 +60,7 @@ internal static class RestorePrefixCommand
 
     /// <summary>Returns the transactions that give a slice its saved state.</summary>
     private static async IAsyncEnumerable<TxnRequest> FindChangesAsync(
-        IAsyncEnumerable<(KeyValue? Saved, KeyValue? Current)> slice, ProtectedDocuments documents)
+        IAsyncEnumerable<(KeyValue? Saved, KeyValue? Current)> slice, RestoredDocuments documents)
     {
         var request = new TxnRequest();
         var bytes = 0;

@@ -122,23 +122,23 @@ public sealed class RestorePointTests
     }
 
     [Fact]
-    public async Task Restored_state_of_a_document_with_access_rules_is_marked()
+    public async Task Restored_state_of_a_changed_document_is_marked()
     {
         const string State = """{"last":1,"current":1}""";
         await using var site = await BackupSite.Start();
         await site.Put("config/other/state", State);
         await site.Put("config/proxy/state", State);
-        await site.Put("services/.protected-proxy", """{"paths":[]}""");
+        await site.Put("config/proxy/versions/1", "{}");
         await site.Run("save");
         Assert.StartsWith("No key differs", await site.Run("restore-prefix", "config/"), StringComparison.Ordinal);
-        await site.Put("config/other/versions/2", "{}");
+        await site.Put("config/other/state", "no document, because it has no versions");
         await site.Put("config/proxy/versions/2", "{}");
 
         await site.Run("restore-prefix", "config/", "--force");
 
         Assert.Equal(
             [$"config/other/state={State}", """config/proxy/state={"last":1,"current":1,"restored":1}"""],
-            (await BackupSite.ReadKeys(site.Client)).Where(static key => key.StartsWith("config/", StringComparison.Ordinal)));
+            (await BackupSite.ReadKeys(site.Client)).Where(static key => key.Contains("/state=", StringComparison.Ordinal)));
     }
 
     [Fact]
