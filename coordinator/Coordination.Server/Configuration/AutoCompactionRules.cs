@@ -26,7 +26,7 @@ internal static class AutoCompactionRules
                     + "--auto-compaction-mode=revision; for a time use --auto-compaction-mode=periodic.");
             }
 
-            return isNumber && number > 0 ? Off with { Revisions = number } : Off;
+            return isNumber && number > 0 ? Default with { Revisions = number } : Off;
         }
 
         // A plain number means hours, as in etcd.
@@ -41,6 +41,6 @@ internal static class AutoCompactionRules
                 + $"up to {GoDuration.MaxText}, with --auto-compaction-mode=periodic.");
         }
 
-        return isPeriod && period > TimeSpan.Zero ? Off with { Period = period } : Off;
+        return isPeriod && period > TimeSpan.Zero ? Default with { Period = period } : Off;
     }
 }

@@ -29,6 +29,9 @@ public sealed class SettingValueTests
         Assert.Equal(revisions, options.Revisions);
         Assert.Equal(minutes is not null || revisions is not null, options.IsOn);
         Assert.False(options.CompactsWhenFull);
+
+        // Without this time, no alarm is ever disarmed.
+        Assert.Equal(options.IsOn, options.KeptWhenFull is not null);
     }
 
     [Fact]
