@@ -8,6 +8,9 @@ internal static class Sorter
     private const int LengthMin = 1024;
     private const int LimitMax = 1 << 24;
 
+    private static readonly Comparer<ReadOnlyMemory<byte>> ValueOrder =
+        Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span));
+
     /// <summary>Returns whether sorting needs the values, which are not in the index.</summary>
     public static bool NeedsValues(RangeOperation operation) => operation.Target == SortTarget.Value;
 
@@ -61,28 +64,13 @@ internal static class Sorter
     }
 
     /// <summary>Sorts by the value, bytewise.</summary>
-    public static void SortByValue(List<KeyValue> items, SortOrder order)
+    public static void SortByValue(List<KeyValue> items, SortOrder order) => SortBy(items, order, static item => item.Value, ValueOrder);
+
+    /// <summary>Ties need no comparison of the keys, which can be long: the items are in key order already.</summary>
+    private static void SortBy<TItem, TKey>(List<TItem> items, SortOrder order, Func<TItem, TKey> selector, IComparer<TKey>? keys = null)
     {
-        var sorted = items.ToArray();
-        var sign = order == SortOrder.Descend ? -1 : 1;
-        Array.Sort(
-            sorted,
-            (left, right) =>
-            {
-                var byValue = left.Value.Span.SequenceCompareTo(right.Value.Span) * sign;
-                return byValue != 0 ? byValue : left.Key.AsSpan().SequenceCompareTo(right.Key);
-            });
+        var sorted = (order == SortOrder.Descend ? items.OrderByDescending(selector, keys) : items.OrderBy(selector, keys)).ToArray();
         items.Clear();
         items.AddRange(sorted);
-    }
-
-    private static void SortBy(List<KeyVersion> versions, SortOrder order, Func<KeyVersion, long> selector)
-    {
-        var sign = order == SortOrder.Descend ? -1 : 1;
-        versions.Sort((left, right) =>
-        {
-            var bySelector = selector(left).CompareTo(selector(right)) * sign;
-            return bySelector != 0 ? bySelector : left.Key.AsSpan().SequenceCompareTo(right.Key);
-        });
     }
 }
