@@ -23,7 +23,9 @@ internal sealed class Checkout : IAsyncDisposable
 
     public async Task Start(CoordinationClient root, Uri proxy, Background background)
     {
-        await Wait.For(() => root.KeyValues.PutAsync("services/checkout/a", $$"""{"address":"127.0.0.1","port":{{_port}}}"""));
+        Task<PutResult> Register() => root.KeyValues.PutAsync("services/checkout/a", $$"""{"address":"127.0.0.1","port":{{_port}}}""");
+
+        await Wait.For(Register);
         if (_server is not null)
         {
             return;
@@ -44,6 +46,11 @@ internal sealed class Checkout : IAsyncDisposable
         background.Repeat("requests for checkout", TimeSpan.FromMilliseconds(200), async stop =>
         {
             using var response = await _http.GetAsync(new Uri(proxy, "/checkout/1"), stop);
+            if (response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.ServiceUnavailable)
+            {
+                // A restore can go back to before the registration.
+                await Register();
+            }
         });
     }
 
