@@ -8,7 +8,10 @@ namespace Coordination.Api.Access;
 /// <summary>
 /// Finds the user of a request: by its name and password or its token, or else by the client certificate of its connection. Thread-safe.
 /// </summary>
-internal sealed class CallerIdentification(AccessControl access, SignedInUsers users, PartitionStores stores)
+/// <param name="access">The rules that this member knows.</param>
+/// <param name="users">The users of tokens and certificates.</param>
+/// <param name="confirmUsers">Asks other members whether they are current: <see cref="PartitionStores.ConfirmUsersAsync"/>.</param>
+internal sealed class CallerIdentification(AccessControl access, SignedInUsers users, Func<ValueTask> confirmUsers)
 {
     /// <summary>The header of etcd's own clients.</summary>
     public const string TokenHeader = "token";
@@ -35,7 +38,7 @@ internal sealed class CallerIdentification(AccessControl access, SignedInUsers u
     {
         try
         {
-            await stores.ConfirmUsersAsync().ConfigureAwait(false);
+            await confirmUsers().ConfigureAwait(false);
         }
         catch (RefusedException refusal)
         {

@@ -82,7 +82,9 @@ internal static class NodeServices
     internal static void AddAccessControl(IServiceCollection services)
     {
         services.AddSingleton<AccessControl>();
-        services.AddSingleton<CallerIdentification>();
+        services.AddSingleton(static provider => new CallerIdentification(
+            provider.GetRequiredService<AccessControl>(), provider.GetRequiredService<SignedInUsers>(),
+            () => provider.GetRequiredService<PartitionStores>().ConfirmUsersAsync()));
         services.AddSingleton<SignedInUsers>();
         services.AddSingleton<Passwords>();
         services.AddSingleton<SignInDelays>();

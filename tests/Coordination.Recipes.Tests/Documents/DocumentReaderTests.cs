@@ -118,7 +118,7 @@ public sealed class DocumentReaderTests
     {
         var failure = Assert.Throws<JsonException>(() => Strict.Read<ConfigurationState>("""{"last":1,"curent":1}"""u8.ToArray()));
 
-        Assert.Equal("line 1: curent is not known here; there can be last, current, gray.", failure.Message);
+        Assert.Equal("line 1: curent is not known here; there can be last, current, gray, restored.", failure.Message);
     }
 
     [Fact]
