@@ -91,6 +91,12 @@ public sealed class FullFollowerTests
         await disks.LeaveFreeAsync(Full, megabytes: 6);
         await disks.AwaitOutputAsync(Full, "the disk is full");
 
+        // As the leader, it would store the entry.
+        var maintenance = new Maintenance.MaintenanceClient(disks.Channel(Full));
+        await Eventually.Holds(async () =>
+            await maintenance.StatusAsync(new(), cancellationToken: Token) is { Leader: not 0 } status
+            && status.Leader != status.Header.MemberId);
+
         await Eventually.Succeeds(
             () => disks.Keys().PutAsync(new() { Key = ByteString.CopyFromUtf8("b/0"), Value = SmallDisks.Noise(3 << 20) }).ResponseAsync,
             SmallDisks.Unavailable, disks.Describe);

@@ -116,13 +116,36 @@ internal sealed class SmallDisks : IAsyncDisposable
     /// <summary>Compacts all history of partition 0, and rewrites the stores of these members.</summary>
     public async Task FreeHistoryAsync(params int[] members)
     {
-        var revision = (await Client().RangeAsync("any")).Header.Revision;
-        await Keys().CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, cancellationToken: Token);
+        var compacted = 0L;
+        await CompactAsync();
         foreach (var member in members)
         {
-            await Eventually.Succeeds(
-                () => new Maintenance.MaintenanceClient(_channels[member]).DefragmentAsync(new(), cancellationToken: Token).ResponseAsync,
-                WaitOptions.Despite<RpcException>(), Describe);
+            await Eventually.Succeeds(() => RewriteAsync(member), WaitOptions.Despite<RpcException>(), Describe);
+        }
+
+        async Task CompactAsync()
+        {
+            var revision = (await Client().RangeAsync("any")).Header.Revision;
+            if (revision > compacted)
+            {
+                await Keys().CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, cancellationToken: Token);
+                compacted = revision;
+            }
+        }
+
+        async Task RewriteAsync(int member)
+        {
+            try
+            {
+                await new Maintenance.MaintenanceClient(_channels[member]).DefragmentAsync(new(), cancellationToken: Token);
+            }
+            catch (RpcException incomplete) when (incomplete.Status.Detail.Contains("is incomplete", StringComparison.Ordinal))
+            {
+                // The tombstones of the compacted revision stay for watches, and a copy of them may not fit. A later revision frees them.
+                await Client().PutAsync("later");
+                await CompactAsync();
+                throw;
+            }
         }
     }
 
