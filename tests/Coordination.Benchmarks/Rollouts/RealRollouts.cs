@@ -68,6 +68,7 @@ internal sealed class RealRollouts(Uri store, ProxyPort[] proxies, RolloutSettin
                 errors += isNew && drawn.HasFailed ? 1 : 0;
             }
 
+            // The latency that the scenario gives this response.
             await Task.Delay(TimeSpan.FromMilliseconds(drawn.Milliseconds), cancellation);
             context.Response.StatusCode = drawn.HasFailed ? StatusCodes.Status500InternalServerError : StatusCodes.Status200OK;
         }
