@@ -29,12 +29,15 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>Otherwise, it is rewritten after a pause: the duration of the last rewrite times this factor.</summary>
     private const int PauseFactor = 30;
 
+    private static readonly TimeSpan StartingMax = TimeSpan.FromSeconds(15);
+
     private readonly SpaceAlarms _alarms = new(replica, options.AutoCompaction.KeptWhenFull, time, logger);
     private readonly RecentRevisions? _recent = options.AutoCompaction.KeptWhenFull is { } kept ? new RecentRevisions(kept, time) : null;
 
     /// <summary>The reference is weak, because a view keeps the keys in memory while a snapshot replaces them.</summary>
     private readonly WeakReference<StoreView?> _measuredView = new(null);
     private bool _hasHalved;
+    private long? _startedAt;
     private (long Timestamp, TimeSpan Duration, double Share, long Revision, ulong Index) _lastReclaim;
 
     /// <summary>Gets the size of the store as it was last measured.</summary>
@@ -75,7 +78,9 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
         }
 
         // A full disk raises no alarm.
-        await _alarms.DisarmAsync(Math.Max(memoryShare, QuotaShare) < WritableShare, isStarting: _recent?.Aged is null, stopping);
+        _startedAt ??= time.GetTimestamp();
+        var isStarting = _recent is null || (_recent.Aged is null && time.GetElapsedTime(_startedAt.Value) < StartingMax);
+        await _alarms.DisarmAsync(Math.Max(memoryShare, QuotaShare) < WritableShare, isStarting, stopping);
         _hasHalved &= Math.Max(memoryShare, StoreShare) >= RelievedShare;
         return isShort;
     }

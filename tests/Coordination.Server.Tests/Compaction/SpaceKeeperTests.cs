@@ -142,6 +142,20 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_member_that_runs_for_less_than_a_minute_disarms_its_earlier_alarm()
+    {
+        await Host.Default.ProposeAsync(new AlarmCommand(AlarmAction.Activate, Host.MemberId, AlarmKind.NoSpace));
+        var space = Keep(NodeOptions.Default);
+        await space.KeepAsync(MeasureMemory(), MeasureMemory, Token);
+        Assert.Single(Host.Default.GetStatus().Alarms);
+
+        _time.Advance(TimeSpan.FromSeconds(15));
+        await space.KeepAsync(MeasureMemory(), MeasureMemory, Token);
+
+        Assert.Empty(Host.Default.GetStatus().Alarms);
+    }
+
+    [Fact]
     public async Task The_alarm_of_a_member_that_is_down_ends_when_the_others_have_space()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
