@@ -205,6 +205,12 @@ public sealed class PeerNetwork : IAsyncDisposable
     /// </summary>
     public bool PollCongestion(MemberId peer) => _connections.PollCongestion(peer);
 
+    /// <summary>Returns whether a peer's messages or requests are arriving slowly. One thread calls it, several times a second.</summary>
+    public bool PollSlowInput(MemberId peer) => _connections.PollSlowInput(peer);
+
+    /// <summary>Returns whether a peer has not responded for a second. The link stays connected while other data arrive from it.</summary>
+    public bool IsPingOverdue(MemberId peer) => _links.TryGetValue(peer, out var link) && link.IsPingOverdue;
+
     /// <summary>Returns a number that grows while an answer of a peer is arriving; 0 if no answer has arrived in part.</summary>
     public long GetAnswerProgress(MemberId peer) =>
         _links.TryGetValue(peer, out var link) && link.Answers is { IsInFrame: true } answers ? answers.PartialBytes : 0;

@@ -52,6 +52,12 @@ public sealed record PeerTransportOptions
     /// <summary>Gets the maximum size of pending requests to one peer. Default 32 MiB.</summary>
     public long ForwardBytesMax { get; init; } = 32 * 1024 * 1024;
 
+    /// <summary>
+    /// Gets the time that a request waits for a slow link; after that it is not sent. So requests that have timed out do not delay new
+    /// ones. Default 5 s.
+    /// </summary>
+    public TimeSpan ForwardWaitMax { get; init; } = TimeSpan.FromSeconds(5);
+
     /// <summary>Gets the maximum number of requests from one peer that are executed concurrently. Default 4096.</summary>
     public int ForwardedWorkMax { get; init; } = 4096;
 

@@ -58,6 +58,15 @@ internal sealed class Relay : IAsyncDisposable
         }
     }
 
+    /// <summary>Stalls what the caller sends on the direct connections for a purpose, until the task completes.</summary>
+    public void Hold(DirectPurpose purpose, Task until)
+    {
+        lock (_gate)
+        {
+            _streams.FindAll(stream => stream.Purpose == purpose && stream.IsFromCaller).ForEach(stream => stream.Held = until);
+        }
+    }
+
     /// <summary>Stalls all connections without closing them.</summary>
     public void Freeze() => _flows = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -146,6 +155,7 @@ internal sealed class Relay : IAsyncDisposable
         while (await stream.From.ReceiveAsync(buffer, SocketFlags.None, _stop.Token) is var count and > 0)
         {
             await _flows.Task;
+            await stream.Held.WaitAsync(_stop.Token);
             if (Interlocked.Add(ref _bytesUntilCut, -count) < 0)
             {
                 CutAfter(long.MaxValue);
@@ -163,5 +173,7 @@ internal sealed class Relay : IAsyncDisposable
     private sealed record Stream(Socket From, Socket To, DirectPurpose? Purpose, bool IsFromCaller)
     {
         public long BytesToLose { get; set; }
+
+        public Task Held { get; set; } = Task.CompletedTask;
     }
 }

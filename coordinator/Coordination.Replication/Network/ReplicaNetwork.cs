@@ -90,35 +90,26 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     }
 
     /// <inheritdoc/>
-    public async Task<LeaseAnswer> AskAsync(ReplicaId leader, PartitionId partition, LeaseQuestion question)
-    {
-        var request = new ForwardRequest(partition, (byte)question.Kind, LeaseCodec.Encode(question));
-        return LeaseCodec.Decode(
-            await _network.ForwardAsync(new MemberId(leader.Value), request, CancellationToken.None).ConfigureAwait(false));
-    }
+    public async Task<LeaseAnswer> AskAsync(ReplicaId leader, PartitionId partition, LeaseQuestion question) =>
+        LeaseCodec.Decode(await SendUrgentAsync(leader, partition, (byte)question.Kind, LeaseCodec.Encode(question)).ConfigureAwait(false));
 
     /// <inheritdoc/>
     public async Task<long[]> RenewAsync(ReplicaId leader, PartitionId partition, long[] leases, bool canWait)
     {
         ArgumentNullException.ThrowIfNull(leases);
-        var request = new ForwardRequest(partition, ForwardCodec.Renewals, LeaseCodec.EncodeRenewals(leases, canWait));
-        return LeaseCodec.DecodeResults(
-            await _network.ForwardAsync(new MemberId(leader.Value), request, CancellationToken.None).ConfigureAwait(false), leases.Length);
+        var sent = SendUrgentAsync(leader, partition, ForwardCodec.Renewals, LeaseCodec.EncodeRenewals(leases, canWait));
+        return LeaseCodec.DecodeResults(await sent.ConfigureAwait(false), leases.Length);
     }
 
     /// <inheritdoc/>
-    public void ReportDisk(ReplicaId member, DiskState state)
-    {
-        var request = new ForwardRequest(new PartitionId(0), ForwardCodec.Disk, new[] { (byte)state });
-        _ = _network.ForwardAsync(new MemberId(member.Value), request, CancellationToken.None);
-    }
+    public void ReportDisk(ReplicaId member, DiskState state) =>
+        _ = SendUrgentAsync(member, new PartitionId(0), ForwardCodec.Disk, new[] { (byte)state });
 
     /// <inheritdoc/>
     public void ReportShortage(ReplicaId member, DiskShortage shortage)
     {
         ArgumentNullException.ThrowIfNull(shortage);
-        var request = new ForwardRequest(new PartitionId(shortage.Partition), ForwardCodec.DiskShortage, shortage.Encode());
-        _ = _network.ForwardAsync(new MemberId(member.Value), request, CancellationToken.None);
+        _ = SendUrgentAsync(member, new PartitionId(shortage.Partition), ForwardCodec.DiskShortage, shortage.Encode());
     }
 
     /// <inheritdoc/>
@@ -126,16 +117,14 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     {
         var payload = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(payload, bytes);
-        var request = new ForwardRequest(new PartitionId(0), ForwardCodec.DeletionRoom, payload);
-        _ = _network.ForwardAsync(new MemberId(member.Value), request, CancellationToken.None);
+        _ = SendUrgentAsync(member, new PartitionId(0), ForwardCodec.DeletionRoom, payload);
     }
 
     /// <inheritdoc/>
     public void ReportHealth(ReplicaId member, HealthReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
-        var request = new ForwardRequest(new PartitionId(0), ForwardCodec.HealthReport, report.Encode());
-        _ = _network.ForwardAsync(new MemberId(member.Value), request, CancellationToken.None);
+        _ = SendUrgentAsync(member, new PartitionId(0), ForwardCodec.HealthReport, report.Encode());
     }
 
     /// <inheritdoc/>
@@ -143,6 +132,12 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
 
     /// <inheritdoc/>
     public bool PollCongestion(ReplicaId member) => _network.PollCongestion(new MemberId(member.Value));
+
+    /// <inheritdoc/>
+    public bool PollSlowInput(ReplicaId member) => _network.PollSlowInput(new MemberId(member.Value));
+
+    /// <inheritdoc/>
+    public bool IsPingOverdue(ReplicaId member) => _network.IsPingOverdue(new MemberId(member.Value));
 
     /// <inheritdoc/>
     public void ReplaceBlockedThreads() => _network.ReplaceBlockedThreads();
@@ -271,4 +266,9 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
         await _network.DisposeAsync().ConfigureAwait(false);
         _incoming.Dispose();
     }
+
+    /// <summary>Renewals and reports must not wait behind writes, least of all on a slow link.</summary>
+    private Task<ForwardResult> SendUrgentAsync(ReplicaId member, PartitionId partition, byte kind, ReadOnlyMemory<byte> payload) =>
+        _network.ForwardAsync(
+            new MemberId(member.Value), new ForwardRequest(partition, kind, payload) { IsUrgent = true }, CancellationToken.None);
 }

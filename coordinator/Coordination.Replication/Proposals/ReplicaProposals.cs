@@ -303,7 +303,7 @@ internal sealed class ReplicaProposals(
         {
             End(proposal, ProposalEnd.Stopped);
         }
-        else if (answer.End == ForwardEnd.NotTaken)
+        else if (answer.End == ForwardEnd.NotTaken && !proposal.Task.IsCompleted)
         {
             // The leader did not accept it, so it waits for a leader again.
             _waitingForLeader.Enqueue(proposal);

@@ -12,6 +12,11 @@ public readonly record struct ForwardRequest(PartitionId Partition, byte Kind, R
     /// Gets a value that indicates whether the caller may continue on the thread that receives the responses, because it needs little time.
     /// </summary>
     public bool AllowSynchronousContinuations { get; init; }
+
+    /// <summary>
+    /// Gets a value that indicates whether the request passes those that wait for a slow link. It and its response must be small.
+    /// </summary>
+    public bool IsUrgent { get; init; }
 }
 
 /// <summary>The response to a forwarded request.</summary>

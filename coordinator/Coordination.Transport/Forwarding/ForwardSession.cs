@@ -10,7 +10,7 @@ namespace Coordination.Transport.Forwarding;
 /// cref="RunAsync"/> writes and reads the stream. A request counts against the limits until its response arrives, or until it was sent and
 /// its caller has stopped waiting.
 /// </summary>
-internal sealed class ForwardSession(PeerTransportOptions options, IPeerReceiver receiver, PeerCounters counters)
+internal sealed class ForwardSession(PeerTransportOptions options, IPeerReceiver receiver, PeerCounters counters, TimeProvider time)
 {
     /// <summary>The size in bytes at which a batch is sent.</summary>
     private const int BatchBytesMax = 256 * 1024;
@@ -51,7 +51,7 @@ internal sealed class ForwardSession(PeerTransportOptions options, IPeerReceiver
                 return Task.FromResult(ForwardResult.NotSent);
             }
 
-            pending = new PendingForward(++_lastNumber, request);
+            pending = new PendingForward(++_lastNumber, request, time.GetTimestamp());
             _pending.Add(pending.Number, pending);
             _bytes += request.Payload.Length;
         }
@@ -172,15 +172,20 @@ internal sealed class ForwardSession(PeerTransportOptions options, IPeerReceiver
     {
         lock (_gate)
         {
-            if (pending.IsAbandoned)
+            if (!pending.IsAbandoned && time.GetElapsedTime(pending.AddedAt) <= options.ForwardWaitMax)
             {
-                RemoveLocked(pending.Number);
-                return false;
+                // Set this before the write, because a failed write may have reached the peer.
+                pending.IsSent = true;
+                return true;
             }
+        }
 
-            // Set this before the write, because a failed write may have reached the peer.
-            pending.IsSent = true;
-            return true;
+        // It stays pending until it has its result, so that the end of the stream completes it if this fails.
+        pending.Completion.TrySetResult(ForwardResult.NotSent);
+        lock (_gate)
+        {
+            RemoveLocked(pending.Number);
+            return false;
         }
     }
 
@@ -236,11 +241,13 @@ internal sealed class ForwardSession(PeerTransportOptions options, IPeerReceiver
     }
 
     /// <summary>A pending request.</summary>
-    private sealed class PendingForward(ulong number, ForwardRequest request)
+    private sealed class PendingForward(ulong number, ForwardRequest request, long addedAt)
     {
         public ulong Number => number;
 
         public ForwardRequest Request => request;
+
+        public long AddedAt => addedAt;
 
         public TaskCompletionSource<ForwardResult> Completion { get; } =
             new(request.AllowSynchronousContinuations ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);

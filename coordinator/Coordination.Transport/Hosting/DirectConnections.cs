@@ -57,6 +57,10 @@ internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
     /// <inheritdoc cref="PeerNetwork.PollCongestion"/>
     public bool PollCongestion(MemberId sender) => _messages.Find(sender)?.Frames.PollCongestion() == true;
 
+    /// <inheritdoc cref="PeerNetwork.PollSlowInput"/>
+    public bool PollSlowInput(MemberId sender) =>
+        (_messages.Find(sender)?.Frames.PollSlowFrames() == true) | (_forwards.Find(sender)?.Frames.PollSlowFrames() == true);
+
     /// <summary>Returns the sum of <see cref="FrameCounts.PartialBytes"/> for the connections of a peer.</summary>
     public long CountPartialBytes(MemberId sender) =>
         (_messages.Find(sender)?.Frames.PartialBytes ?? 0) + (_forwards.Find(sender)?.Frames.PartialBytes ?? 0);

@@ -18,6 +18,9 @@ internal static class Handshake
     /// </summary>
     private const string DirectConnections = "coordination-message-connections";
 
+    /// <summary>The response header of members that serve <c>ForwardUrgent</c>.</summary>
+    private const string UrgentRequests = "coordination-urgent-requests";
+
     private const string ProtocolKey = "coordination-protocol";
     private const string ClusterKey = "coordination-cluster";
     private const string FromKey = "coordination-from";
@@ -83,7 +86,7 @@ internal static class Handshake
     /// <summary>Creates the response headers of an accepted call.</summary>
     public static Metadata Welcome(PeerTransportOptions self)
     {
-        var headers = new Metadata { { AnsweredBy, self.Member.ToString() } };
+        var headers = new Metadata { { AnsweredBy, self.Member.ToString() }, { UrgentRequests, "1" } };
         if (self.AcceptsDirectConnections)
         {
             headers.Add(DirectConnections, ((byte)DirectPurpose.Forwards).ToString(CultureInfo.InvariantCulture));
@@ -95,6 +98,9 @@ internal static class Handshake
     /// <summary>Returns whether the member that sent these response headers accepts direct connections for this purpose.</summary>
     public static bool Accepts(Metadata welcome, DirectPurpose purpose) =>
         byte.TryParse(welcome.GetValue(DirectConnections), CultureInfo.InvariantCulture, out var highest) && highest >= (byte)purpose;
+
+    /// <summary>Returns whether the member that sent these response headers has a separate stream for urgent requests.</summary>
+    public static bool AcceptsUrgentRequests(Metadata welcome) => welcome.GetValue(UrgentRequests) is not null;
 
     private static ulong Read(Metadata metadata, string key, NumberStyles style) =>
         ulong.TryParse(metadata.GetValue(key), style, CultureInfo.InvariantCulture, out var value)

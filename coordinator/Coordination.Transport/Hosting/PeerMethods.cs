@@ -21,6 +21,9 @@ internal sealed class PeerMethods : IServiceMethodProvider<PeerService>
             Define(MethodType.DuplexStreaming, "Forward", RequestBatch.Parser, AnswerBatch.Parser), [],
             static (service, requests, answers, call) => service.ForwardAsync(requests, answers, call));
         context.AddDuplexStreamingMethod(
+            Define(MethodType.DuplexStreaming, "ForwardUrgent", RequestBatch.Parser, AnswerBatch.Parser), [],
+            static (service, requests, answers, call) => service.ForwardUrgentAsync(requests, answers, call));
+        context.AddDuplexStreamingMethod(
             Define(MethodType.DuplexStreaming, "SendSnapshot", SnapshotPart.Parser, SnapshotAnswer.Parser), [],
             static (service, parts, answers, call) => service.ReceiveSnapshotAsync(parts, answers, call));
         context.AddUnaryMethod(

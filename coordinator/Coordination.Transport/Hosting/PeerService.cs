@@ -15,6 +15,7 @@ internal sealed class PeerService(PeerNetwork network, ILogger<PeerService> logg
 {
     private readonly InboundStreams _messages = new();
     private readonly InboundStreams _forwards = new();
+    private readonly InboundStreams _urgent = new();
     private readonly SnapshotTurns _snapshots = new();
 
     public async Task<MessagesEnd> ReceiveMessagesAsync(IAsyncStreamReader<MessageBatch> requestStream, ServerCallContext context)
@@ -32,20 +33,29 @@ internal sealed class PeerService(PeerNetwork network, ILogger<PeerService> logg
 
     public Task ForwardAsync(
         IAsyncStreamReader<RequestBatch> requestStream, IServerStreamWriter<AnswerBatch> responseStream, ServerCallContext context) =>
-        ServeAsync(context, (sender, ending) => _forwards.ServeAsync(
-            sender,
-            async stream =>
-            {
-                using var reception = new ForwardReception(
-                    network.Receiver, sender, network.FindCounters(sender), network.Options.ForwardedWorkMax);
-                await reception.RunAsync(requestStream, responseStream, stream.Ending).ConfigureAwait(false);
-            },
-            ending));
+        AnswerAsync(_forwards, requestStream, responseStream, context);
+
+    public Task ForwardUrgentAsync(
+        IAsyncStreamReader<RequestBatch> requestStream, IServerStreamWriter<AnswerBatch> responseStream, ServerCallContext context) =>
+        AnswerAsync(_urgent, requestStream, responseStream, context);
 
     public Task ReceiveSnapshotAsync(
         IAsyncStreamReader<SnapshotPart> requestStream, IServerStreamWriter<SnapshotAnswer> responseStream, ServerCallContext context) =>
         ServeAsync(context, (sender, cancellation) => SnapshotReception.RunAsync(
             network.Receiver, _snapshots, sender, network.FindCounters(sender), requestStream, responseStream, cancellation));
+
+    private Task AnswerAsync(
+        InboundStreams streams, IAsyncStreamReader<RequestBatch> requests, IServerStreamWriter<AnswerBatch> answers,
+        ServerCallContext context) =>
+        ServeAsync(context, (sender, ending) => streams.ServeAsync(
+            sender,
+            async stream =>
+            {
+                using var reception = new ForwardReception(
+                    network.Receiver, sender, network.FindCounters(sender), network.Options.ForwardedWorkMax);
+                await reception.RunAsync(requests, answers, stream.Ending).ConfigureAwait(false);
+            },
+            ending));
 
     private async Task ServeAsync(ServerCallContext context, Func<MemberId, CancellationToken, Task> serve)
     {

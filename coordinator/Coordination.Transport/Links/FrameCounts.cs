@@ -26,6 +26,7 @@ internal sealed class FrameCounts
     private long _frameEnd;
     private long _bytesPolled;
     private bool _wasInFrame;
+    private long? _framePolled;
     private int _pausesLeft;
     private volatile Reading _reading;
     private long _readBefore;
@@ -94,6 +95,17 @@ internal sealed class FrameCounts
         _bytesPolled = isCongested || !isInFrame ? bytes : _bytesPolled;
         _wasInFrame = isInFrame;
         return isCongested;
+    }
+
+    /// <summary>
+    /// Returns whether frames take about as long as the time between two calls, or longer. Unlike <see cref="PollCongestion"/>, it does
+    /// not count a busy, fast link. One thread calls it, several times a second.
+    /// </summary>
+    public bool PollSlowFrames()
+    {
+        var before = _framePolled;
+        _framePolled = IsInFrame ? Volatile.Read(ref _read) : null;
+        return _framePolled - before <= 1;
     }
 
     /// <summary>

@@ -26,6 +26,7 @@ internal sealed class PeerLink : IAsyncDisposable
     private readonly MessageSender _sender;
     private readonly LossReporter _losses;
     private readonly Forwarder _forwarder;
+    private readonly Forwarder _urgent;
     private readonly Reconnection _reconnection;
     private readonly PeerOutage _outage;
     private readonly Action<MemberId, TimeSpan> _roundTripMeasured;
@@ -36,6 +37,7 @@ internal sealed class PeerLink : IAsyncDisposable
     private volatile LinkState _state = new(null, null);
     private volatile RoundTripTimes _roundTrips = RoundTripTimes.None;
     private volatile FrameCounts _answers = new();
+    private volatile PeerSession? _session;
     private long _connectedAt;
     private int _refusals;
 
@@ -58,7 +60,8 @@ internal sealed class PeerLink : IAsyncDisposable
         _queue = new SendQueue(options.QueueBytesMax);
         _sender = new MessageSender(_queue, Counters, options.BatchBytesMax);
         _losses = new LossReporter(peer, receiver);
-        _forwarder = new Forwarder(options, receiver, Counters);
+        _forwarder = new Forwarder(options, receiver, Counters, time);
+        _urgent = new Forwarder(options, receiver, Counters, time);
         _reconnection = new Reconnection(options.ReconnectDelay, options.ReconnectDelayMax, time);
         _outage = new PeerOutage(peer, logger, time);
         _roundTripMeasured = roundTripMeasured;
@@ -74,6 +77,9 @@ internal sealed class PeerLink : IAsyncDisposable
     public PeerCounters Counters { get; } = new();
 
     public bool IsConnected => _state.ConnectedSince is not null;
+
+    /// <inheritdoc cref="PeerSession.IsPingOverdue"/>
+    public bool IsPingOverdue => _session?.IsPingOverdue == true;
 
     /// <summary>Gets the frames with the peer's answers on the latest connection.</summary>
     public FrameCounts Answers => _answers;
@@ -93,7 +99,7 @@ internal sealed class PeerLink : IAsyncDisposable
 
     /// <summary>Forwards a request to the peer.</summary>
     public Task<ForwardResult> ForwardAsync(ForwardRequest request, CancellationToken cancellation) =>
-        _forwarder.SendAsync(request, cancellation);
+        (request.IsUrgent && _urgent.IsOpen ? _urgent : _forwarder).SendAsync(request, cancellation);
 
     /// <summary>Sends a snapshot on a separate connection.</summary>
     public async Task<SnapshotResult> SendSnapshotAsync(
@@ -128,7 +134,7 @@ internal sealed class PeerLink : IAsyncDisposable
             ReceiveFailures = Counters.ReceiveFailures,
             Disconnections = Counters.Disconnections,
             QueuedBytes = _queue.Bytes,
-            ForwardsPending = _forwarder.Pending,
+            ForwardsPending = _forwarder.Pending + _urgent.Pending,
             RoundTrips = _roundTrips,
         };
     }
@@ -186,9 +192,9 @@ internal sealed class PeerLink : IAsyncDisposable
         try
         {
             using var session = await PeerSession.OpenAsync(options, Peer, url, _time, _stop.Token).ConfigureAwait(false);
-            _answers = session.ForwardFrames;
+            (_answers, _session) = (session.ForwardFrames, session);
             Connected(url);
-            await session.RunAsync(_sender, _forwarder, OnRoundTrip, CountReceived).ConfigureAwait(false);
+            await session.RunAsync(_sender, _forwarder, _urgent, OnRoundTrip, CountReceived).ConfigureAwait(false);
             return new IOException("The peer ended the connection.");
         }
         catch (Exception failure)

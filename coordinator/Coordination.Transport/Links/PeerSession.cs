@@ -6,7 +6,7 @@ using Grpc.Net.Client;
 namespace Coordination.Transport.Links;
 
 /// <summary>
-/// The connections to a peer, with a stream of messages and a stream of forwarded requests, which end together. Owned by the link's loop.
+/// The connections to a peer, with streams of messages and of forwarded requests, which end together. Owned by the link's loop.
 /// </summary>
 internal sealed class PeerSession : IDisposable
 {
@@ -29,6 +29,8 @@ internal sealed class PeerSession : IDisposable
     private readonly AsyncClientStreamingCall<MessageBatch, MessagesEnd> _messages;
     private MessageConnection? _connection;
     private Stream? _forwards;
+    private bool _acceptsUrgent;
+    private volatile bool _isPingOverdue;
 
     private PeerSession(PeerTransportOptions options, MemberId peer, Uri url, TimeProvider time, CancellationToken stopping)
     {
@@ -45,6 +47,9 @@ internal sealed class PeerSession : IDisposable
     /// <summary>Gets the frames of the direct connection for forwarded requests.</summary>
     public FrameCounts ForwardFrames { get; } = new();
 
+    /// <summary>Gets a value that indicates whether a ping has waited for half of its timeout. Thread-safe.</summary>
+    public bool IsPingOverdue => _isPingOverdue;
+
     /// <summary>Connects, and waits until the peer has accepted.</summary>
     /// <exception cref="RpcException">The peer cannot be reached, or rejects the call.</exception>
     /// <exception cref="TimeoutException">The peer does not respond in time.</exception>
@@ -56,6 +61,7 @@ internal sealed class PeerSession : IDisposable
         try
         {
             var headers = await session.HandshakeAsync(options.HandshakeTimeout, time, stopping).ConfigureAwait(false);
+            session._acceptsUrgent = Handshake.AcceptsUrgentRequests(headers);
             if (await TryOpenAsync(DirectPurpose.Messages).ConfigureAwait(false) is { } messages)
             {
                 session._connection = new MessageConnection(messages, session._ending.Token);
@@ -76,13 +82,15 @@ internal sealed class PeerSession : IDisposable
     }
 
     /// <summary>Transfers messages and requests until one of the streams ends.</summary>
-    public Task RunAsync(MessageSender sender, Forwarder forwarder, Action<TimeSpan> roundTripMeasured, Func<long> countReceived)
+    public Task RunAsync(
+        MessageSender sender, Forwarder forwarder, Forwarder urgent, Action<TimeSpan> roundTripMeasured, Func<long> countReceived)
     {
         var batches = _connection ?? (IBatchStream)new GrpcBatchStream(_messages);
         return StreamTasks.UntilFirstEndsAsync(
             _ending,
             PingAsync(roundTripMeasured, countReceived),
             sender.RunAsync(batches, _ending.Token),
+            _acceptsUrgent ? ForwardUrgentAsync(urgent) : _messages.ResponseAsync,
             ForwardAsync(forwarder),
             _messages.ResponseAsync,
             _connection?.Ended ?? _messages.ResponseAsync);
@@ -113,6 +121,13 @@ internal sealed class PeerSession : IDisposable
             using var call = _client.Forward(_greeting, cancellationToken: _ending.Token);
             await forwarder.RunAsync(call.RequestStream, call.ResponseStream, _ending.Token).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Uses the connection for calls, which has only pings otherwise.</summary>
+    private async Task ForwardUrgentAsync(Forwarder urgent)
+    {
+        using var call = _client.ForwardUrgent(_greeting, cancellationToken: _ending.Token);
+        await urgent.RunAsync(call.RequestStream, call.ResponseStream, _ending.Token).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -154,11 +169,14 @@ internal sealed class PeerSession : IDisposable
                 throw new IOException("The peer does not respond to pings.");
             }
 
+            _isPingOverdue = looks >= LooksPerTimeout / 2;
             await response.WaitAsync(_pingTimeout / LooksPerTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var before = received;
             received = countReceived();
             silent = received == before ? silent + 1 : 0;
         }
+
+        _isPingOverdue = false;
     }
 
     private PingRequest CountFrames()

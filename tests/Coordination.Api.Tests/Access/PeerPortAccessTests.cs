@@ -26,7 +26,8 @@ public sealed class PeerPortAccessTests(SecuredNode secured) : IClassFixture<Sec
     public static TheoryData<string> Methods =>
     [
         "/coordination.peer.v1.PeerTransport/Messages", "/coordination.peer.v1.PeerTransport/Forward",
-        "/coordination.peer.v1.PeerTransport/Ping", "/coordination.peer.v1.PeerTransport/SendSnapshot", "/etcdserverpb.Watch/Watch",
+        "/coordination.peer.v1.PeerTransport/ForwardUrgent", "/coordination.peer.v1.PeerTransport/Ping",
+        "/coordination.peer.v1.PeerTransport/SendSnapshot", "/etcdserverpb.Watch/Watch",
     ];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

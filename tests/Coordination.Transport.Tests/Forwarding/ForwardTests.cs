@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
+using System.IO.Pipelines;
 using Coordination.Raft.Identity;
 using Coordination.Transport.Forwarding;
+using Coordination.Transport.Links;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.Transport.Tests.Forwarding;
 
@@ -137,6 +140,48 @@ public sealed class ForwardTests
 
             await a.Log.NextAsync("is reachable");
         }
+    }
+
+    [Fact]
+    public async Task An_urgent_request_passes_those_that_wait_for_the_link()
+    {
+        await using var a = await TestMember.StartAsync(1);
+        await using var b = await TestMember.StartAsync(2);
+        await using var relay = new Relay(b.Url);
+        await a.ConnectAsync(b.Id, relay.Url);
+        await ForwardWhenOpenAsync(a, b.Id, Request(0));
+        relay.Hold(DirectPurpose.Forwards, new TaskCompletionSource().Task);
+
+        var waiting = Forward(a, b.Id, Request(1));
+        var urgent = await ForwardWhenOpenAsync(a, b.Id, Request(2) with { IsUrgent = true });
+
+        Assert.Equal(2, NumberOf(urgent.Answer.Payload));
+        Assert.False(waiting.IsCompleted && (await waiting).Outcome == ForwardOutcome.Answered);
+    }
+
+    [Fact]
+    public async Task A_request_that_has_waited_too_long_for_the_link_is_not_sent()
+    {
+        var time = new FakeTimeProvider();
+        await using var member = await TestMember.StartAsync(1);
+        var session = new ForwardSession(TestMember.Options(1), member.Receiver, new PeerCounters(), time);
+        var outdated = session.SendAsync(Request(1), CancellationToken.None);
+        time.Advance(TestMember.Options(1).ForwardWaitMax + TimeSpan.FromSeconds(1));
+        var recent = session.SendAsync(Request(2), CancellationToken.None);
+
+        Pipe requests = new(), answers = new();
+        var running = session.RunAsync(
+            new FramedWriter<RequestBatch>(requests.Writer.AsStream(), new FrameCounts()),
+            new FramedReader<AnswerBatch>(answers.Reader.AsStream(), AnswerBatch.Parser, int.MaxValue, new FrameCounts()),
+            TestContext.Current.CancellationToken);
+        var sent = new FramedReader<RequestBatch>(requests.Reader.AsStream(), RequestBatch.Parser, int.MaxValue, new FrameCounts());
+        await sent.MoveNext(TestContext.Current.CancellationToken);
+        await answers.Writer.CompleteAsync();
+        await running.InTime();
+        session.End();
+
+        Assert.Equal(2, NumberOf(Assert.Single(sent.Current.Requests).Payload.Memory));
+        Assert.Equal((ForwardResult.NotSent, ForwardResult.Unknown), (await outdated, await recent));
     }
 
     [Fact]

@@ -90,6 +90,21 @@ public sealed class FrameCountsTests
         Assert.False(_counts.PollCongestion());
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void Frames_are_slow_if_hardly_any_completes_between_two_polls(int frames, bool areSlow)
+    {
+        _counts.OnPart(2_000);
+        Assert.False(_counts.PollSlowFrames());
+        Enumerable.Range(0, frames).ToList().ForEach(_ => ReadFrame());
+        _counts.OnPart(2_000);
+        Assert.Equal(areSlow, _counts.PollSlowFrames());
+        _counts.OnRead();
+        Assert.False(_counts.PollSlowFrames());
+    }
+
     private bool[] Check(int times, long? writtenByPeer) =>
         [.. Enumerable.Range(0, times).Select(_ => _counts.HasLost(writtenByPeer))];
 
