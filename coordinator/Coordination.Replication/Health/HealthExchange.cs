@@ -43,6 +43,9 @@ internal sealed class HealthExchange(ulong self, Func<ReplicaId, bool> isConnect
 
         // A member that cannot connect to this one is cut off too. Only a third member can tell, and so passes its problem on.
         var unheard = peers.Where(peer => !reports.ContainsKey(peer) && reports.Values.Any(report => report.Peers.Contains(peer))).ToList();
+
+        // The other end of such a link still receives reports, and sees in them that its own do not arrive.
+        unheard.AddRange(reports.Where(one => one.Value.Peers.Count > 0 && !one.Value.Peers.Contains(self)).Select(static one => one.Key));
         own = own with
         {
             HasProblem = own.HasProblem || disconnected.Length > 0,

@@ -22,6 +22,9 @@ public sealed record HealthReport(bool HasProblem, bool HasLeader, bool WasBypas
     /// <summary>Gets a value that indicates whether it leads a partition whose entries wait long for a majority.</summary>
     public bool IsSlowLeader { get; init; }
 
+    /// <summary>Gets a value that indicates whether the data of another member have been arriving slowly for some time.</summary>
+    public bool HasSlowSenders { get; init; }
+
     /// <summary>Decodes a report; null if it is invalid. Further flags and bytes are left to later releases.</summary>
     internal static HealthReport? Decode(ReadOnlySpan<byte> bytes)
     {
@@ -43,6 +46,7 @@ public sealed record HealthReport(bool HasProblem, bool HasLeader, bool WasBypas
             RelaysProblem = (bytes[0] & 8) != 0,
             IsCongested = (bytes[0] & 16) != 0,
             IsSlowLeader = (bytes[0] & 32) != 0,
+            HasSlowSenders = (bytes[0] & 64) != 0,
         };
     }
 
@@ -50,7 +54,7 @@ public sealed record HealthReport(bool HasProblem, bool HasLeader, bool WasBypas
     {
         var bytes = new byte[PeersOffset + (Peers.Count * sizeof(ulong))];
         bytes[0] = (byte)((HasProblem ? 1 : 0) | (HasLeader ? 2 : 0) | (WasBypassed ? 4 : 0)
-            | (RelaysProblem ? 8 : 0) | (IsCongested ? 16 : 0) | (IsSlowLeader ? 32 : 0));
+            | (RelaysProblem ? 8 : 0) | (IsCongested ? 16 : 0) | (IsSlowLeader ? 32 : 0) | (HasSlowSenders ? 64 : 0));
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(1), uint.CreateSaturating(DiskLatency.TotalMilliseconds));
         BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(CountOffset), (ushort)Peers.Count);
         for (var i = 0; i < Peers.Count; i++)

@@ -42,13 +42,27 @@ internal sealed record HealthView(
     public ulong[] FindBetterConnectedLeaders(ReplicaMembers group) =>
     [
         .. FindLeaders(group, static (_, report) => !report.WasBypassed).Where(leader =>
-            IsFitToLead(group, leader) && MembersOf(group).Any(member => Disconnected.Contains(member) && Reaches(leader, member))),
+            leader != Self && IsFitToLead(group, leader)
+            && MembersOf(group).Any(member => Disconnected.Contains(member) && Reaches(leader, member))),
     ];
 
     /// <summary>Returns whether a majority of a group waits for the messages of a slow leader, and can do without it.</summary>
     public bool CanReplaceSlowLeader(ReplicaMembers group, ulong leader, TimeSpan diskLatencyMax) =>
         Reports.GetValueOrDefault(leader) is { IsSlowLeader: true } && Reports[Self].IsCongested
         && FindLeaders(group, (member, report) => member != leader && report.IsCongested && report.DiskLatency < diskLatencyMax).Length > 0;
+
+    /// <summary>
+    /// Returns the members that may receive the data of slow senders faster than this one. A single sender is none of them, because its
+    /// own link may be the slow one.
+    /// </summary>
+    public ulong[] FindFasterReceivers(ReplicaMembers group, ulong[] senders, TimeSpan diskLatencyMax)
+    {
+        var running = Array.FindAll(senders, Reports.ContainsKey);
+        var leaders = running.Length == 0 ? [] : Array.FindAll(
+            FindLeaders(group, (_, report) => report.DiskLatency < diskLatencyMax),
+            leader => leader != Self && !Reports[leader].HasSlowSenders && IsFitToLead(group, leader));
+        return running.Length == 1 || leaders.Except(running).Any() ? [.. leaders.Except(running)] : leaders;
+    }
 
     /// <summary>Returns whether a group has a majority on the side of partition 0's leader.</summary>
     public bool CanDoWithoutDetached(ReplicaMembers group) =>

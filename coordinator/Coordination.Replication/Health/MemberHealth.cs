@@ -25,6 +25,7 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
 
     private readonly DiskWatch _disk = new(tickInterval, periodTicks, logger);
     private readonly SlowLeaders _slowLeaders = new(tickInterval, periodTicks);
+    private readonly SlowSenders _slowSenders = new(periodTicks);
     private readonly HealthExchange? _exchange = network is null ? null : new(self, network.IsConnected, network.ReportHealth);
     private readonly int _roundTicks = Math.Max(1, periodTicks / HealthExchange.RoundsPerPeriod);
     private volatile HealthView _view = HealthView.Empty;
@@ -61,6 +62,8 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
             Exchange(hosted);
         }
 
+        var slowSenders = isRound ? _slowSenders.FindLasting() : [];
+
         // A stream of watches can have keys of any partition, so it ends with the bypass of partition 0.
         var lacksSpace = false;
         for (var i = hosted.Count - 1; i >= 0; i--)
@@ -72,11 +75,13 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
             {
                 CheckSide(hosted[i].Loop);
                 CheckLinks(hosted[i]);
+                CheckSenders(hosted[i], slowSenders);
             }
         }
 
         foreach (var peer in _peers)
         {
+            _slowSenders.OnTick(peer, network.PollSlowInput(new ReplicaId(peer)) && network.IsConnected(new ReplicaId(peer)));
             var isCongested = network.PollCongestion(new ReplicaId(peer));
             for (var i = 0; isCongested && i < hosted.Count; i++)
             {
@@ -102,14 +107,17 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
         var members = first.Members.View.Published;
         _peers = [.. members.Voters.Union(members.OutgoingVoters).Union(members.Learners).Where(member => member != self)];
         var (hasLeader, wasBypassed) = (first.Published.Leader != 0, _tick < _probationEndTick);
-        var isCongested = _slowLeaders.IsCongested(_tick);
-        var hasProblem = _disk.IsSuspect || wasBypassed || !hasLeader || isCongested;
+        _slowSenders.Retain(_peers);
+        var (isCongested, hasSlowSenders) = (_slowLeaders.IsCongested(_tick), _slowSenders.IsAny);
+        var hasProblem = _disk.IsSuspect || wasBypassed || !hasLeader || isCongested || hasSlowSenders
+            || _peers.Any(peer => network!.IsPingOverdue(new ReplicaId(peer)));
         _view = _exchange!.Run(
             _peers,
             new HealthReport(hasProblem, hasLeader, wasBypassed, _disk.Latency, [])
             {
                 IsCongested = isCongested,
                 IsSlowLeader = isSlowLeader,
+                HasSlowSenders = hasSlowSenders,
             });
     }
 
@@ -164,6 +172,23 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
         {
             hosted.NextTransferTick = _tick + (TransferPausePeriods * (long)periodTicks);
             HandOver(hosted.Loop, leaders, "that member reaches members that this one cannot reach");
+        }
+    }
+
+    /// <summary>Moves the leadership away from this member while the clients of others wait for its incoming links.</summary>
+    private void CheckSenders(HostedPartition hosted, ulong[] senders)
+    {
+        if (senders.Length == 0 || !hosted.Loop.Published.IsLeader || _tick < hosted.NextReliefTick)
+        {
+            return;
+        }
+
+        var receivers = _view.FindFasterReceivers(hosted.Loop.Members.View.Published, senders, tickInterval * periodTicks);
+        if (Array.FindAll(receivers, member => !hosted.Replica.IsDiskFull(member)) is { Length: > 0 } leaders)
+        {
+            hosted.NextReliefTick = _tick + (TransferPausePeriods * (long)periodTicks);
+            _probationEndTick = _tick + (ProbationPeriods * (long)periodTicks);
+            HandOver(hosted.Loop, leaders, "the data of other members arrive slowly here; check the network");
         }
     }
 

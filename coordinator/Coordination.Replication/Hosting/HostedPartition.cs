@@ -21,6 +21,9 @@ internal sealed record HostedPartition(ReplicaStorage Storage, ReplicaLoop Loop,
     /// <summary>Gets or sets its first tick for a transfer to a better connected leader.</summary>
     public long NextTransferTick { get; set; }
 
+    /// <summary>Gets or sets its first tick for a transfer to a leader with faster incoming links.</summary>
+    public long NextReliefTick { get; set; }
+
     /// <summary>Closes the store of a stopped replica, after making it durable if <paramref name="flush"/> is true.</summary>
     public void Close(bool flush)
     {

@@ -12,13 +12,14 @@ public sealed class HealthExchangeTests
 
     private readonly Dictionary<ulong, HealthExchange> _members = [];
     private (ulong From, ulong To) _blocked;
+    private bool _staysConnected;
     private int _sent;
 
     public HealthExchangeTests()
     {
         foreach (var self in Group.Voters)
         {
-            _members[self] = new HealthExchange(self, peer => _blocked != (self, peer.Value), (peer, report) =>
+            _members[self] = new HealthExchange(self, peer => _staysConnected || _blocked != (self, peer.Value), (peer, report) =>
             {
                 if (_blocked != (self, peer.Value))
                 {
@@ -30,11 +31,13 @@ public sealed class HealthExchangeTests
     }
 
     [Theory]
-    [InlineData(1, 2)]
-    [InlineData(2, 1)]
-    public void A_link_that_is_blocked_in_one_direction_counts_as_cut(ulong from, ulong to)
+    [InlineData(1, 2, false)]
+    [InlineData(2, 1, false)]
+    [InlineData(1, 2, true)]
+    [InlineData(2, 1, true)]
+    public void A_link_that_is_blocked_in_one_direction_counts_as_cut(ulong from, ulong to, bool staysConnected)
     {
-        _blocked = (from, to);
+        (_blocked, _staysConnected) = ((from, to), staysConnected);
 
         var views = Run();
 
@@ -62,7 +65,8 @@ public sealed class HealthExchangeTests
         {
             foreach (var (self, exchange) in _members)
             {
-                views[self] = exchange.Run([.. Group.Voters.Where(peer => peer != self)], Healthy);
+                views[self] = exchange.Run(
+                    [.. Group.Voters.Where(peer => peer != self)], Healthy with { HasProblem = self == _blocked.From });
             }
         }
 

@@ -56,6 +56,19 @@ public sealed class HealthViewTests
     }
 
     [Fact]
+    public void A_leader_that_receives_slowly_hands_over_unless_the_sender_is_the_cause()
+    {
+        var (view, limit) = (ViewOf(Healthy, Healthy, Healthy), TimeSpan.FromSeconds(1));
+
+        Assert.Equal([3UL], view.FindFasterReceivers(Group, [2], limit));
+        Assert.Equal([2UL, 3], view.FindFasterReceivers(Group, [2, 3], limit));
+        Assert.Empty(view.FindFasterReceivers(Group with { Witnesses = [3] }, [2], limit));
+        Assert.Empty(ViewOf(Healthy, Healthy, Healthy with { HasSlowSenders = true }).FindFasterReceivers(Group, [2], limit));
+        Assert.Empty(ViewOf(Healthy, Healthy, Healthy with { WasBypassed = true }).FindFasterReceivers(Group, [2], limit));
+        Assert.Empty(ViewOf(Healthy, Healthy).FindFasterReceivers(Group, [3], limit));
+    }
+
+    [Fact]
     public void Report_keeps_its_format()
     {
         var bytes = Convert.FromHexString("05" + "E8030000" + "0100" + "0700000000000000");

@@ -32,4 +32,7 @@ internal enum PartialFailure
 
     /// <summary>Only the victim sends slowly, and as a leader it gets more entries than its links carry.</summary>
     SlowLeader,
+
+    /// <summary>The victim receives slowly, and as a leader it is forwarded more writes than its links carry.</summary>
+    SlowReceiver,
 }

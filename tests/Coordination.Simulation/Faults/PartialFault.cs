@@ -24,11 +24,15 @@ internal sealed class PartialFault(
     /// <summary>Gets the number of members with data that need not serve.</summary>
     public int Excused { get; private set; }
 
+    /// <summary>Gets a value that indicates whether no other member would be a better leader.</summary>
+    public bool NeedsNoElection => kind is PartialFailure.AllDisksSlow or PartialFailure.GreedyClient
+        || (kind == PartialFailure.SlowLinks && world.Network.Slow.Links == ulong.MaxValue);
+
     public void Begin()
     {
         world.Trace?.Add(world.Now, $"partial failure: {this}");
         Excused = kind is PartialFailure.HungDisk or PartialFailure.SlowDisk or PartialFailure.CrashLoop or PartialFailure.GreedyClient
-            or PartialFailure.SlowLeader && !world.Options.IsWitness(_victim.Index) ? 1 : 0;
+            or PartialFailure.SlowLeader or PartialFailure.SlowReceiver && !world.Options.IsWitness(_victim.Index) ? 1 : 0;
         switch (kind)
         {
             case PartialFailure.HungDisk:
@@ -57,6 +61,9 @@ internal sealed class PartialFault(
                 var links = population.Machines.Aggregate(0UL, (all, other) => all | world.Network.Link(_victim.Index, other.Index));
                 world.Network.Slow = (links, 7 * _timeout / LargeBytes);
                 break;
+            case PartialFailure.SlowReceiver:
+                world.Network.SlowReceiver = (_victim.Index, 7 * _timeout / LargeBytes);
+                break;
             case PartialFailure.OldMember:
                 _victim.PausedUntil = world.Now + random.Next(3 * _timeout, 6 * _timeout);
                 break;
@@ -74,6 +81,16 @@ internal sealed class PartialFault(
             && _victim.Replicas.FirstOrDefault(static one => one.Node.Role == ReplicaRole.Leader && !one.IsWitness) is { } leader)
         {
             ReplicationClients.Propose(leader, new PutCommand(new PutOperation("end"u8.ToArray(), new byte[LargeBytes])));
+        }
+        else if (kind == PartialFailure.SlowReceiver)
+        {
+            var led = _victim.Replicas.FirstOrDefault(static one => one.Node.Role == ReplicaRole.Leader && !one.IsWitness)?.Partition;
+            var followers = population.Machines.Cast<HostedMachine>().Where(machine => machine != _victim)
+                .SelectMany(static machine => machine.Replicas).Where(replica => replica.Partition == led && !replica.IsWitness);
+            foreach (var follower in followers.ToList())
+            {
+                ReplicationClients.Propose(follower, new PutCommand(new PutOperation("end"u8.ToArray(), new byte[LargeBytes])));
+            }
         }
         else if (kind == PartialFailure.CrashLoop && _victim.State == NodeState.Down)
         {

@@ -24,6 +24,7 @@ internal sealed class SimulatedNetwork(int nodes, SimulationRandom random, INetw
     private readonly int[] _cuts = new int[nodes * nodes];
     private readonly long[] _lastArrival = new long[nodes * nodes];
     private readonly long[] _busyUntil = new long[nodes * nodes];
+    private readonly long[] _requestsBusyUntil = new long[nodes * nodes];
     private int _burstPerMille;
 
     /// <summary>Gets or sets the current behaviour of the links.</summary>
@@ -34,6 +35,20 @@ internal sealed class SimulatedNetwork(int nodes, SimulationRandom random, INetw
 
     /// <summary>Returns whether a slow link is sending entries.</summary>
     public bool IsCongested(int from, int to) => _busyUntil[(from * nodes) + to] > schedule.Now;
+
+    /// <summary>Gets or sets the node that receives forwarded commands slowly, and the time that each byte takes.</summary>
+    public (int Node, int ByteTime) SlowReceiver { get; set; }
+
+    /// <summary>Returns whether a slow link is sending forwarded commands.</summary>
+    public bool HasSlowRequests(int from, int to) => _requestsBusyUntil[(from * nodes) + to] > schedule.Now;
+
+    /// <summary>Queues forwarded commands on a link, and returns how much later they arrive for that.</summary>
+    public long QueueRequest(int from, int to, long bytes)
+    {
+        ref var busyUntil = ref _requestsBusyUntil[(from * nodes) + to];
+        busyUntil = Math.Max(busyUntil, schedule.Now) + (to == SlowReceiver.Node ? bytes * SlowReceiver.ByteTime : 0);
+        return busyUntil - schedule.Now;
+    }
 
     /// <summary>Returns the bit of a link in the masks for <see cref="Cut"/> and <see cref="Mend"/>.</summary>
     public ulong Link(int from, int to) => 1UL << ((from * nodes) + to);
@@ -55,7 +70,8 @@ internal sealed class SimulatedNetwork(int nodes, SimulationRandom random, INetw
     {
         Array.Clear(_cuts);
         Array.Clear(_busyUntil);
-        Slow = default;
+        Array.Clear(_requestsBusyUntil);
+        (Slow, SlowReceiver) = (default, default);
         _burstPerMille = 0;
     }
 

@@ -36,6 +36,7 @@ internal sealed class PartialFailurePhase : ILivenessPhase
         // After an earlier fault of its disk, the member between the ends of a link does not take over yet. And followers
         // leave a slow leader only once in that time.
         _time = fault.Kind is PartialFailure.CutLink or PartialFailure.CutLinkAndHungDisk or PartialFailure.SlowLeader
+            or PartialFailure.SlowReceiver
             ? -MemberHealth.ProbationPeriods
             : 0;
         ScheduleCheck();
@@ -55,8 +56,7 @@ internal sealed class PartialFailurePhase : ILivenessPhase
         else if (_time == ReactedTime)
         {
             _floors = [.. _world.Checks.Select(static checks => checks.Canonical.LastIndex)];
-            var needsNoElection = _fault.Kind is PartialFailure.AllDisksSlow or PartialFailure.SlowLinks or PartialFailure.GreedyClient;
-            _elections = needsNoElection ? _elections : _world.Statistics.Elections;
+            _elections = _fault.NeedsNoElection ? _elections : _world.Statistics.Elections;
         }
         else if (_time >= EarliestEnd && HasServed())
         {

@@ -66,6 +66,9 @@ internal sealed class HostedNetwork(WorldServices world, HostedMachine machine, 
     /// <inheritdoc/>
     public bool PollCongestion(ReplicaId member) => world.Network.IsCongested(NodeOf(member), machine.Index);
 
+    /// <inheritdoc/>
+    public bool PollSlowInput(ReplicaId member) => PollCongestion(member) || world.Network.HasSlowRequests(NodeOf(member), machine.Index);
+
     /// <summary>Called when a snapshot has arrived, or its transfer has failed.</summary>
     public void EndTransfer(SnapshotTransfer transfer, bool isDelivered)
     {
@@ -89,6 +92,7 @@ internal sealed class HostedNetwork(WorldServices world, HostedMachine machine, 
         {
             // If a sent command has no response in time, its outcome stays unknown, even if it never arrived.
             end += patience;
+            delay += world.Network.QueueRequest(machine.Index, target.Index, commands.Sum(static command => command.Length));
             var arrival = new Arrival(target, forward);
             world.Schedule(delay, EventKind.Run, target.Index, -1, target.Incarnation, arrival);
             scheduler.After(end, () => forward.End(new ForwardPosition(ForwardEnd.Unknown, 0, 0)));
