@@ -75,13 +75,20 @@ internal static partial class AccessSyntax
     }
 
     /// <summary>Returns what a text that is not valid JSON was meant to protect: the paths of the routes with rules.</summary>
-    public static IEnumerable<ProtectedPath> FindIntended(string text) =>
-        from route in NextPart().Split(Comment().Replace(text.Replace('“', '"').Replace('”', '"'), string.Empty))
-        where RuleField().IsMatch(route)
-        let fields = RouteField().Matches(ForwardField().Replace(route, string.Empty)).ToLookup(
-            static field => field.Groups[1].Value, static field => field.Groups[2].Value.Trim('"', '\''), StringComparer.OrdinalIgnoreCase)
-        from path in Combine(fields["service"].SelectMany(SplitList), fields)
-        select path;
+    public static IEnumerable<ProtectedPath> FindIntended(string text)
+    {
+        text = Comment().Replace(text.Replace('“', '"').Replace('”', '"'), string.Empty);
+        var open = PublicRule().Matches(text).Select(static rule => rule.Groups[1].Value).Where(static name => !Is(name, "access")).ToHashSet();
+        return
+            from part in NextPart().Split(NamedRule().Replace(text, use => open.Contains(use.Groups[1].Value) ? "{}" : use.Value))
+            let route = HeaderMap().Replace(part, string.Empty)
+            where RuleField().IsMatch(route)
+            let fields = RouteField().Matches(OtherService().Replace(route, string.Empty)).ToLookup(
+                static field => field.Groups[1].Value, static field => field.Groups[2].Value.Trim('"', '\''),
+                StringComparer.OrdinalIgnoreCase)
+            from path in Combine(fields["service"].SelectMany(SplitList), fields)
+            select path;
+    }
 
     private static IEnumerable<ProtectedPath> Combine(IEnumerable<string> services, ILookup<string, string> fields) =>
         from service in services.Distinct()
@@ -135,8 +142,17 @@ internal static partial class AccessSyntax
     [GeneratedRegex("""\}[\s,]*\{|,\s*\{(?=\s*"name")|"(?:routes|services|https|certificates|accessRules)"\s*:""")]
     private static partial Regex NextPart();
 
-    [GeneratedRegex("""\bforward["']?\s*:\s*\{[^{}]*""", RegexOptions.IgnoreCase)]
-    private static partial Regex ForwardField();
+    [GeneratedRegex("""\b(forward|mirror)["']?\s*:\s*\{[^{}]*""", RegexOptions.IgnoreCase)]
+    private static partial Regex OtherService();
+
+    [GeneratedRegex("""\b(set|append|headers)"\s*:\s*\{[^{}]*\}""")]
+    private static partial Regex HeaderMap();
+
+    [GeneratedRegex("""["]([^"]+)"\s*:\s*\{\s*"public"\s*:\s*true\s*\}""")]
+    private static partial Regex PublicRule();
+
+    [GeneratedRegex("""\{\s*"rule"\s*:\s*"([^"]+)"\s*\}""")]
+    private static partial Regex NamedRule();
 
     [GeneratedRegex(
         """\b(service|name|path|strip|port|grpc)(?:["']?\s*[:=]|["'](?=\s))\s*("[^",\n]*"|\[[^\]:]*\]|["']?[^"',\s}]+)""",

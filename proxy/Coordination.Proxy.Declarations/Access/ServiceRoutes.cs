@@ -91,7 +91,16 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
             Order = int.MinValue,
             Rules = new RouteRules { Port = path.Port, Access = new AccessEntry { Networks = ["::/128"] } },
         })]);
-        return all.FindConflict(route) is null ? all.GetProtection(route) : RouteProtection.Closed;
+        if (all.FindConflict(route) is not null)
+        {
+            return RouteProtection.Closed;
+        }
+
+        // A route for the same path does not declare it if it uses another name of the port.
+        var protection = all.GetProtection(route);
+        var renamed = omitted.Where(path => path.Refused && AdmitsStrangers(route)
+            && AreSame(path.Path, route.InstancePath) && !AreSame(path.Port, PortOf(route)));
+        return protection with { ReservedPorts = [.. protection.ReservedPorts.Union(renamed.Select(static path => path.Port))] };
     }
 
     /// <summary>Returns why a route would bypass the rule of another one; null if it would not.</summary>

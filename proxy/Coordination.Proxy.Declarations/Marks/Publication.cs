@@ -58,9 +58,11 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             Pending = Accepted is null,
             Route = Accepted is null ? path.Route : null,
         });
+
+        // An accepted version replaces all paths of a service. A rejected one may have lost a route, so it only replaces the same path.
         return
         [
-            .. kept.Union(own).GroupBy(static path => (path.Service.ToUpperInvariant(), path.Pending))
+            .. kept.Union(own).GroupBy(static path => (path.Service.ToUpperInvariant(), path.Pending ? $"{path.Port} {path.Path}" : null))
                 .SelectMany(static service => service.GroupBy(static path => path.Revision).MaxBy(static paths => paths.Key)!),
         ];
     }

@@ -112,6 +112,10 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
     [InlineData("{'routes':[{'name':'r','service':'app','grpc':['a.B','a.C'],RULE}]", "app/a.B app/a.C")]
     [InlineData("{'routes':[{'name':'r','service':'app','grpc':['a.B'],'bodyMx':1,RULE}]}", "app/a.B")]
     [InlineData("{'routes':[{'name':'s','service':'open', // RULE\n}]", "")]
+    [InlineData("{'accessRules':{'all':{'public':true}},'routes':[{'name':'r','service':'app','access':{'rule':'all'}}]", "")]
+    [InlineData("{'accessRules':{'all':{'public':true}},'routes':[{'name':'r','service':'app','access':{'rule':'staff'}}]", "app")]
+    [InlineData("{'routes':[{'name':'r','service':'app','mirror':{'service':'next'},RULE}]", "app")]
+    [InlineData("{'routes':[{'name':'r','service':'app','requestHeaders':{'set':{'jwt':'x'}}}]", "")]
     public void A_broken_version_protects_what_it_was_meant_to(string text, string expected)
     {
         var version = new ConfigurationVersion(1, text.Replace('\'', '"').Replace("RULE", Office, StringComparison.Ordinal));
@@ -119,6 +123,23 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         var paths = Publication.Of(new NamedVersion("config/proxy", version)).Apply([]);
 
         Assert.Equal(expected, string.Join(' ', paths.Select(static path => path.Service + path.Path)));
+    }
+
+    [Fact]
+    public void A_second_rejected_version_does_not_open_what_the_first_one_protects()
+    {
+        var known = Broken(2, "/billing").Apply(At(1, 1, 1, Public).Apply([]));
+
+        known = Broken(3, "/admin").Apply(known);
+
+        Assert.Equal(["/billing", "/admin"], known.Select(static path => path.Path));
+        Assert.Equal(2, Broken(4, "/admin").Apply(known).Count);
+        Assert.Empty(At(5, 5, 1, Public).Apply(known));
+
+        static Publication Broken(long number, string path) => Publication.Of(At(number, number, 1, Public).Found with
+        {
+            Version = new ConfigurationVersion(number, $$"""{"routes":[{"service":"app","path":"{{path}}","strip":false,{{Office}}}]"""),
+        });
     }
 
     [Fact]
