@@ -9,7 +9,8 @@ internal static class AccessCheck
     /// <summary>Headers that describe the message or its connection.</summary>
     private static readonly string[] Reserved = ["Host", "Content-Type", "Content-Encoding", "Expect"];
 
-    private static readonly string[] Credentials = ["Authorization", "Cookie"];
+    /// <summary>Gets the headers that the checks read, and that an authentication service can replace.</summary>
+    public static IReadOnlyList<string> Credentials { get; } = ["Authorization", "Cookie"];
 
     public static IEnumerable<string> FindErrors(AccessEntry? access)
     {

@@ -31,7 +31,7 @@ internal sealed class ReservedPaths(IEnumerable<string> prefixes, string? exactP
         }
 
         // Some servers remove path parameters before they decode slashes, and others afterwards.
-        return Check(Normalize(path)) ?? CheckWithoutHost(path) ?? CheckWithoutHost(path.Replace('\\', '/'))
+        return Check(Normalize(path)) ?? CheckWithoutHost(path)
             ?? (path.Contains(';', StringComparison.Ordinal)
                 ? Check(Normalize(string.Join('/', path.Split('/').Select(static segment => segment.Split(';')[0]))))
                 : null);
@@ -40,15 +40,22 @@ internal sealed class ReservedPaths(IEnumerable<string> prefixes, string? exactP
     /// <summary>A URL parser reads <c>//x/admin</c> as a host and a path. The instance can get it after a prefix was removed.</summary>
     private AccessRefusal? CheckWithoutHost(string text)
     {
-        var start = text.IndexOf("//", StringComparison.Ordinal);
-        var host = start < 0 ? [] : text.AsSpan(start).TrimStart('/');
-        return host.IndexOf('/') is >= 0 and var end ? Check(Normalize(string.Concat(text.AsSpan(0, start), host[end..]))) : null;
+        var start = text.Replace('\\', '/').IndexOf("//", StringComparison.Ordinal);
+        if (start < 0)
+        {
+            return null;
+        }
+
+        // The host ends at the next slash. Each backslash before that can end it too, unless it was encoded.
+        var parts = text[start..].TrimStart('/', '\\').Split('/', 2);
+        var (before, host, after) = (Normalize(text[..start]), Normalize(parts[0]), Normalize(parts.ElementAtOrDefault(1) ?? string.Empty));
+        return Enumerable.Range(0, host.Count + 1).Any(end => IsReserved(before.Concat(host.Skip(end)).Concat(after))) ? Reserved : null;
     }
 
-    private AccessRefusal? Check(List<string> segments) =>
-        segments.Contains(Parent) ? Ambiguous
-        : _prefixes.Any(prefix => segments.Take(prefix.Count).SequenceEqual(prefix, StringComparer.OrdinalIgnoreCase)) ? Reserved
-        : null;
+    private AccessRefusal? Check(List<string> segments) => segments.Contains(Parent) ? Ambiguous : IsReserved(segments) ? Reserved : null;
+
+    private bool IsReserved(IEnumerable<string> segments) =>
+        _prefixes.Any(prefix => segments.Take(prefix.Count).SequenceEqual(prefix, StringComparer.OrdinalIgnoreCase));
 
     /// <summary>Returns the segments as the most lenient server reads them. Windows ignores final dots and spaces.</summary>
     private static List<string> Normalize(string path)

@@ -38,6 +38,27 @@ internal static class RequestTarget
         return (string.IsNullOrEmpty(target) ? path : RestorePath(path, PathOf(target))) + Escape(request.QueryString.ToUriComponent());
     }
 
+    /// <summary>Encodes a decoded path in the one spelling that means the same as the client's: <c>%2561</c> is not <c>%61</c>.</summary>
+    public static string Normalize(PathString path, HttpRequest request)
+    {
+        if (path.Value?.Contains('%', StringComparison.Ordinal) != true)
+        {
+            return path.ToUriComponent();
+        }
+
+        // Only the target shows whether the client has sent an encoded slash, or has encoded its percent sign.
+        var target = request.HttpContext.Features.Get<IHttpRequestFeature>()?.RawTarget;
+        var (segments, sent) = (path.Value.Split('/'), WithoutDots(string.IsNullOrEmpty(target) ? string.Empty : PathOf(target)));
+        for (var i = 1; i < segments.Length; i++)
+        {
+            var original = i <= sent.Count && Decode($"/{sent[^i]}").Value == $"/{segments[^i]}" ? sent[^i] : null;
+            segments[^i] = (original is null ? segments[^i] : Uri.UnescapeDataString(original))
+                .Replace("%", "%25", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal);
+        }
+
+        return new PathString(string.Join('/', segments)).ToUriComponent();
+    }
+
     /// <summary>Makes an address whose path and query stay as they are written.</summary>
     /// <param name="authority">Scheme, host and port.</param>
     /// <param name="pathAndQuery">The rest, from its slash.</param>

@@ -35,6 +35,11 @@ internal static class HostNames
         }
     }
 
+    /// <summary>Decodes the international labels of a request's host. ASP.NET Core only recognizes them in lower case.</summary>
+    public static string Decode(string name) => !name.Contains(AsciiPrefix, StringComparison.OrdinalIgnoreCase)
+        ? name
+        : string.Join('.', name.Split('.').Select(static label => Find(label) ?? label));
+
     /// <summary>Returns the same host with the final dot, with which clients can mark a full name.</summary>
     public static string WithFinalDot(string host)
     {

@@ -96,7 +96,7 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         request.Headers.TryAddWithoutValidation("X-Forwarded-Method", original.Method);
 
         // The normalized path: otherwise "/public/../admin" or "/%61dmin" could pass a rule of the authentication service.
-        var path = original.PathBase.Add(GetMatchedPath(context)).ToUriComponent();
+        var path = RequestTarget.Normalize(new PathString(original.PathBase.Value + GetMatchedPath(context).Value), original);
         request.Headers.TryAddWithoutValidation("X-Forwarded-Uri", path + RequestTarget.Escape(original.QueryString.ToUriComponent()));
         return request;
     }

@@ -35,7 +35,7 @@ internal sealed class HostPrecedence : MatcherPolicy, IEndpointSelectorPolicy
     public Task ApplyAsync(HttpContext httpContext, CandidateSet candidates)
     {
         var host = httpContext.Request.Host;
-        var (name, port) = (host.Host, host.Port ?? (httpContext.Request.IsHttps ? 443 : 80));
+        var (name, port) = (HostNames.Decode(host.Host), host.Port ?? (httpContext.Request.IsHttps ? 443 : 80));
         var (best, bestRank, hasProtected) = (-1, default((int, int, int, bool)), false);
         var (bestOpen, bestOpenRank) = (-1, default((int, int, int)));
         for (var i = 0; i < candidates.Count; i++)

@@ -51,14 +51,16 @@ internal sealed class IdentityHeaders(RouteProtection protection)
         }
 
         // Headers that are named in "Connection" are not forwarded, so a client could suppress the proxy's values.
-        if (headers.Connection.Count > 0 && headers.GetCommaSeparatedValues(HeaderNames.Connection) is var options && options.Any(Contains))
+        if (headers.Connection.Count > 0 && headers.GetCommaSeparatedValues(HeaderNames.Connection) is var options && options.Any(IsKept))
         {
-            headers.Connection = new StringValues([.. options.Where(option => DeclarationCheck.IsToken(option) && !Contains(option))]);
+            headers.Connection = new StringValues([.. options.Where(option => DeclarationCheck.IsToken(option) && !IsKept(option))]);
         }
     }
 
     private static bool IsForged(string name, bool isTrusted) =>
         ForwardingHeaders.IsForged(name, isTrusted) || (!isTrusted && FromProxies.Any(prefix => StartsWith(name, prefix)));
+
+    private bool IsKept(string name) => Contains(name) || AccessCheck.Credentials.Contains(name, StringComparer.OrdinalIgnoreCase);
 
     private bool Contains(string name)
     {

@@ -93,11 +93,14 @@ internal sealed class EdgeErrorResponses(ProxySettings settings, AccessLog log, 
 
     private static bool HasReadableHost(HttpRequest request)
     {
-        if (!request.Headers.Host.ToString().Contains(HostNames.AsciiPrefix, StringComparison.Ordinal))
+        var host = request.Headers.Host.ToString();
+        if (!host.Contains(HostNames.AsciiPrefix, StringComparison.OrdinalIgnoreCase))
         {
             return true;
         }
 
+        // ASP.NET Core only decodes the prefix in lower case.
+        request.Headers.Host = host.ToLowerInvariant();
         try
         {
             return request.Host.HasValue;

@@ -29,8 +29,9 @@ public sealed class BypassTests(GuardedSite site)
     [InlineData(403, "/ADMIN/", "/%61dmin", "/x/../admin", "/x/%2e%2e/admin", "//admin", "/admin%2Fusers", "/%2Fadmin", "/%2561dmin")]
     [InlineData(403, "/admin;x/users", "/;x/admin", "/;a%2Fb/admin", "/admin\\users", "/admin%5Cusers", "/.%2Fadmin", "/admin%3Fx")]
     [InlineData(403, "/admin.", "/admin%20/users", "/admin/login/../users", "/alias/admin", "/alias//admin/users")]
+    [InlineData(403, "//x/admin", "//u%5C@x/admin", "/\\u%5C@x/admin", "//u%5C@x\\admin", "/\\x\\admin", "/alias//x\\admin")]
     [InlineData(400, "/x/..%2Fadmin", "/x/..;/admin", "/admin/login/..%2Fusers", "/admin/login/%252e%252e/users", "/admin%2F..%2Fx")]
-    [InlineData(200, "/", "/administrator", "/x/admin", "/a..b", "/a%2Fb", "/admin/login", "/alias/x")]
+    [InlineData(200, "/", "/administrator", "/x/admin", "/a..b", "/a%2Fb", "/admin/login", "/alias/x", "//x/y/admin")]
     public async Task No_spelling_of_a_protected_path_passes_through_a_public_route(int status, params string[] paths)
     {
         foreach (var path in paths)
@@ -95,6 +96,14 @@ public sealed class BypassTests(GuardedSite site)
         Assert.Contains("X-Real-IP: 10.0.0.1", (await site.Get("/forgotten", "X-Real-IP: 10.0.0.1")).Body, StringComparison.Ordinal);
 
         static (string, string)[] Forge(string[] names) => [.. names.Select(name => (name, "forged"))];
+    }
+
+    [Fact]
+    public async Task A_client_cannot_suppress_the_credentials_that_were_checked()
+    {
+        var reply = await site.Get("/portal/x", "Cookie: session=200", "Connection: Cookie");
+
+        Assert.Contains("Cookie: session=200", reply.Body, StringComparison.Ordinal);
     }
 
     [Fact]

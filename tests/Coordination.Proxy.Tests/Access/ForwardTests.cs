@@ -52,6 +52,12 @@ public sealed class ForwardTests(GuardedSite site)
             reply.Body.Split('\n').ToHashSet());
     }
 
+    [Theory]
+    [InlineData("/portal/%256Fpen/x", "/portal/%256Fpen/x")]
+    [InlineData("/portal/%61%2fb%252Fc/%62", "/portal/a%2Fb%252Fc/b")]
+    public async Task The_service_gets_a_path_that_decodes_like_that_of_the_instance(string sent, string expected) =>
+        Assert.Contains($"X-Forwarded-Uri: {expected}", (await site.Get(sent)).Body.Split('\n'));
+
     [Fact]
     public async Task A_refusal_without_a_body_stays_as_it_is_and_gRPC_clients_get_a_status()
     {

@@ -20,10 +20,15 @@ public sealed class HostNamesTests(TestStore store) : IClassFixture<TestStore>
     [InlineData(null, null)]
     public void Each_form_of_a_host_is_the_same_host(string? declared, string? host) => Assert.Equal(host, HostNames.Find(declared));
 
+    [Fact]
+    public void An_invalid_label_does_not_hide_an_international_one() =>
+        Assert.True(HostNames.Matches("*.bücher.example", HostNames.Decode("XN--0.XN--bcher-kva.example")));
+
     [Theory]
     [InlineData("idn-unicode", "bücher.one.example", "xn--bcher-kva.one.example")]
     [InlineData("idn-ascii", "xn--bcher-kva.two.example", "xn--bcher-kva.two.example")]
     [InlineData("idn-wildcard", "*.bücher.three.example", "shop.xn--bcher-kva.three.example")]
+    [InlineData("idn-upper-case", "bücher.four.example", "XN--BCHER-KVA.four.example")]
     [InlineData("final-dot", "shop1.example.", "shop1.example")]
     [InlineData("final-dot-of-client", "shop2.example", "shop2.example.")]
     [InlineData("final-dot-and-port", "shop3.example", "shop3.example.:80")]
