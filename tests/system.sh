@@ -1,15 +1,20 @@
 #!/usr/bin/env bash
-# Runs the system tier: the tests that need root, Linux, other programs or a long time. The last line is `N passed, N failed`.
+# Runs the system tier: the tests that need root, Linux, other programs or more time. With --long, it runs the slowest of them instead,
+# which are the long tier. The last line is `N passed, N failed`.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_UI_LANGUAGE=en
 
-if [ $# -gt 0 ]; then
-    echo "usage: tests/system.sh"
-    echo "Builds the solution with analyzers, and runs the tests that plain 'dotnet test' leaves out. It needs root, and installs the"
-    echo "Debian packages in tests/system-packages.txt if they are missing. The results stay in artifacts/test-results."
-    [[ $1 == --help || $1 == -h ]] && exit || exit 2
-fi
+case "$*" in
+    "") tier=(--filter-trait Tier=System --filter-not-trait Tier=Long) ;;
+    --long) tier=(--filter-trait Tier=Long) ;;
+    *)
+        echo "usage: tests/system.sh [--long]"
+        echo "Builds the solution with analyzers, and runs the system tier, or with --long the long tier. It needs root, and installs the"
+        echo "Debian packages in tests/system-packages.txt if they are missing. The results stay in artifacts/test-results."
+        [[ $1 == --help || $1 == -h ]] && exit || exit 2
+        ;;
+esac
 
 # Whatever fails before the tests is one failure, said in the same form.
 set -E
@@ -51,47 +56,64 @@ wait "$installer"
 install_modules Conformance Clients/Node
 install_modules Ctl Backups/Places/S3Server
 
-# Runs test programs, named by a list with spaces. One in which no test has ended for ten minutes is stopped, with a memory dump.
-# Exit code 8 means that a program has no test in this tier. Tests send Ctrl+C and hang-ups, which background jobs would ignore.
+# A program in which no test has ended for ten minutes is stopped, with a memory dump. Exit code 8 means that it has no test in this tier.
+# Tests send Ctrl+C and hang-ups, which background jobs would ignore.
+run_program() {
+    local status=0 output=$results/$1.txt
+    echo "Running Coordination.$1.Tests."
+    env --default-signal=INT,HUP dotnet test --test-modules "artifacts/bin/Coordination.$1.Tests/release/Coordination.$1.Tests.dll" \
+        "${@:2}" --fail-skips on --timeout 20m --results-directory "$results" \
+        --hangdump --hangdump-timeout 10m --hangdump-type Mini --report-xunit-ctrf &> "$output" || status=$?
+    [ "$status" -eq 8 ] || flock "$results" tee -a "$results/output.txt" < "$output"
+    rm "$output"
+    [[ $status == [08] ]]
+}
+export -f run_program
+export results
+
+# run JOBS NAMES [FILTER...] starts the test programs in the order of their names, JOBS at a time.
 outcome=0
 run() {
-    local name modules=
-    for name in $1; do modules+="artifacts/bin/Coordination.$name.Tests/release/Coordination.$name.Tests.dll;"; done
-    env --default-signal=INT,HUP dotnet test --test-modules "${modules%;}" "${@:2}" \
-        --filter-trait Tier=System --fail-skips on --ignore-exit-code 8 --timeout 20m --results-directory "$results" \
-        --hangdump --hangdump-timeout 10m --hangdump-type Mini --report-xunit-ctrf | tee -a "$results/output.txt" || outcome=1
+    printf '%s\n' $2 | xargs --max-procs "$1" -I {} bash -c 'run_program "$@"' - {} "${tier[@]}" "${@:3}" || outcome=1
 }
 
 # The tests start the programs so often that Native AOT saves a third of the time.
-echo "Building the previous release, and the Native AOT programs."
 compiler=
 if [ -z "${COORDINATOR_EXECUTABLE:-}" ]; then
+    echo "Building the Native AOT programs."
     dotnet publish tests/CompiledPrograms --configuration Release --property:Native=true,BuildProjectReferences=false --verbosity quiet &
     compiler=$!
-    export COORDINATOR_EXECUTABLE=$compiled/coordinator COORDCTL_EXECUTABLE=$compiled/coordctl PROXY_EXECUTABLE=$compiled/coordination-proxy
 fi
 
 site=()
-tests/previous-release.sh > /dev/null || if [ $? -eq 3 ]; then
-    echo "warning: the upgrade from the previous release is not tested."
-    site=(--filter-not-class '*.UpgradeTests')
+if [ $# -eq 0 ]; then
+    echo "Building the previous release."
+    tests/previous-release.sh > /dev/null || if [ $? -eq 3 ]; then
+        echo "warning: the upgrade from the previous release is not tested."
+        site=(--filter-not-class '*.UpgradeTests')
+    fi
 fi
 
-# The compiler mostly uses one core. These tests start none of its programs, and use the others.
-in_process="Benchmarks Linearizability Partitioning Programs Raft Replication Silo Simulation StateMachine Storage Transport"
-run "$in_process" --max-parallel-test-modules "$(nproc)"
-[ -z "$compiler" ] || wait "$compiler"
+# The compiler mostly uses one core. These tests need none of its programs, and use the others.
+in_process="Partitioning Silo Simulation StateMachine Storage Linearizability Replication Transport Raft Benchmarks Programs"
+run "$(nproc)" "$in_process"
+run 1 Packages
+if [ -n "$compiler" ]; then
+    wait "$compiler"
+    export COORDINATOR_EXECUTABLE=$compiled/coordinator COORDCTL_EXECUTABLE=$compiled/coordctl PROXY_EXECUTABLE=$compiled/coordination-proxy
+fi
 trap - ERR
 
-# Many tests wait for elections, leases and silos, so more programs run than there are cores.
-others=$(printf '%s\n' tests/*.Tests | cut -d. -f2 | grep -vxE "Site|${in_process// /|}")
-run "$others" --filter-not-class '*.WorstRequestTests' '*.Examples.Tests.ShopTests' --max-parallel-test-modules $(($(nproc) + 1))
+# Many tests wait for elections, leases and silos, so more programs run than there are cores. The longest begin, so that none ends alone.
+longest="Orleans Server Faults Conformance Ctl WebConsole Client Recipes Proxy"
+others=$(printf '%s\n' tests/*.Tests | cut -d. -f2 | grep -vxE "Site|Packages|${in_process// /|}|${longest// /|}")
+run $(($(nproc) + 1)) "$longest $others" --filter-not-class '*.WorstRequestTests' '*.Examples.Tests.ShopTests'
 
 # It starts ten JIT-compiled processes within one time limit.
-run Examples --filter-class '*.ShopTests'
+run 1 Examples --filter-class '*.ShopTests'
 
 # These keep locks under load, so they need all cores.
-run Api --filter-class '*.WorstRequestTests'
-run Site "${site[@]}"
+run 1 Api --filter-class '*.WorstRequestTests'
+run 1 Site "${site[@]}"
 
 tests/summarize.sh "$outcome" "$results/output.txt"

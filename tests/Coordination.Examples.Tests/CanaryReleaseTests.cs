@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace Coordination.Examples.Tests;
 
 /// <summary>Tests the example that starts its own servers.</summary>
+[Trait("Tier", "Long")]
 public sealed partial class CanaryReleaseTests
 {
     /// <summary>Five standard deviations of a share of one half, in percent, for the 1000 requests that a step has at least.</summary>

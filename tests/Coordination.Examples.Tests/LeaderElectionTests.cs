@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Coordination.Examples.Tests;
 
+[Trait("Tier", "Long")]
 public sealed partial class LeaderElectionTests
 {
     [Theory]

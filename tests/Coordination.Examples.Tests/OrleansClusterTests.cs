@@ -2,6 +2,7 @@ using System.Net.NetworkInformation;
 
 namespace Coordination.Examples.Tests;
 
+[Trait("Tier", "Long")]
 public sealed class OrleansClusterTests(ITestOutputHelper output)
 {
     private const int PortCount = 50;

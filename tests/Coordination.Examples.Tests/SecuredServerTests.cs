@@ -1,6 +1,7 @@
 namespace Coordination.Examples.Tests;
 
 /// <summary>Runs the examples as a user over TLS, with the settings that their README names.</summary>
+[Trait("Tier", "Long")]
 public sealed class SecuredServerTests : IAsyncLifetime
 {
     private static readonly TimeSpan CommandMax = TimeSpan.FromSeconds(30);

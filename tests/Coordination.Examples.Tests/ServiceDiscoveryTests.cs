@@ -1,5 +1,6 @@
 namespace Coordination.Examples.Tests;
 
+[Trait("Tier", "Long")]
 public sealed class ServiceDiscoveryTests
 {
     [Theory]

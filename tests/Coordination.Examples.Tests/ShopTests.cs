@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coordination.Examples.Tests;
 
 /// <summary>Starts the whole Aspire application, as <c>dotnet run</c> does.</summary>
+[Trait("Tier", "Long")]
 public sealed class ShopTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);

@@ -9,7 +9,7 @@ namespace Coordination.Faults.Tests;
 public sealed class GrainFaultTests(GrainFaultTests.GrainCluster cluster) : IClassFixture<GrainFaultTests.GrainCluster>
 {
     public static TheoryData<string> Names => TestSetting.Number("FAULT_GRAINS") is null
-        ? ["kill-leader", "resets"]
+        ? ["kill-leader", new TheoryDataRow<string>("resets").WithTrait("Tier", "Long")]
         : new(FaultCatalog.All.Select(static fault => fault.Name));
 
     [Theory, MemberData(nameof(Names))]

@@ -18,6 +18,7 @@ public sealed class MemberChangeTests
         Play(members: 3, founders: 3, scene => new MemberTour(scene, withKills).Replace(scene.Shuffled()[0]));
 
     [Fact]
+    [Trait("Tier", "Long")]
     public Task Cluster_shrinks_from_five_members_to_three() =>
         Play(members: 5, founders: 5, scene => new MemberTour(scene, withKills: false).ShrinkTo(3));
 

@@ -7,11 +7,11 @@ public sealed class PartitionChangeTests(SharedCluster cluster) : IClassFixture<
 {
     [Theory]
     [InlineData("kill-leader", PartitionChange.Join)]
-    [InlineData("kill-all", PartitionChange.Join)]
-    [InlineData("pause-leader", PartitionChange.Drop)]
+    [InlineData("kill-all", PartitionChange.Join, Traits = ["Tier", "Long"])]
+    [InlineData("pause-leader", PartitionChange.Drop, Traits = ["Tier", "Long"])]
     [InlineData("cut-leader", PartitionChange.Drop)]
-    [InlineData("cut-one-after-another", PartitionChange.Join)]
-    [InlineData("clocks-apart", PartitionChange.Drop)]
+    [InlineData("cut-one-after-another", PartitionChange.Join, Traits = ["Tier", "Long"])]
+    [InlineData("clocks-apart", PartitionChange.Drop, Traits = ["Tier", "Long"])]
     public async Task A_partition_may_go_and_another_come_meanwhile(string name, PartitionChange change)
     {
         await cluster.Play(name, change);

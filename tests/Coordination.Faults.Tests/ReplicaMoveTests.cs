@@ -11,8 +11,8 @@ public sealed class ReplicaMoveTests(LargeCluster cluster) : IClassFixture<Large
     [Theory]
     [InlineData("none")]
     [InlineData("kill-leader")]
-    [InlineData("kill-all")]
-    [InlineData("pause-follower")]
+    [InlineData("kill-all", Traits = ["Tier", "Long"])]
+    [InlineData("pause-follower", Traits = ["Tier", "Long"])]
     [InlineData("cut-leader")]
     public async Task Replicas_may_move_meanwhile(string fault)
     {

@@ -21,6 +21,7 @@ public sealed class StorageFaultTests
     public Task A_follower_that_lags_too_far_goes_on_from_a_snapshot() => PlayUntilSnapshot("lag", static (_, lagging) => lagging.Kill());
 
     [Fact]
+    [Trait("Tier", "Long")]
     public Task A_member_that_was_cut_off_for_long_goes_on_from_a_snapshot_under_load() => PlayUntilSnapshot(
         "cut-lag", static (scene, lagging) =>
         {
@@ -101,6 +102,7 @@ public sealed class StorageFaultTests
 
     /// <summary>All members are killed in the end, so that only what is on their disks remains.</summary>
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Members_with_full_disks_go_on_and_lose_nothing_that_was_acknowledged()
     {
         List<MountedDisk> disks = [];

@@ -2,6 +2,7 @@ namespace Coordination.Orleans.Tests;
 
 /// <summary>Processes with seeds, which choose the members of their store themselves.</summary>
 [Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class SeededClusterTests(ITestOutputHelper output)
 {
     [Fact]

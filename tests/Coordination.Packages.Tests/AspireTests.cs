@@ -38,6 +38,7 @@ public sealed class AspireTests(Release release)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Proxy_uses_an_existing_cluster()
     {
         var token = TestContext.Current.CancellationToken;

@@ -8,9 +8,9 @@ public sealed class SiteTests(SiteTests.SharedSite shared) : IClassFixture<SiteT
 {
     [Theory]
     [InlineData("kill-leader")]
-    [InlineData("failing-application")]
+    [InlineData("failing-application", Traits = ["Tier", "Long"])]
     [InlineData("upgrade")]
-    [InlineData("restore")]
+    [InlineData("restore", Traits = ["Tier", "Long"])]
     public Task The_site_keeps_its_promises_through(string step) => shared.Site.Run(step);
 
     public sealed class SharedSite : IAsyncDisposable

@@ -47,6 +47,7 @@ public sealed class AccessTests(ConsoleServer server)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Text_is_saved_after_the_session_has_ended_but_not_shown_to_another_user()
     {
         await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);
@@ -80,6 +81,7 @@ public sealed class AccessTests(ConsoleServer server)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task History_of_a_key_names_the_authors_from_the_audit_log()
     {
         var folder = Directory.CreateTempSubdirectory("audit-");
@@ -110,6 +112,7 @@ public sealed class AccessTests(ConsoleServer server)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Authors_are_shown_whichever_member_they_used()
     {
         var folder = Directory.CreateTempSubdirectory("audit-");

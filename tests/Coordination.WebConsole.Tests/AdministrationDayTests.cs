@@ -1,6 +1,7 @@
 namespace Coordination.WebConsole.Tests;
 
 /// <summary>An operator's work after the cause of a problem is found, in one tab.</summary>
+[Trait("Tier", "Long")]
 public sealed class AdministrationDayTests(ConsoleServer server)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Coordination.WebConsole.Tests;
 
 /// <summary>The automatic certificates that proxies report.</summary>
+[Trait("Tier", "Long")]
 public sealed class CertificateTests(ConsoleServer server)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -47,6 +47,7 @@ public sealed class ConsoleTests(ConsoleServer server)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Service_with_many_instances_has_pages()
     {
         await Task.WhenAll(Enumerable.Range(0, 101).Select(number => server.Client.KeyValues.PutAsync(

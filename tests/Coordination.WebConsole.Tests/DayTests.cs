@@ -1,6 +1,7 @@
 namespace Coordination.WebConsole.Tests;
 
 /// <summary>The work of an operator with a real proxy, from the first page to the cause and its repair.</summary>
+[Trait("Tier", "Long")]
 public sealed class DayTests(ConsoleServer server)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -1,6 +1,7 @@
 namespace Coordination.WebConsole.Tests;
 
 /// <summary>The verdict on services and jobs, with a real proxy.</summary>
+[Trait("Tier", "Long")]
 public sealed class HealthTests(ConsoleServer server)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

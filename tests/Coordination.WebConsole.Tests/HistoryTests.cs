@@ -11,6 +11,7 @@ public sealed class HistoryTests(ConsoleServer server)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Changes_and_earlier_states_are_shown_with_a_second_partition()
     {
         await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);

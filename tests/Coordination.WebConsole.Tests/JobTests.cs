@@ -1,5 +1,6 @@
 namespace Coordination.WebConsole.Tests;
 
+[Trait("Tier", "Long")]
 public sealed class JobTests(ConsoleServer server)
 {
     private const string Name = "büro <b>1%";

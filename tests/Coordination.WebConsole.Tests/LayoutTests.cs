@@ -1,6 +1,7 @@
 namespace Coordination.WebConsole.Tests;
 
 /// <summary>Pages can be read and used, also with a keyboard and with unusual data.</summary>
+[Trait("Tier", "Long")]
 public sealed class LayoutTests(ConsoleServer server)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -3,6 +3,7 @@ using System.Text;
 namespace Coordination.WebConsole.Tests;
 
 /// <summary>The first page, with a cluster that gets worse step by step.</summary>
+[Trait("Tier", "Long")]
 public sealed class OverviewTests(ConsoleServer server)
 {
     private static readonly string[] Names = ["ada", "ben", "cy"];

@@ -8,6 +8,7 @@ namespace Coordination.WebConsole.Tests;
 /// <summary>
 /// Opens every page on a desk and on a phone, in light and dark colors. Screenshots are saved in <c>artifacts/console</c>.
 /// </summary>
+[Trait("Tier", "Long")]
 public sealed class PageTests(ConsoleServer server)
 {
     /// <summary>The pages, each with a text that it shows when its data are there, and the page before it does not.</summary>

@@ -6,6 +6,7 @@ public sealed class ProxyTests(ConsoleServer server)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Share_of_a_canary_is_changed_unless_there_is_a_newer_version()
     {
         await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);

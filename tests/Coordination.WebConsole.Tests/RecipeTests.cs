@@ -6,6 +6,7 @@ public sealed class RecipeTests(ConsoleServer server)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Waiting_message_shows_its_attempts_and_its_last_error()
     {
         var options = new QueueOptions { RedeliveryDelay = TimeSpan.FromMinutes(30) };

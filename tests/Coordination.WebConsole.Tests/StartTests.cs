@@ -45,6 +45,7 @@ public sealed class StartTests(ConsoleServer server)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Seven_visible_windows_all_follow_changes()
     {
         await server.Client.KeyValues.PutAsync("windows/key", "before", cancellationToken: Cancelled);

@@ -4,6 +4,7 @@ using PuppeteerSharp.Media;
 namespace Coordination.WebConsole.Tests;
 
 /// <summary>The pages that show traffic, with known figures. Screenshots are saved in <c>artifacts/console</c>.</summary>
+[Trait("Tier", "Long")]
 public sealed class TrafficTests(ConsoleServer server)
 {
     private const int Width = 1360;

@@ -8,6 +8,7 @@ public sealed class RealCacheTests
     private static CancellationToken Cancelled => TestLimits.Token;
 
     [Theory, EveryServer]
+    [Trait("Tier", "Long")]
     public async Task Linearizable_reads_match_the_store_during_crashes_and_compactions(ServerKind kind)
     {
         const int Steps = 400;

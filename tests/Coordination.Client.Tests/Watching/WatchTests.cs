@@ -69,6 +69,7 @@ public sealed class WatchTests(SharedServers servers)
 
     [Theory, EveryServer]
     [Trait("Tier", "System")]
+    [Trait("Tier", "Long")]
     public async Task A_slow_reader_has_flow_control_and_delays_no_other_watch(ServerKind kind)
     {
         const int Changes = 40;

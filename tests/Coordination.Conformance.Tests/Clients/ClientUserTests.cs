@@ -13,6 +13,7 @@ public sealed class ClientUserTests(SecuredServers servers) : IClassFixture<Secu
     private const string NewPassword = "new";
 
     [Theory, OnEveryTarget]
+    [Trait("Tier", "Long")]
     public async Task Npm_etcd3_signs_a_user_in(IConformanceTarget target)
     {
         var root = await servers.Open(target);

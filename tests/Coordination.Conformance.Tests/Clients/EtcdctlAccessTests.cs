@@ -9,6 +9,7 @@ namespace Coordination.Conformance.Tests.Clients;
 /// command, the lines after it are its output, and a text after &lt; is its input.
 /// </summary>
 [ManagesUsers]
+[Trait("Tier", "Long")]
 public sealed partial class EtcdctlAccessTests(ServerPool pool)
 {
     [Theory]

@@ -8,6 +8,7 @@ namespace Coordination.Conformance.Tests.Clients;
 /// Repeats transcripts of etcdctl's commands for members with a real etcd. A line that begins with $ is a command, and the lines after it
 /// are its output. Ids are replaced by #1, #2 and so on, in the order in which they appear.
 /// </summary>
+[Trait("Tier", "Long")]
 public sealed partial class EtcdctlMemberTests
 {
     [Theory]

@@ -28,6 +28,7 @@ public sealed class PythonClientTests(Servers servers) : IClassFixture<Servers>
 
     /// <summary>Patroni manages high availability for databases. It uses etcd's JSON API over plain HTTP.</summary>
     [Theory, OnEveryTarget(AlsoSecure = true)]
+    [Trait("Tier", "Long")]
     public async Task Nodes_of_Patroni_agree_on_a_leader(IConformanceTarget target)
     {
         await Require("patroni", module: "patroni");

@@ -5,6 +5,7 @@ namespace Coordination.Conformance.Tests.Transport;
 /// <summary>
 /// In practice, streams are idle for hours. These cases keep a stream idle for longer than the default request timeout of web servers.
 /// </summary>
+[Trait("Tier", "Long")]
 public sealed class IdleStreamTests(Servers servers) : IClassFixture<Servers>
 {
     private const long SilenceSeconds = 8;

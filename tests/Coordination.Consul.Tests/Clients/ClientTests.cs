@@ -13,6 +13,7 @@ public sealed class ClientTests(SharedCluster shared)
     public Task Nodes_of_Patroni_agree_on_a_leader() => Scripts.RunPatroniAsync(shared.Cluster.Agents[0]);
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Scripts_continue_at_another_member_after_a_kill()
     {
         await using var cluster = await ConsulCluster.StartSteadyAsync();

@@ -49,6 +49,7 @@ public sealed class SecuredServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Check_datascale_measures_the_memory_and_removes_its_keys()
     {
         var output = await CtlProgram.Run(_server.Urls[0], Authority, "check", "datascale", "--auto-compact", "--auto-defrag");

@@ -25,13 +25,13 @@ public sealed partial class RepairTests : IAsyncDisposable
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("disk", nameof(Problem.CoordinatorDiskIsFull))]
-    [InlineData("memory", nameof(Problem.CoordinatorMemoryIsNearlyFull))]
+    [InlineData("disk", nameof(Problem.CoordinatorDiskIsFull), Traits = ["Tier", "Long"])]
+    [InlineData("memory", nameof(Problem.CoordinatorMemoryIsNearlyFull), Traits = ["Tier", "Long"])]
     [InlineData("quota", nameof(Problem.CoordinatorRefusesWrites))]
-    [InlineData("certificate", nameof(Problem.CertificateIsRejected))]
-    [InlineData("clock", nameof(Problem.CoordinatorClockDiffers))]
+    [InlineData("certificate", nameof(Problem.CertificateIsRejected), Traits = ["Tier", "Long"])]
+    [InlineData("clock", nameof(Problem.CoordinatorClockDiffers), Traits = ["Tier", "Long"])]
     [InlineData("one member", nameof(Problem.MemberIsDown))]
-    [InlineData("two members", nameof(Problem.MajorityIsLost))]
+    [InlineData("two members", nameof(Problem.MajorityIsLost), Traits = ["Tier", "Long"])]
     public async Task The_advice_repairs_the_cluster(string fault, string problem)
     {
         var seed = TestSetting.Number("FAULT_SEED") ?? Random.Shared.Next();

@@ -7,6 +7,7 @@ public sealed class MigrateTests
     private static readonly TimeSpan MigrationMax = TimeSpan.FromMinutes(2);
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task An_old_cluster_that_does_not_respond_is_reported_with_its_flag()
     {
         var nobody = $"http://127.0.0.1:{LoopbackPorts.Find().Client}";

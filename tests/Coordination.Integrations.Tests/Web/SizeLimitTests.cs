@@ -26,6 +26,7 @@ public sealed class SizeLimitTests(SizeLimitTests.UncompactedStore fixture) : IC
     [InlineData(32, 1, 2)]
     [InlineData(150, 8, 10)]
     [InlineData(4096, 121, 130)]
+    [Trait("Tier", "Long")]
     public async Task With_the_defaults_cached_responses_leave_space_for_other_keys(long quotaMiB, int cachedMin, int cachedMax)
     {
         await using var store = await Store.Start("--auto-compaction-retention=0", $"--quota-backend-bytes={quotaMiB << 20}");

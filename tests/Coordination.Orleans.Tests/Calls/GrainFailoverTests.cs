@@ -4,6 +4,7 @@ namespace Coordination.Orleans.Tests.Calls;
 
 /// <summary>An Orleans client of three standalone members, each of which is a gateway and has grains.</summary>
 [Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class GrainFailoverTests
 {
     private static CancellationToken Token => Stores.Token;

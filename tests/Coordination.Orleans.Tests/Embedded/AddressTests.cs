@@ -12,6 +12,7 @@ namespace Coordination.Orleans.Tests.Embedded;
 public sealed class AddressTests
 {
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task All_members_start_again_at_other_addresses_even_at_those_of_each_other()
     {
         await using var silos = new LocalSilos();
@@ -52,6 +53,7 @@ public sealed class AddressTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_silo_in_another_zone_takes_the_vote_of_a_member_that_shares_its_zone()
     {
         await using var silos = new LocalSilos();

@@ -10,6 +10,7 @@ namespace Coordination.Orleans.Tests.States;
 
 /// <summary>Silos in the process of the test that store their data themselves.</summary>
 [Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class StatePartitionTests : IAsyncLifetime
 {
     private const string Prefix = "orleans/default/states/";

@@ -27,6 +27,7 @@ public sealed class ContainerTests(Release release)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Image_of_coordctl_runs_its_arguments_and_has_the_libraries_of_backups()
     {
         var (settings, files) = await PublishAsync("coordinator/Coordination.Ctl", "coordctl", "-p:PublishSingleFile=false");

@@ -23,6 +23,7 @@ public sealed class RouteChoiceTests(TestStore store) : IClassFixture<TestStore>
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Tier", "Long")]
     public async Task Random_requests_get_the_explained_route_status_and_path(int seed)
     {
         var (random, token) = (new Random(seed), TestContext.Current.CancellationToken);

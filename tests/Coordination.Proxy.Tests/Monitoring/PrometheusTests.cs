@@ -60,6 +60,7 @@ public sealed partial class PrometheusTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Alerts_fire_when_they_should()
     {
         var program = await DebianPackage.Require("prometheus", "promtool", Token);

@@ -8,6 +8,7 @@ public sealed partial class ContractTests
     [Theory]
     [InlineData(Signal.Killed)]
     [InlineData(Signal.Stop)]
+    [Trait("Tier", "Long")]
     public Task Holders_and_waiters_outlive_their_member(int signal) => LanguageCluster.WithNewWorkersAsync(
         new WorkerSettings(cluster.Servers.Urls),
         async workers =>

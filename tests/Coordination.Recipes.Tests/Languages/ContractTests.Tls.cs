@@ -5,6 +5,7 @@ namespace Coordination.Recipes.Tests.Languages;
 public sealed partial class ContractTests
 {
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_user_signs_in_by_certificate_or_password_and_locks_only_its_own_names()
     {
         using var authority = new TestCertificateAuthority();

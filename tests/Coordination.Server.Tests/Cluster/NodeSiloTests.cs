@@ -20,6 +20,7 @@ public sealed class NodeSiloTests(SharedCluster shared)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_silo_that_was_declared_dead_comes_back_and_its_node_serves_all_the_time()
     {
         await using var cluster = await EmbeddedCluster.StartWithSilosAsync();

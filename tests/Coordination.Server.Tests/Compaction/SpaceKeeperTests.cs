@@ -180,6 +180,7 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
     [InlineData("key", true)]
     [InlineData("b/key", true)]
     [InlineData("key", false)]
+    [Trait("Tier", "Long")]
     public async Task A_compaction_frees_a_disk_that_is_smaller_than_the_quota(string key, bool isAutomatic)
     {
         await using var disk = await MountedDisk.Small(megabytes: 40);

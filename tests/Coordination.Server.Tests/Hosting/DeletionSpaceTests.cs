@@ -12,8 +12,8 @@ public sealed class DeletionSpaceTests
 
     [Theory]
     [InlineData("range")]
-    [InlineData("transaction")]
-    [InlineData("expiry")]
+    [InlineData("transaction", Traits = ["Tier", "Long"])]
+    [InlineData("expiry", Traits = ["Tier", "Long"])]
     public async Task A_full_member_deletes_all_keys_and_gets_its_space_back(string deletion)
     {
         await using var disks = await SmallDisks.StartAsync([64]);
@@ -41,6 +41,7 @@ public sealed class DeletionSpaceTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_full_cluster_revokes_a_lease_with_all_keys_and_starts_again()
     {
         await using var disks = await SmallDisks.StartAsync([64, 64, 64]);
@@ -58,6 +59,7 @@ public sealed class DeletionSpaceTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Without_the_reserve_large_deletions_wait_and_small_ones_continue()
     {
         await using var disks = await SmallDisks.StartAsync([128]);

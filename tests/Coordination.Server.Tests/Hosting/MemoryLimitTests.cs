@@ -79,6 +79,7 @@ public sealed class MemoryLimitTests
     [Theory]
     [InlineData(256, "runs no Orleans silo")]
     [InlineData(512, "Orleans grains host the replicas")]
+    [Trait("Tier", "Long")]
     public async Task A_member_has_a_silo_only_if_it_can_be_filled_beside_it(long mebibytes, string logged)
     {
         var server = ServerCommand.WithSilo with { Runner = Server.Runner };

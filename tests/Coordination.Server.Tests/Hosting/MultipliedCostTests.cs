@@ -63,6 +63,7 @@ public sealed class MultipliedCostTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_follower_catches_up_on_short_entries_that_copy_large_values()
     {
         const int Keys = 170;
@@ -94,6 +95,7 @@ public sealed class MultipliedCostTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_deletion_reaches_thousands_of_overlapping_ranges()
     {
         const int Keys = 9_000;
@@ -159,6 +161,7 @@ public sealed class MultipliedCostTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task The_end_of_a_lease_does_not_copy_all_its_long_keys()
     {
         await using var cluster = await StartAsync();

@@ -45,6 +45,7 @@ public sealed class SnapshotSpaceTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_follower_with_nearly_full_memory_installs_a_snapshot()
     {
         await using var disks = await SmallDisks.StartAsync([500, 500, 500], [.. ShortLog, "--election-timeout=3000"]);

@@ -5,6 +5,7 @@ using Coordination.Processes;
 namespace Coordination.Server.Tests.Hosting;
 
 [Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class StopLimitTests
 {
     /// <summary>The limit is 20 seconds and two election timeouts. The rest is for a busy machine.</summary>

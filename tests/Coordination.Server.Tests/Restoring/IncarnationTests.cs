@@ -94,6 +94,7 @@ public sealed class IncarnationTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Empty_majority_waits_beside_a_restored_member()
     {
         using var logs = new CapturedLogs();

@@ -23,6 +23,7 @@ public sealed class DamageTests
         await DamageFiles(target, new ServerSettings(), SmallLoad);
 
     [Theory, OnEveryLoneServer]
+    [Trait("Tier", "Long")]
     public async Task A_damaged_file_of_a_store_with_many_files_is_named_and_never_served(IConformanceTarget target) =>
         await DamageFiles(target, new ServerSettings { SnapshotCount = 150, SnapshotCatchUpEntries = 400 }, LargeLoad);
 

@@ -33,6 +33,7 @@ public sealed class FullDisksOfClusterTests : IAsyncDisposable
     }
 
     [Theory, OnEveryCluster]
+    [Trait("Tier", "Long")]
     public async Task A_cluster_goes_on_while_the_disk_of_its_leader_is_full(IConformanceTarget target)
     {
         await using var cluster = await Start(target);

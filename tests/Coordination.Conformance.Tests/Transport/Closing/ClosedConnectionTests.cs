@@ -61,6 +61,7 @@ public sealed class ClosedConnectionTests
     }
 
     [Theory, OnEveryLoneServer]
+    [Trait("Tier", "Long")]
     public async Task Open_connections_do_not_keep_the_server_from_ending(IConformanceTarget target)
     {
         await using var server = await TlsServer.Start(target);

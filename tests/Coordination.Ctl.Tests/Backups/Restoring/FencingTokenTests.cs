@@ -8,6 +8,7 @@ public sealed class FencingTokenTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Each_restore_of_the_same_data_continues_above_the_one_before()
     {
         await using var site = await BackupSite.Start();

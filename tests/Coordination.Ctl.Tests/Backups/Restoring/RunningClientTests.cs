@@ -61,6 +61,7 @@ public sealed class RunningClientTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Message_whose_claim_is_restored_is_delivered_again()
     {
         await using var site = await BackupSite.Start();
@@ -78,6 +79,7 @@ public sealed class RunningClientTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Member_writes_its_present_description_again()
     {
         await using var site = await BackupSite.Start();
