@@ -25,6 +25,7 @@ public sealed class CacheExpiryTests(Store store) : IClassFixture<Store>
     [Theory]
     [InlineData(null)]
     [InlineData(2)]
+    [Trait("Tier", "System")]
     public async Task An_entry_expires_for_a_reader_whose_clock_is_an_hour_behind(int? slidingSeconds)
     {
         var writer = new CoordinationCache(store.Client.Root, "clocks/");

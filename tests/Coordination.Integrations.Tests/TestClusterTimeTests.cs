@@ -58,6 +58,7 @@ public sealed class TestClusterTimeTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Lease_expires_when_its_time_since_the_last_renewal_has_passed()
     {
         await using var cluster = await TestCluster.StartAsync(members: 3, cancellationToken: Token);

@@ -3,6 +3,7 @@ using Coordination.Recipes.Tests.Servers;
 namespace Coordination.Recipes.Tests;
 
 /// <summary>Tests recipes of a user who can only use the keys of one prefix, over TLS.</summary>
+[Trait("Tier", "System")]
 public sealed class UserTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
@@ -53,7 +54,6 @@ public sealed class UserTests
     }
 
     [Theory, EveryServer]
-    [Trait("Tier", "System")]
     public async Task Recipes_need_no_permission_outside_of_their_namespace(ServerKind kind)
     {
         using var authority = new TestCertificateAuthority();

@@ -6,6 +6,7 @@ using Grpc.Core;
 
 namespace Coordination.Api.Tests.Access;
 
+[Trait("Tier", "System")]
 public sealed class StreamAccessTests
 {
     private const string Ada = "ada:ada-secret";

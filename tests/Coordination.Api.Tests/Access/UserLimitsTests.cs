@@ -8,6 +8,7 @@ using Grpc.Core;
 
 namespace Coordination.Api.Tests.Access;
 
+[Trait("Tier", "System")]
 public sealed class UserLimitsTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

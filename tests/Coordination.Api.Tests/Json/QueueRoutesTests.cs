@@ -92,6 +92,7 @@ public sealed class QueueRoutesTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_message_is_delivered_again_when_the_lease_of_its_claim_has_run_out()
     {
         await using var api = await HttpApi.StartAsync();

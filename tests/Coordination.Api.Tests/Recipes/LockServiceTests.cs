@@ -18,6 +18,7 @@ public sealed class LockServiceTests
     };
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_node_that_stops_ends_waits_and_takes_them_out_of_the_line()
     {
         await using var node = await SingleNode.StartAsync();

@@ -24,6 +24,7 @@ public sealed class SampleTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task The_samples_for_hosts_work(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

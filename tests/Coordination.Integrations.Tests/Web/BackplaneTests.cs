@@ -152,6 +152,7 @@ public sealed class BackplaneTests(Store store) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_client_that_does_not_read_delays_no_other_and_is_closed()
     {
         await using var client = await ChatClient.Connect(_second);

@@ -9,12 +9,12 @@ using static Coordination.Integrations.Tests.Web.WebInstance;
 namespace Coordination.Integrations.Tests.Web;
 
 /// <summary>Serves requests and sends messages while the store is away, and after it has returned.</summary>
+[Trait("Tier", "System")]
 public sealed class StoreOutageTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(300);
 
     [Fact]
-    [Trait("Tier", "System")]
     public async Task Pages_are_served_and_limited_by_each_instance_and_shared_again_afterwards()
     {
         await using var cluster = await TestCluster.StartAsync(cancellationToken: Token);

@@ -39,6 +39,7 @@ public sealed class DnsTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_proxy_answers_without_a_coordinator()
     {
         var folder = Directory.CreateTempSubdirectory("proxy-dns-");

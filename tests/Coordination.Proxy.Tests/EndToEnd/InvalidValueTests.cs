@@ -1,6 +1,7 @@
 namespace Coordination.Proxy.Tests.EndToEnd;
 
 /// <summary>Tests that invalid values in a registry do not affect valid ones.</summary>
+[Trait("Tier", "System")]
 public sealed class InvalidValueTests(SharedProxy shared) : IClassFixture<SharedProxy>
 {
     private static readonly string Huge = new('x', 300_000);

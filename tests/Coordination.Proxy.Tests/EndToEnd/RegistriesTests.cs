@@ -1,5 +1,6 @@
 namespace Coordination.Proxy.Tests.EndToEnd;
 
+[Trait("Tier", "System")]
 public sealed class RegistriesTests(TestStore store) : IClassFixture<TestStore>
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -36,6 +36,7 @@ public sealed class RegistryReadersTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Instances_stay_while_the_store_is_away_and_after_it_has_lost_them()
     {
         var url = LoopbackPorts.Find().ClientUrl;

@@ -192,6 +192,7 @@ public sealed class RoutingTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_thousand_registrations_are_a_few_plans_and_applied_within_a_second()
     {
         var time = new DebounceClock();

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 namespace Coordination.Proxy.Tests.EndToEnd;
 
 /// <summary>Tests instances whose machine is gone: connections are neither refused nor accepted.</summary>
+[Trait("Tier", "System")]
 public sealed class SilentInstanceTests(TestStore store) : IClassFixture<TestStore>
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

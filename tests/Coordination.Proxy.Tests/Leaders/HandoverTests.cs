@@ -16,6 +16,7 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
     private ServiceRegistry Registry => new(store.Client.Root);
 
     [Fact]
+    [Trait("Tier", "System")]
     public Task Handovers_and_the_stop_of_a_leader_fail_no_request() => HandOverUnderLoad("orders", handovers: 3, clientsOfEachKind: 1);
 
     [Fact(Explicit = true)]

@@ -38,6 +38,7 @@ public sealed class ProblemReportTests
     [Theory]
     [InlineData(false, "its keys cannot be loaded")]
     [InlineData(true, "tokens that are signed with its keys name the issuer")]
+    [Trait("Tier", "System")]
     public async Task A_misspelt_issuer_and_a_rejected_route_are_reported_until_they_are_corrected(bool namesKeys, string reason)
     {
         await using var store = new TestStore();

@@ -6,6 +6,7 @@ using static Coordination.Proxy.Tests.Protection.ProtectedSite;
 namespace Coordination.Proxy.Tests.Protection;
 
 /// <summary>Tests that no mistake, deletion or data loss opens a protected service.</summary>
+[Trait("Tier", "System")]
 public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestStore>
 {
     private static readonly string[] Mistakes =

@@ -4,6 +4,7 @@ using static Coordination.Proxy.Tests.Protection.ProtectedSite;
 namespace Coordination.Proxy.Tests.Protection;
 
 /// <summary>Tests that a valid version opens a protected path only by declaring that path public.</summary>
+[Trait("Tier", "System")]
 public sealed class OmittedRuleTests(TestStore store) : IClassFixture<TestStore>
 {
     private const string DenyList = """ "access": { "deny": "192.0.2.1" } """;

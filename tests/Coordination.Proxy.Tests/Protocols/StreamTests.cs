@@ -73,6 +73,7 @@ public sealed class StreamTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Large_bodies_are_forwarded_unchanged_in_both_directions()
     {
         var content = RandomNumberGenerator.GetBytes(64 * Megabyte);

@@ -62,6 +62,7 @@ public sealed class KeptKeyTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_refused_write_leaves_no_lease(ServerKind kind)
     {
         // An unusual time to live identifies the leases of this test.

@@ -4,6 +4,7 @@ namespace Coordination.Recipes.Tests.Locks;
 
 [CollectionDefinition(nameof(BlockedPoolTests), DisableParallelization = true)]
 [Collection(nameof(BlockedPoolTests))]
+[Trait("Tier", "System")]
 public sealed class BlockedPoolTests(SingleServers servers)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -10,6 +10,7 @@ public sealed class LockDelayTests(SingleServers servers)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_lost_lock_stays_unavailable_for_its_delay(ServerKind kind)
     {
         await using var client = servers.Connect(kind);
@@ -29,6 +30,7 @@ public sealed class LockDelayTests(SingleServers servers)
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_lock_delay_ends_without_waiters(ServerKind kind)
     {
         await using var client = servers.Connect(kind);

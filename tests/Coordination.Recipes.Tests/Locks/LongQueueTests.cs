@@ -13,6 +13,7 @@ public sealed class LongQueueTests(SharedServers servers)
     [Theory]
     [InlineData(ServerKind.Coordinator, 1)]
     [InlineData(ServerKind.Coordinator, 40)]
+    [Trait("Tier", "System")]
     public async Task A_release_wakes_few_waiters_of_a_semaphore(ServerKind kind, int clientCount)
     {
         const int Waiters = 160;

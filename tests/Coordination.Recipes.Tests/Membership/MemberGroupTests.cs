@@ -27,6 +27,7 @@ public sealed class MemberGroupTests(SharedServers servers, SingleServers shortL
     }
 
     [Theory, EveryServer]
+    [Trait("Tier", "System")]
     public async Task A_crashed_member_is_removed_half_a_second_after_its_time_to_live_at_the_latest(ServerKind kind)
     {
         await using var client = shortLeases.Connect(kind);

@@ -212,6 +212,7 @@ public sealed class QueueTests(SharedServers servers)
     }
 
     [Theory, EveryServer(AndGrains = true)]
+    [Trait("Tier", "System")]
     public async Task Many_producers_and_consumers_process_each_message_once(ServerKind kind)
     {
         const int Producers = 3;

@@ -9,6 +9,7 @@ public sealed class RendezvousDiscoveryTests
     private const string SizeKey = "/_etcd/registry/t1/_config/size";
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Members_find_each_other_and_later_ones_are_refused()
     {
         await using var other = await SingleNode.StartAsync();

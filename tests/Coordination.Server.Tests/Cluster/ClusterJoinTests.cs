@@ -29,6 +29,7 @@ public sealed class ClusterJoinTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_member_that_was_not_added_does_not_start()
     {
         await using var member = await StartAsync(static () => Old);

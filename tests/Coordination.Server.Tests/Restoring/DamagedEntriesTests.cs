@@ -83,6 +83,7 @@ public sealed class DamagedEntriesTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Last_member_skips_the_entry_without_the_lost_ones()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -96,6 +97,7 @@ public sealed class DamagedEntriesTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Member_whose_log_alone_is_damaged_cannot_skip_the_entry_and_is_replaced()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

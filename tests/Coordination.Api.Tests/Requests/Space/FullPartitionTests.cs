@@ -14,6 +14,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Coordination.Api.Tests.Requests.Space;
 
 /// <summary>Tests what operators do about a partition that has reached its quota.</summary>
+[Trait("Tier", "System")]
 public sealed class FullPartitionTests
 {
     private const int Quota = 4 * 1024 * 1024;
