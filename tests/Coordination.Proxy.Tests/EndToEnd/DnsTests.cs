@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using Coordination.Discovery;
 using Coordination.Fixtures.Dns;
@@ -21,21 +20,12 @@ public sealed class DnsTests
         await using var proxy = await TestProxy.StartAsync(store.Url, Configure);
         Assert.Equal(["10.0.0.1"], (await Ask(proxy, Orders)).Answers);
 
-        var longest = TimeSpan.Zero;
         for (var change = 2; change < 30; change++)
         {
             var address = $"10.0.0.{change}";
             await store.Put("orders", "a", $$"""{"address":"{{address}}","port":80}""");
-            var written = Stopwatch.StartNew();
-            while ((await Ask(proxy, Orders)).Answers is not [var answer] || answer != address)
-            {
-                Assert.True(written.Elapsed < TimeSpan.FromSeconds(20), "The change is not in the replies.");
-            }
-
-            longest = written.Elapsed > longest ? written.Elapsed : longest;
+            await Eventually.Equal(address, async () => string.Join(' ', (await Ask(proxy, Orders)).Answers));
         }
-
-        TestContext.Current.TestOutputHelper?.WriteLine($"longest time until a change was in a reply: {longest.TotalMilliseconds:0.0} ms");
     }
 
     [Fact]

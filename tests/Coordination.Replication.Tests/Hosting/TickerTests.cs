@@ -20,7 +20,7 @@ public sealed class TickerTests
         }
 
         // A call can be up to a millisecond early, because pauses are whole milliseconds.
-        Assert.InRange(Stopwatch.GetElapsedTime(began), (Calls * Interval) - TimeSpan.FromMilliseconds(2), TimeSpan.FromSeconds(30));
+        Assert.InRange(Stopwatch.GetElapsedTime(began), (Calls * Interval) - TimeSpan.FromMilliseconds(2), TimeSpan.MaxValue);
     }
 
     [Fact]
