@@ -87,14 +87,15 @@ internal static partial class AccessSyntax
                 static field => field.Groups[1].Value, static field => field.Groups[2].Value.Trim('"', '\''),
                 StringComparer.OrdinalIgnoreCase)
             from path in Combine(fields["service"].SelectMany(SplitList), fields)
-            select path;
+            select path with { DenyOnly = OnlyDeny().IsMatch(route) && RuleField().Count(route) == 1 };
     }
 
     private static IEnumerable<ProtectedPath> Combine(IEnumerable<string> services, ILookup<string, string> fields) =>
         from service in services.Distinct()
         let paths = fields["strip"].Any(static strip => Is(strip, "false")) ? fields["path"] : []
         from path in paths.Concat(fields["grpc"].SelectMany(SplitList)).DefaultIfEmpty(string.Empty).Distinct()
-        select new ProtectedPath(service, fields["port"].FirstOrDefault(string.Empty), ToPrefix(path))
+        let ports = fields["grpc"].SelectMany(SplitList).Contains(path) ? fields["grpcPort"].Concat(fields["port"]) : fields["port"]
+        select new ProtectedPath(service, ports.FirstOrDefault(string.Empty), ToPrefix(path))
         {
             Route = fields["name"].FirstOrDefault(),
         };
@@ -145,8 +146,11 @@ internal static partial class AccessSyntax
     [GeneratedRegex("""\b(forward|mirror)["']?\s*:\s*\{[^{}]*""", RegexOptions.IgnoreCase)]
     private static partial Regex OtherService();
 
-    [GeneratedRegex("""\b(set|append|headers)"\s*:\s*\{[^{}]*\}""")]
+    [GeneratedRegex("""\b(set|append|headers|claims)"\s*:\s*\{[^{}]*\}""")]
     private static partial Regex HeaderMap();
+
+    [GeneratedRegex("""["]access"\s*:\s*\{\s*"deny"\s*:\s*("[^"]*"|\[[^\]]*\])\s*\}""")]
+    private static partial Regex OnlyDeny();
 
     [GeneratedRegex("""["]([^"]+)"\s*:\s*\{\s*"public"\s*:\s*true\s*\}""")]
     private static partial Regex PublicRule();
@@ -155,7 +159,7 @@ internal static partial class AccessSyntax
     private static partial Regex NamedRule();
 
     [GeneratedRegex(
-        """\b(service|name|path|strip|port|grpc)(?:["']?\s*[:=]|["'](?=\s))\s*("[^",\n]*"|\[[^\]:]*\]|["']?[^"',\s}]+)""",
+        """\b(service|name|path|strip|port|grpcPort|grpc)(?:["']?\s*[:=]|["'](?=\s))\s*("[^",\n]*"|\[[^\]:]*\]|["']?[^"',\s}]+)""",
         RegexOptions.IgnoreCase)]
     private static partial Regex RouteField();
 

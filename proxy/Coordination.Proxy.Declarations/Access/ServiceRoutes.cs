@@ -70,14 +70,22 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
             && (!AdmitsStrangers(route) || route.RemovedPrefix.Length == 0 || AreSame(route.RemovedPrefix, earlier.Removed ?? "")));
         var outer = ofPort.Where(route => AdmitsStrangers(route) && IsBelow(earlier.Path, route.InstancePath));
         return exact.Count > 0 && exact.TrueForAll(static route => route.Rules.Access is not null)
-            && (exact.Exists(static route => route.IsRestricted) || outer.All(wide => exact.Exists(open => IsAsWide(open, wide))));
+            && (exact.Exists(static route => route.IsRestricted)
+                || (exact.Exists(TakesAllRequests) && outer.All(wide => exact.Exists(open => IsAsWide(open, wide)))));
     }
 
     /// <summary>Returns whether the service has rules, and no route for exactly a path.</summary>
     public bool Omits(ProtectedPath path) => _restricted.Length > 0 && !routes.Any(route => AreSame(route.InstancePath, path.Path));
 
     /// <summary>Returns whether an omitted path makes a difference, because it would otherwise be open.</summary>
-    public bool WouldOpen(ProtectedPath omitted) => FindOwners(routes, omitted)?.Any(AdmitsStrangers) ?? _restricted.Length == 0;
+    public bool WouldOpen(ProtectedPath omitted) => FindOwners(routes, omitted) is { } owners
+        ? owners.Any(AdmitsStrangers) && routes.Any(route => AdmitsStrangers(route)
+            && (IsBelow(omitted.Path, route.InstancePath) || (AreSame(omitted.Path, route.InstancePath) && TakesAllRequests(route))))
+        : _restricted.Length == 0;
+
+    /// <summary>Returns whether a rule applies to a path, and not only the lack of a route keeps requests away.</summary>
+    public bool HasRuleFor(ProtectedPath path) =>
+        FindOwners(routes.Where(route => AreSame(PortOf(route), path.Port)), path)?.Any(route => Guards(route, path)) == true;
 
     /// <summary>Returns the restrictions of a route. For an open one, the omitted paths have rules that admit no client.</summary>
     public RouteProtection GetProtection(RouteDeclaration route, IEnumerable<ProtectedPath> omitted)
@@ -194,6 +202,9 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         && (route.Methods.Count == 0 || (other.Methods.Count > 0 && !other.Methods.Except(route.Methods).Any()))
         && (route.Hosts.Count == 0
             || (other.Hosts.Count > 0 && other.Hosts.All(inner => route.Hosts.Any(outer => HostNames.Includes(outer, inner)))));
+
+    /// <summary>A public route for some methods or headers is an exception to a rule, and does not replace it.</summary>
+    private static bool TakesAllRequests(RouteDeclaration route) => route is { Methods.Count: 0, Headers.Count: 0 };
 
     /// <summary>A deny list only replaces the deny list of the same path.</summary>
     private static bool Guards(RouteDeclaration route, ProtectedPath path) =>

@@ -99,7 +99,7 @@ internal sealed class ProtectionPlanner
             }
             else
             {
-                _protected.AddRange(missing.Select(path => (paths.Key, path)));
+                Protect(paths.Key, missing);
             }
         }
 
@@ -168,10 +168,17 @@ internal sealed class ProtectionPlanner
 
     private void Protect(string service, IEnumerable<ProtectedPath> paths)
     {
+        var routes = new ServiceRoutes([.. _routes[service]]);
         foreach (var path in paths)
         {
+            // A mirror reaches all paths, also those to which no route leads.
             var policy = _services.GetValueOrDefault(service, ServicePolicy.Default);
-            _services[service] = policy with { Expose = false, ProtectedPorts = [.. (policy.ProtectedPorts ?? []).Union([path.Port])] };
+            _services[service] = policy with
+            {
+                Expose = false,
+                ProtectedPorts = [.. (policy.ProtectedPorts ?? []).Union([path.Port])],
+                MirrorAccess = routes.HasRuleFor(path) ? policy.MirrorAccess : null,
+            };
             _protected.Add((service, path));
         }
     }

@@ -59,10 +59,11 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             Route = Accepted is null ? path.Route : null,
         });
 
-        // An accepted version replaces all paths of a service. A rejected one may have lost a route, so it only replaces the same path.
+        // An accepted version replaces all paths of a service. A rejected one may have lost a route, so it only replaces the same one.
         return
         [
-            .. kept.Union(own).GroupBy(static path => (path.Service.ToUpperInvariant(), path.Pending ? $"{path.Port} {path.Path}" : null))
+            .. kept.Union(own)
+                .GroupBy(static path => (path.Service.ToUpperInvariant(), path.Pending ? $"{path.Port} {path.Path} {path.Route}" : null))
                 .SelectMany(static service => service.GroupBy(static path => path.Revision).MaxBy(static paths => paths.Key)!),
         ];
     }

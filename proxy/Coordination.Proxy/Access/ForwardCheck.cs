@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Net.Http.Headers;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 using Yarp.ReverseProxy.Model;
@@ -93,7 +94,10 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         request.Headers.TryAddWithoutValidation(ForwardedTransform.For, address?.ToString());
         request.Headers.TryAddWithoutValidation(ForwardedTransform.Proto, scheme.IsHttps(context) ? Uri.UriSchemeHttps : Uri.UriSchemeHttp);
         request.Headers.TryAddWithoutValidation(ForwardedTransform.Host, GetMatchedHost(original.Host));
-        request.Headers.TryAddWithoutValidation("X-Forwarded-Method", original.Method);
+
+        // A WebSocket over HTTP/2 is routed and forwarded as GET.
+        var isWebSocket = context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true };
+        request.Headers.TryAddWithoutValidation("X-Forwarded-Method", isWebSocket ? HttpMethods.Get : original.Method);
 
         // The normalized path: otherwise "/public/../admin" or "/%61dmin" could pass a rule of the authentication service.
         var path = RequestTarget.Normalize(new PathString(original.PathBase.Value + GetMatchedPath(context).Value), original);

@@ -117,6 +117,7 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
     [InlineData("{'accessRules':{'all':{'public':true}},'routes':[{'name':'r','service':'app','access':{'rule':'staff'}}]", "app")]
     [InlineData("{'routes':[{'name':'r','service':'app','mirror':{'service':'next'},RULE}]", "app")]
     [InlineData("{'routes':[{'name':'r','service':'app','requestHeaders':{'set':{'jwt':'x'}}}]", "")]
+    [InlineData("{'routes':[{'name':'r','service':'app','access':{'jwt':{'claims':{'service':'other'}}}}]", "app")]
     public void A_broken_version_protects_what_it_was_meant_to(string text, string expected)
     {
         var version = new ConfigurationVersion(1, text.Replace('\'', '"').Replace("RULE", Office, StringComparison.Ordinal));
@@ -141,6 +142,20 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         {
             Version = new ConfigurationVersion(number, $$"""{"routes":[{"service":"app","path":"{{path}}","strip":false,{{Office}}}]"""),
         });
+    }
+
+    [Theory]
+    [InlineData(""" "access": { "deny": ["192.0.2.1"] } """, "")]
+    [InlineData(Public, $$"""{ "name": "rpc", "service": "app", "grpc": "a.B", "grpcPort": "rpc", {{Office}} }""")]
+    public async Task A_syntax_error_without_new_rules_closes_nothing(string fields, string more)
+    {
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await site.Publish(Document(fields, more), proxy);
+
+        await site.Publish(Document(fields, more)[..^1], proxy);
+
+        Assert.Equal(200, await proxy.GetStatus("/app"));
     }
 
     [Fact]

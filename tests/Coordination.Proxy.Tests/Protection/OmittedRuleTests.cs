@@ -55,6 +55,40 @@ public sealed class OmittedRuleTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
+    public async Task An_exception_for_a_method_does_not_replace_the_rule()
+    {
+        const string Admin = """ "service": "app", "path": "/app/admin", "strip": false """;
+        const string Options = $$"""{ "name": "options", {{Admin}}, "methods": "OPTIONS", {{Public}} }""";
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await site.Publish(Document(Public, $$"""{{Options}}, { "name": "staff", {{Admin}}, {{Office}} }"""), proxy);
+
+        await site.Publish($$"""{ "routes": [ {{Options}} ] }""", proxy);
+        await site.Publish(Document(Public), proxy);
+
+        Assert.Equal((200, 403), (await proxy.GetStatus("/app"), await proxy.GetStatus("/app/admin")));
+    }
+
+    [Fact]
+    public async Task No_mirror_reaches_an_omitted_path()
+    {
+        const string Api = $$"""{ "name": "api", "service": "app", "path": "/app/api", "strip": false, {{Local}} }""";
+        const string Admin = $$"""{ "name": "admin", "service": "app", "path": "/app/admin", "strip": false, {{Office}} }""";
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await site.Publish(Document(Public, Api), proxy);
+        Assert.NotNull(PolicyOf(proxy).MirrorAccess);
+
+        await site.Publish(Document(Public, $"{Api}, {Admin}"), proxy);
+        await site.Publish(Document(Public, Api), proxy);
+
+        Assert.Null(PolicyOf(proxy).MirrorAccess);
+
+        static ServicePolicy PolicyOf(TestProxy proxy) => new ProtectionPlanner(
+            ProxyDocument.Read(proxy.Plan.Snapshot.Document!), "proxy", proxy.Plan.Snapshot.Protection, []).Document.Services["app"];
+    }
+
+    [Fact]
     public async Task No_version_in_between_makes_the_proxy_forget_a_path()
     {
         await using var site = await CreateAsync(store);
