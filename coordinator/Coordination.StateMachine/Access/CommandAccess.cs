@@ -27,14 +27,14 @@ internal static class CommandAccess
     /// <summary>Checks a transaction that only reads.</summary>
     public static ApplyError Check(AccessRules rules, CommandCaller? caller, TxnOperation txn) =>
         rules.Identify(caller, out var permissions) is var error and not ApplyError.None ? error
-        : permissions is null || IsAllowed(permissions, txn, leases: null) ? ApplyError.None
+        : permissions is null || IsAllowed(permissions, txn, used: null) ? ApplyError.None
         : ApplyError.PermissionDenied;
 
     private static bool IsAllowed(UserPermissions user, Command command, LeaseTable leases) => command switch
     {
-        PutCommand put => IsAllowed(user, put.Put, leases),
-        DeleteRangeCommand delete => IsAllowed(user, delete.Delete, leases),
-        TxnCommand txn => IsAllowed(user, txn.Txn, leases),
+        PutCommand put => IsAllowed(user, put.Put, used: null) && CanWriteKeysOf(user, put.Put.Lease, leases),
+        DeleteRangeCommand delete => IsAllowed(user, delete.Delete, used: null),
+        TxnCommand txn => IsAllowedWithLeases(user, txn.Txn, leases),
         LeaseRevokeCommand revoke => CanWriteKeysOf(user, revoke.Id, leases),
         LeaseGrantCommand => true,
 
@@ -42,7 +42,14 @@ internal static class CommandAccess
         _ => false,
     };
 
-    private static bool IsAllowed(UserPermissions user, TxnOperation txn, LeaseTable? leases)
+    /// <summary>Checks each lease once, because that takes a step for each permission, and thousands of puts can name it.</summary>
+    private static bool IsAllowedWithLeases(UserPermissions user, TxnOperation txn, LeaseTable leases)
+    {
+        HashSet<long> used = [];
+        return IsAllowed(user, txn, used) && used.All(lease => CanWriteKeysOf(user, lease, leases));
+    }
+
+    private static bool IsAllowed(UserPermissions user, TxnOperation txn, HashSet<long>? used)
     {
         foreach (var comparison in txn.Comparisons)
         {
@@ -52,35 +59,39 @@ internal static class CommandAccess
             }
         }
 
-        return AreAllowed(user, txn.Success, leases) && AreAllowed(user, txn.Failure, leases);
+        return AreAllowed(user, txn.Success, used) && AreAllowed(user, txn.Failure, used);
     }
 
-    private static bool AreAllowed(UserPermissions user, IReadOnlyList<Operation> operations, LeaseTable? leases)
+    private static bool AreAllowed(UserPermissions user, IReadOnlyList<Operation> operations, HashSet<long>? used)
     {
         foreach (var operation in operations)
         {
-            if (!IsAllowed(user, operation, leases))
+            if (!IsAllowed(user, operation, used))
             {
                 return false;
+            }
+
+            if (operation is PutOperation { Lease: not 0 } put)
+            {
+                used?.Add(put.Lease);
             }
         }
 
         return true;
     }
 
-    private static bool IsAllowed(UserPermissions user, Operation operation, LeaseTable? leases) => operation switch
+    /// <param name="user">The user.</param>
+    /// <param name="operation">The operation.</param>
+    /// <param name="used">Receives the leases of a transaction's puts, which the caller checks.</param>
+    private static bool IsAllowed(UserPermissions user, Operation operation, HashSet<long>? used) => operation switch
     {
         RangeOperation range => user.CanRead(range.Range),
-        PutOperation put => user.CanWrite(put.Key) && (!put.ReturnPrevious || user.CanRead(put.Key))
-            && CanWriteKeysOf(user, put.Lease, leases),
+        PutOperation put => user.CanWrite(put.Key) && (!put.ReturnPrevious || user.CanRead(put.Key)),
         DeleteRangeOperation delete => user.CanWrite(delete.Range) && (!delete.ReturnPrevious || user.CanRead(delete.Range)),
-        TxnOperation txn => IsAllowed(user, txn, leases),
+        TxnOperation txn => IsAllowed(user, txn, used),
         _ => false,
     };
 
-    /// <param name="user">The user.</param>
-    /// <param name="lease">The lease; 0 for none.</param>
-    /// <param name="leases">All leases; null for requests that only read, which use none.</param>
-    private static bool CanWriteKeysOf(UserPermissions user, long lease, LeaseTable? leases) =>
-        lease == 0 || leases is null || !leases.TryFind(lease, out var found) || user.CanWriteAll(found);
+    private static bool CanWriteKeysOf(UserPermissions user, long lease, LeaseTable leases) =>
+        lease == 0 || !leases.TryFind(lease, out var found) || user.CanWriteAll(found);
 }
