@@ -66,7 +66,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _maintenance = new ReplicaMaintenance(storage, options, logger) { Call = Call, Fail = Fail };
         _snapshots = new ReplicaSnapshots(node, applier, storage, _maintenance, network, options, logger) { Call = Call };
         _pause = new ApplyPause(node, applier, _maintenance, options.Disk, logger);
-        _proposals = new ReplicaProposals(node, storage, network, options, applier.Counters) { Call = Call, Fail = Fail };
+        _proposals = new ReplicaProposals(node, storage, network, options, applier) { Call = Call, Fail = Fail };
         _reads = new ReplicaReads(node, options, applier.Counters);
         Members = new MemberChanges(node, options) { Call = Call };
         _messages = new ReplicaMessages(node, storage, _snapshots, network, options) { Fail = Fail };

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Coordination.Raft;
 using Coordination.Raft.Identity;
+using Coordination.Raft.Roles;
 using Coordination.Replication.Network;
 using Coordination.Replication.Snapshots;
 
@@ -11,7 +12,7 @@ namespace Coordination.Replication.Proposals;
 /// thread can add proposals; the replica's loop does the rest.
 /// </summary>
 internal sealed class ReplicaProposals(
-    RaftNode node, ReplicaStorage storage, IReplicaNetwork? network, PartitionReplicaOptions options, ReplicaCounters counters)
+    RaftNode node, ReplicaStorage storage, IReplicaNetwork? network, PartitionReplicaOptions options, Applier applier)
 {
     /// <summary>
     /// The maximum size of a batch of forwarded commands, to keep messages small. A larger command is sent alone.
@@ -23,6 +24,7 @@ internal sealed class ReplicaProposals(
     private readonly Queue<PendingProposal> _waitingForLeader = new();
     private readonly List<PendingProposal> _toForward = [];
     private readonly HashSet<PendingProposal[]> _pendingForwards = [];
+    private readonly UnappliedWork _work = new();
     private readonly int _timeoutTicks = (int)Math.Max(1, options.RequestTimeout / options.TickInterval);
     private int _toForwardBytes;
     private int _waiting;
@@ -52,7 +54,7 @@ internal sealed class ReplicaProposals(
     /// <summary>Adds a client's command. Thread-safe. The caller must wake the loop.</summary>
     public Task<ProposalOutcome> AddAsync(EncodedCommand command)
     {
-        var proposal = new PendingProposal(command, counters);
+        var proposal = new PendingProposal(command, applier.Counters);
         Interlocked.Increment(ref _waiting);
         _new.Enqueue(proposal);
         return proposal.Task;
@@ -71,6 +73,7 @@ internal sealed class ReplicaProposals(
     public void Take(long tick)
     {
         _tick = tick;
+        _work.Release(node.Term.Value, applier.PublishedIndex);
 
         // Retry once in each tick, or immediately with a new leader, so that an unresponsive leader gets no flood of requests.
         if (_waitingForLeader.Count > 0 && node.Leader.IsSome && (_tick > _retriedTick || node.Leader != _retriedLeader))
@@ -200,7 +203,12 @@ internal sealed class ReplicaProposals(
             return;
         }
 
-        var result = node.Propose(proposal.Command.Bytes);
+        if (TryPropose(proposal.Command) is not { } result)
+        {
+            End(proposal, ProposalEnd.TooManyRequests);
+            return;
+        }
+
         switch (result.Status)
         {
             case ProposalStatus.Accepted:
@@ -222,6 +230,28 @@ internal sealed class ReplicaProposals(
                 End(proposal, ProposalEnd.TooManyRequests);
                 break;
         }
+    }
+
+    /// <summary>Returns null if this leader has too much unapplied work for the command.</summary>
+    private ProposalResult? TryPropose(EncodedCommand command)
+    {
+        if (node.Role != ReplicaRole.Leader)
+        {
+            return node.Propose(command.Bytes);
+        }
+
+        if (_work.Admit(command, applier.View) is not { } work)
+        {
+            return null;
+        }
+
+        var result = node.Propose(command.Bytes);
+        if (result.Status == ProposalStatus.Accepted)
+        {
+            _work.Add(result.Index.Value, work);
+        }
+
+        return result;
     }
 
     private void Propose(ForwardedCommands forwarded)
@@ -249,10 +279,10 @@ internal sealed class ReplicaProposals(
         ulong first = 0;
         for (var i = 0; i < forwarded.Commands.Length; i++)
         {
-            var result = node.Propose(forwarded.Commands[i].Bytes);
-            if (result.Status != ProposalStatus.Accepted)
+            var proposed = TryPropose(forwarded.Commands[i]);
+            if (proposed is not { Status: ProposalStatus.Accepted } result)
             {
-                var isElsewhere = result.Status is ProposalStatus.NotLeader or ProposalStatus.TransferInProgress;
+                var isElsewhere = proposed?.Status is ProposalStatus.NotLeader or ProposalStatus.TransferInProgress;
                 var end = isElsewhere ? ForwardEnd.NotTaken : ForwardEnd.TooManyRequests;
                 forwarded.TrySetResult(new ForwardPosition(end, first, node.Term.Value, i));
                 return;

@@ -118,6 +118,9 @@ public sealed class StoreView
     /// <summary>Estimates what it takes at most to apply a write to this state.</summary>
     public WriteCost EstimateCost(Operation operation) => new WriteEstimator(this).Estimate(operation);
 
+    /// <summary>Estimates the work of a write that follows others, which are not in this view yet.</summary>
+    public WriteWork EstimateWork(Operation operation) => new WriteEstimator(this).EstimateWork(operation);
+
     /// <summary>
     /// Reads keys that were moved to another partition, for that partition to copy them. They stay readable until the copy is finished,
     /// regardless of ownership and compaction.

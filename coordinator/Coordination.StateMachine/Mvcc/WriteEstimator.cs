@@ -17,6 +17,8 @@ internal struct WriteEstimator(StoreView view)
 
     private long _steps;
     private long _puts;
+    private long _deleted;
+    private long _scans;
 
     private readonly bool HasStopped => _steps > view.WriteStepsMax;
 
@@ -24,6 +26,12 @@ internal struct WriteEstimator(StoreView view)
     {
         var bytes = Add(operation);
         return new WriteCost(_steps, bytes);
+    }
+
+    public WriteWork EstimateWork(Operation operation)
+    {
+        Add(operation);
+        return new WriteWork(_steps, _scans, _puts + _deleted);
     }
 
     /// <summary>Counts the steps of an operation, and returns its bytes.</summary>
@@ -35,7 +43,9 @@ internal struct WriteEstimator(StoreView view)
                 _puts++;
                 return ResultBudget.Estimate(view.Index, put);
             case DeleteRangeOperation delete:
-                return Scan(delete.Range, delete.ReturnPrevious).Bytes;
+                var size = Scan(delete.Range, delete.ReturnPrevious);
+                _deleted += size.Entries;
+                return size.Bytes;
             case RangeOperation range:
                 return AddRange(range);
             case TxnOperation txn:
@@ -63,6 +73,7 @@ internal struct WriteEstimator(StoreView view)
 
     private void AddComparison(Comparison comparison)
     {
+        _scans += comparison.Target == CompareTarget.Value ? 1 : 0;
         if (Scan(comparison.Range, comparison.Target == CompareTarget.Value).Bytes is > 0 and var bytes)
         {
             _steps += WriteCost.StepsToLoad(comparison.Range.IsSingleKey ? 1 : view.Index.CountLive(comparison.Range), bytes);
@@ -93,6 +104,7 @@ internal struct WriteEstimator(StoreView view)
     {
         var (bytes, keys, steps) = (0L, 0L, WriteCost.StepsToVisit(range.Range));
         _steps += SeekSteps + Math.Min(_puts, range.Limit);
+        _scans += range.Range.IsSingleKey ? 0 : steps;
 
         // The reader looks for one more key than it returns.
         var cursor = view.Index.Scan(range.Range);
@@ -117,6 +129,7 @@ internal struct WriteEstimator(StoreView view)
         // Earlier puts of the same transaction can be in the range.
         var size = view.Index.Measure(range, needsBytes);
         _steps += SeekSteps + ((size.Entries + _puts) * WriteCost.StepsToVisit(range));
+        _scans += WriteCost.StepsToVisit(range);
         return size;
     }
 }

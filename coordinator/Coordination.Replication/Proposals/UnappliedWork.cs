@@ -1,0 +1,65 @@
+using Coordination.StateMachine.Commands;
+using Coordination.StateMachine.Mvcc;
+
+namespace Coordination.Replication.Proposals;
+
+/// <summary>
+/// Limits the work in a leader's log that is not applied yet. Each member limits its own writes, but by a view that can be outdated: a scan
+/// of a range looks cheap there until its keys have arrived. Only the leader knows all earlier writes. Only the replica's loop uses it.
+/// </summary>
+internal sealed class UnappliedWork
+{
+    /// <summary>The limit, in writes of the largest size. The members' own limits stay below it.</summary>
+    private const int WritesMax = 8;
+
+    /// <summary>A write with so few scans, such as that of a lock, does not count the keys of unapplied writes.</summary>
+    private const int FewScans = 8;
+
+    /// <summary>A write with so few steps always passes.</summary>
+    private const int FewSteps = 1024;
+
+    private const int BytesPerKey = 256;
+
+    private readonly Queue<(ulong Index, Work Work)> _entries = new();
+    private Work _total;
+    private ulong _term;
+
+    /// <summary>Forgets the entries that are applied, and those of earlier terms.</summary>
+    public void Release(ulong term, ulong applied)
+    {
+        while (_entries.TryPeek(out var oldest) && (oldest.Index <= applied || term != _term))
+        {
+            _entries.Dequeue();
+            _total = new Work(_total.Steps - oldest.Work.Steps, _total.Keys - oldest.Work.Keys);
+        }
+
+        _term = term;
+    }
+
+    /// <summary>Returns the work of a command, or null if it must be refused now.</summary>
+    public Work? Admit(EncodedCommand command, StoreView view)
+    {
+        var work = command.Command switch
+        {
+            TxnCommand txn => view.EstimateWork(txn.Txn),
+            DeleteRangeCommand delete => view.EstimateWork(delete.Delete),
+            _ => new WriteWork(Steps: 0, Scans: 0, ChangedKeys: 1),
+        };
+
+        // The estimate stops at the limit of one write, so a larger result says nothing about the real work.
+        var steps = work.Steps + (work.Scans > FewScans ? work.Scans * _total.Keys : 0);
+        return steps <= FewSteps || (work.Steps <= view.WriteStepsMax && _total.Steps + steps <= WritesMax * view.WriteStepsMax)
+            ? new Work(steps, work.ChangedKeys + (command.Bytes.Length / BytesPerKey))
+            : null;
+    }
+
+    /// <summary>Counts a command that was appended to the log.</summary>
+    public void Add(ulong index, Work work)
+    {
+        _entries.Enqueue((index, work));
+        _total = new Work(_total.Steps + work.Steps, _total.Keys + work.Keys);
+    }
+
+    /// <summary>The steps to apply commands, and those that they add to each later scan.</summary>
+    public readonly record struct Work(long Steps, long Keys);
+}
