@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Threading.Channels;
+using System.Threading.RateLimiting;
 using Coordination.Api.Access;
 using Coordination.Protocol.V1;
 using Coordination.Replication;
@@ -15,13 +16,16 @@ namespace Coordination.Api.Audit;
 /// </summary>
 internal sealed partial class AuditLog : IAsyncDisposable
 {
-    /// <summary>The number of entries that can wait for the disk.</summary>
+    /// <summary>The number of entries that can wait for the disk. A large one counts once for each <see cref="EntryBytes"/>.</summary>
     private const int QueuedMax = 4096;
+
+    private const int EntryBytes = 1024;
 
     /// <summary>The size in bytes from which entries are written, although there are more.</summary>
     private const int BatchBytes = 64 * 1024;
 
     private readonly Channel<Item> _queue = Channel.CreateBounded<Item>(new BoundedChannelOptions(QueuedMax) { SingleReader = true });
+    private readonly ConcurrencyLimiter _room = new(new ConcurrencyLimiterOptions { PermitLimit = QueuedMax, QueueLimit = int.MaxValue });
     private readonly AsyncLocal<AuditOrigin?> _origin = new();
     private readonly PartitionReplica _home;
     private readonly TimeProvider _time;
@@ -74,7 +78,20 @@ internal sealed partial class AuditLog : IAsyncDisposable
         : new AuditedCall(this, method, request, _origin.Value) { Caller = caller };
 
     /// <summary>Adds an entry.</summary>
-    public ValueTask AddAsync(AuditEntry entry) => _queue.Writer.WriteAsync(new Item(entry, null));
+    public async ValueTask AddAsync(AuditEntry entry)
+    {
+        var room = await _room.AcquireAsync(Math.Min(1 + (entry.CalculateSize() / EntryBytes), QueuedMax)).ConfigureAwait(false);
+        try
+        {
+            await _queue.Writer.WriteAsync(new Item(entry, null, room)).ConfigureAwait(false);
+        }
+        catch
+        {
+            // Only the writer would return the room otherwise.
+            room.Dispose();
+            throw;
+        }
+    }
 
     /// <summary>Reads the log with all entries that were added before.</summary>
     /// <returns>The lines; null if the log is not in a file.</returns>
@@ -96,6 +113,7 @@ internal sealed partial class AuditLog : IAsyncDisposable
     {
         _queue.Writer.TryComplete();
         await _writing.ConfigureAwait(false);
+        await _room.DisposeAsync().ConfigureAwait(false);
     }
 
     [SuppressMessage(
@@ -115,6 +133,7 @@ internal sealed partial class AuditLog : IAsyncDisposable
                 while (reader is null && lines.WrittenCount < BatchBytes && _queue.Reader.TryRead(out var item))
                 {
                     reader = item.Written;
+                    item.Room?.Dispose();
                     if (item.Entry is not null)
                     {
                         AuditLine.Write(item.Entry, lines);
@@ -155,5 +174,5 @@ internal sealed partial class AuditLog : IAsyncDisposable
     private partial void LogLost();
 
     /// <summary>An entry, or a reader who waits until all earlier ones are written.</summary>
-    private readonly record struct Item(AuditEntry? Entry, TaskCompletionSource? Written);
+    private readonly record struct Item(AuditEntry? Entry, TaskCompletionSource? Written, IDisposable? Room = null);
 }

@@ -48,6 +48,8 @@ internal static partial class MemoryExhaustion
         }
         else
         {
+            // The signal ends the process if nobody reads the output. 0 seconds set no timer.
+            _ = Alarm(length == 0 ? 0u : 1u);
             _ = Write(StandardError, in Message[0], length);
         }
     }
@@ -55,6 +57,10 @@ internal static partial class MemoryExhaustion
     [UnsupportedOSPlatform("windows")]
     [LibraryImport("libc", EntryPoint = "write")]
     private static partial nint Write(int file, in byte bytes, nint count);
+
+    [UnsupportedOSPlatform("windows")]
+    [LibraryImport("libc", EntryPoint = "alarm")]
+    private static partial uint Alarm(uint seconds);
 
     [SupportedOSPlatform("windows")]
     [LibraryImport("kernel32")]

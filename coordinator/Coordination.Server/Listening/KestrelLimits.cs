@@ -59,7 +59,9 @@ internal static class KestrelLimits
         kestrel.AddServerHeader = false;
         kestrel.Limits.MinRequestBodyDataRate = null;
         kestrel.Limits.MinResponseDataRate = null;
-        kestrel.Limits.KeepAliveTimeout = Forever;
+
+        // Members keep calls open. Idle connections, such as those of a misdirected client, must not keep their places.
+        kestrel.Limits.KeepAliveTimeout = TimeSpan.FromSeconds(20);
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.Http2.InitialStreamWindowSize = PeerWindowBytes;
         kestrel.Limits.Http2.InitialConnectionWindowSize = PeerWindowBytes;
