@@ -137,6 +137,10 @@ public sealed class PartitionReplica
     /// </summary>
     public bool IsFitToLead(ulong member) => !IsDiskFull(member) && _health?.View.IsFitToLead(GetMembers(), member) != false;
 
+    /// <summary>Returns false if a member's disk is full or stalled, while a majority continues without it.</summary>
+    public bool CanStore(ulong member) =>
+        _disks?.IsLeftBehind(member, GetMembers().Voters) != true && _health?.View.HasStalledDisk(member) != true;
+
     /// <summary>Returns whether a majority of the members has space for a write; 0 bytes for one that makes space.</summary>
     public bool HasDiskSpace(long bytes) =>
         _disks is null || (DiskShortage is not { IsForSnapshot: false } && _disks.TryUse(bytes, _loop.Members.View));

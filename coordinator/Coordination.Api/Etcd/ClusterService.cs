@@ -61,7 +61,7 @@ internal sealed class ClusterService(
     {
         var up = await responding.FindAsync().ConfigureAwait(false);
         var needing = await editor.RemoveAsync(
-            request.ID, current => _rules.CheckRemoval(current, request.ID, FindConnected(), up.Contains(request.ID)), up)
+            request.ID, current => _rules.CheckRemoval(current, request.ID, FindWorking(), up.Contains(request.ID)), up)
             .ConfigureAwait(false);
         await AwaitAsync(
             group => !group.Voters.Contains(request.ID) && !group.Learners.Contains(request.ID), request.ID,
@@ -156,6 +156,9 @@ internal sealed class ClusterService(
             .. peers.Network.GetStatus().Where(peer => peer.ConnectedSince <= since).Select(static peer => peer.Peer.Value),
         ];
     }
+
+    /// <summary>Returns the connected members that can store entries. Only they help a smaller group to commit.</summary>
+    private HashSet<ulong> FindWorking() => [.. FindConnected().Where(partition.Replica.CanStore)];
 
     private async Task<bool> IsReadyAsync(ulong learner)
     {

@@ -1,11 +1,13 @@
+using Coordination.Api.Requests;
 using Coordination.Client;
+using Coordination.Partitioning.Requests;
 using Coordination.Protocol.V1;
 using Google.Protobuf.WellKnownTypes;
 
 namespace Coordination.Api.Recipes;
 
 /// <summary>The service <c>coordination.v1.Sessions</c>. A session is a lease that only its client renews. Thread-safe.</summary>
-internal sealed class SessionService(CoordinationClient client)
+internal sealed class SessionService(CoordinationClient client, LocalPartition home)
 {
     private static readonly TimeSpan TtlDefault = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan TtlMin = TimeSpan.FromSeconds(1);
@@ -14,6 +16,7 @@ internal sealed class SessionService(CoordinationClient client)
     public async ValueTask<SessionResponse> OpenAsync(OpenSessionRequest request)
     {
         var ttl = RequestField.FindTime(request.Ttl, "ttl", TtlMin, TtlMax) ?? TtlDefault;
+        RefuseIfLagging();
         var lease = await RecipeErrors.RunAsync(() => client.Leases.GrantAsync(ttl)).ConfigureAwait(false);
         return new SessionResponse { LeaseId = lease.Id.Value, Ttl = Duration.FromTimeSpan(lease.TimeToLive) };
     }
@@ -28,7 +31,17 @@ internal sealed class SessionService(CoordinationClient client)
     public async ValueTask<EndSessionResponse> EndAsync(SessionRequest request)
     {
         var lease = RequestField.Session(request.LeaseId);
+        RefuseIfLagging();
         return new EndSessionResponse { Ended = await RecipeErrors.RunAsync(() => TryRevokeAsync(lease)).ConfigureAwait(false) };
+    }
+
+    /// <summary>The client in this process would repeat the call until its timeout, while the caller could use another member.</summary>
+    private void RefuseIfLagging()
+    {
+        if (home.Replica.LacksEntries)
+        {
+            throw new RefusedException(Refusals.OfLagging(home.Replica));
+        }
     }
 
     private async Task<bool> TryRevokeAsync(LeaseId lease)

@@ -64,6 +64,10 @@ internal sealed record HealthView(
         return running.Length == 1 || leaders.Except(running).Any() ? [.. leaders.Except(running)] : leaders;
     }
 
+    /// <summary>Returns whether the others continue without a member, and its disk is still slow.</summary>
+    public bool HasStalledDisk(ulong member) =>
+        Reports.GetValueOrDefault(member) is { WasBypassed: true, DiskLatency.TotalSeconds: >= 1 };
+
     /// <summary>Returns whether a group has a majority on the side of partition 0's leader.</summary>
     public bool CanDoWithoutDetached(ReplicaMembers group) =>
         FindLeaders(group, static (_, report) => report is { HasLeader: true, WasBypassed: false }).Length > 0;

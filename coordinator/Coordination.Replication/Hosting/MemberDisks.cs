@@ -112,6 +112,9 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
     /// <summary>Returns whether a majority can store entries of clients.</summary>
     public bool HasFreeMajority(IReadOnlyList<ulong> voters) => HasMajority(voters, DiskState.Free);
 
+    /// <summary>Returns whether a member lacks the space that a majority has.</summary>
+    public bool IsLeftBehind(ulong member, IReadOnlyList<ulong> voters) => !HasSpace(member) && HasFreeMajority(voters);
+
     /// <summary>Returns whether a leader and a majority without this member have space.</summary>
     public bool CanOthersContinue(ulong leader, IReadOnlyList<ulong> voters) =>
         HasSpace(leader) && voters.Count(voter => voter != memberId && HasSpace(voter)) > voters.Count / 2;

@@ -14,7 +14,7 @@ namespace Coordination.Server.Compaction;
 /// <param name="logger">The logger.</param>
 internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? absenceMax, TimeProvider time, ILogger logger)
 {
-    /// <summary>The time since which this leader has not heard from the member of each alarm.</summary>
+    /// <summary>The time since which this leader has not heard from the member of each alarm, or its disk has failed it.</summary>
     private Dictionary<ulong, long> _absentSince = [];
 
     /// <summary>The active alarms that a shortage may have caused.</summary>
@@ -48,14 +48,15 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
                 var command = new AlarmCommand(AlarmAction.Deactivate, alarm.Member, alarm.Kind);
                 if ((await replica.ProposeAsync(command).WaitAsync(stopping)).End == ProposalEnd.Applied)
                 {
-                    LogDisarmed(logger, replica.Partition, isOwn ? "this member" : "a member that is down or was removed");
+                    LogDisarmed(logger, replica.Partition, isOwn ? "this member" : "a member that is down, left behind or removed");
                 }
             }
         }
     }
 
     private void NoteAbsences(IReadOnlyList<Alarm> alarms) => _absentSince = alarms.Count == 0 ? [] : replica.GetMembers().Progress
-        .Where(member => !member.IsRecentlyActive && alarms.Any(alarm => alarm.Member == member.Member))
+        .Where(member => (!member.IsRecentlyActive || !replica.CanStore(member.Member))
+            && alarms.Any(alarm => alarm.Member == member.Member))
         .ToDictionary(static member => member.Member, member => _absentSince.GetValueOrDefault(member.Member, time.GetTimestamp()));
 
     [LoggerMessage(5204, LogLevel.Information, "partition {Partition} has space again: disarmed the alarm NOSPACE of {Member}")]

@@ -53,10 +53,29 @@ public sealed class FullFollowerTests
 
         Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(Token))).Status.Detail);
         Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(() => disks.Client(Full).GrantAsync(ttl: 60))).Status.Detail);
+        var session = new Sessions.SessionsClient(disks.Channel(Full)).OpenSessionAsync(new(), cancellationToken: Token);
+        Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(() => session.ResponseAsync)).Status.Detail);
         var signIn = new Auth.AuthClient(disks.Channel(Full)).AuthenticateAsync(new() { Name = "any" }, cancellationToken: Token);
         Assert.Equal(LeftBehind, (await Assert.ThrowsAsync<RpcException>(() => signIn.ResponseAsync)).Status.Detail);
         await disks.LeaveFreeAsync(Full, megabytes: 64);
         await Eventually.Succeeds(() => disks.Client(Full).GrantAsync(ttl: 60), SmallDisks.Unavailable, disks.Describe);
+    }
+
+    [Fact]
+    public async Task It_does_not_count_for_the_majority_after_a_removal()
+    {
+        await using var disks = await StartAsync(freeMegabytes: 1);
+        var cluster = new Protocol.Etcd.Cluster.ClusterClient(disks.Channel(0));
+        var ids = await Task.WhenAll(Enumerable.Range(1, 2).Select(async member =>
+            (await new Maintenance.MaintenanceClient(disks.Channel(member)).StatusAsync(new(), cancellationToken: Token)).Header.MemberId));
+
+        // A learner is accepted once all members have been connected for long enough.
+        var learner = new MemberAddRequest { IsLearner = true, PeerURLs = { "http://127.0.0.1:1" } };
+        await Eventually.Holds(async () => await Record.ExceptionAsync(() => cluster.MemberAddAsync(learner).ResponseAsync) is null);
+        var removal = cluster.MemberRemoveAsync(new() { ID = ids[0] }, cancellationToken: Token);
+
+        Assert.Equal("etcdserver: unhealthy cluster", (await Assert.ThrowsAsync<RpcException>(() => removal.ResponseAsync)).Status.Detail);
+        await cluster.MemberRemoveAsync(new() { ID = ids[1] }, cancellationToken: Token);
     }
 
     [Fact]
