@@ -65,7 +65,7 @@ public interface IReplicaNetwork
     /// <summary>Returns whether messages of a member are arriving slowly, so that its later ones wait. Called once per tick.</summary>
     bool PollCongestion(ReplicaId member) => false;
 
-    /// <summary>Returns whether each batch of a member's messages or requests takes about a tick, or longer. Called once per tick.</summary>
+    /// <summary>Returns whether each batch of a member's messages or requests takes a tick or longer. Called once per tick.</summary>
     bool PollSlowInput(ReplicaId member) => false;
 
     /// <summary>Returns whether a member is late with its response to a ping, so that data may not reach it.</summary>

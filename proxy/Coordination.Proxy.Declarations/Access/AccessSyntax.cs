@@ -78,7 +78,8 @@ internal static partial class AccessSyntax
     public static IEnumerable<ProtectedPath> FindIntended(string text)
     {
         text = Comment().Replace(text.Replace('“', '"').Replace('”', '"'), string.Empty);
-        var open = PublicRule().Matches(text).Select(static rule => rule.Groups[1].Value).Where(static name => !Is(name, "access")).ToHashSet();
+        var open = PublicRule().Matches(text).Select(static rule => rule.Groups[1].Value)
+            .Where(static name => !Is(name, "access")).ToHashSet();
         return
             from part in NextPart().Split(NamedRule().Replace(text, use => open.Contains(use.Groups[1].Value) ? "{}" : use.Value))
             let route = HeaderMap().Replace(part, string.Empty)
