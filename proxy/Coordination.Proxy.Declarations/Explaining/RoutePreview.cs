@@ -24,9 +24,10 @@ internal sealed class RoutePreview
                 inDocument.Contains(name), refusals);
         }
 
+        Wanted = [.. _services.Values.SelectMany(static service => service.Routes)];
         Declared =
         [
-            .. _services.Values.SelectMany(static service => service.Routes),
+            .. new RouteOwnership(sources.Owners, Document).Filter(Wanted, refusals),
             .. Document.Routes.Select(route => SharedPorts.Close(
                 route, Instances[route.Service].Where(static one => one.Health < InstanceHealth.Critical), InstanceAddress.FindAt,
                 refusals)),
@@ -42,6 +43,9 @@ internal sealed class RoutePreview
     public ProxyDocument Document { get; }
 
     public ILookup<string, ServiceInstance> Instances { get; }
+
+    /// <summary>Gets the routes of instances and the default routes, including those that their services may not declare.</summary>
+    public IReadOnlyList<RouteDeclaration> Wanted { get; }
 
     /// <summary>Gets all valid routes, including those that lose a conflict.</summary>
     public IReadOnlyList<RouteDeclaration> Declared { get; }

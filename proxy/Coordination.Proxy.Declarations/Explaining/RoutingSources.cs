@@ -16,6 +16,8 @@ internal sealed record RoutingSources(
     /// <summary>Gets a value that indicates whether the rollouts are unknown, because the user may not read them.</summary>
     public bool LacksRollouts { get; init; }
 
+    public KnownOwners Owners { get; init; } = KnownOwners.None;
+
     /// <summary>Reads what a proxy would read at its start.</summary>
     /// <exception cref="CoordinationException">The registry or the document cannot be read.</exception>
     public static async Task<RoutingSources> ReadAsync(CoordinationNamespace root, string name, CancellationToken cancellationToken)
@@ -38,7 +40,11 @@ internal sealed record RoutingSources(
         }
 
         var rollouts = await UnlessDeniedAsync(ReadRolloutsAsync());
-        return new(name, registry, publication, document, protection, rollouts ?? []) { LacksRollouts = rollouts is null };
+        return new(name, registry, publication, document, protection, rollouts ?? [])
+        {
+            LacksRollouts = rollouts is null,
+            Owners = KnownOwners.None.With(registry, Prefix),
+        };
 
         async Task<Publication> ReadDocumentAsync(string wanted) =>
             Publication.Of(await NamedConfiguration.FollowAsync(root, wanted, cancellationToken).FirstAsync(cancellationToken));

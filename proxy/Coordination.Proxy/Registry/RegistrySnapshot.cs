@@ -33,6 +33,9 @@ internal sealed record RegistrySnapshot(
     /// <summary>Gets the services that this or another document protects.</summary>
     public KnownProtection Protection { get; init; } = KnownProtection.None;
 
+    /// <summary>Gets the applications, with the services and routes that they own.</summary>
+    public KnownOwners Owners { get; init; } = KnownOwners.None;
+
     /// <summary>Gets why the protection mark of the document cannot be stored; null if it can.</summary>
     public Refusal? MarkRefusal { get; init; }
 
@@ -48,7 +51,8 @@ internal sealed record RegistrySnapshot(
 
     /// <summary>Returns whether another snapshot is the same, ignoring the revisions of the stores.</summary>
     public bool IsSame(RegistrySnapshot? other) => other is not null && ReferenceEquals(Services, other.Services)
-        && Document == other.Document && Protection == other.Protection && Rollouts.Values.SequenceEqual(other.Rollouts.Values)
+        && Document == other.Document && Protection == other.Protection && Owners == other.Owners
+        && Rollouts.Values.SequenceEqual(other.Rollouts.Values)
         && Registries.Values.All(status => other.Registries.GetValueOrDefault(status.Name) is var was
             && (was?.KeepsUntil, was?.Status ?? SiteStatus.Active) == (status.KeepsUntil, status.Status));
 

@@ -117,6 +117,12 @@ internal sealed class RegistryView
     /// <summary>Fills in the state file's content for registries that have not responded yet. Called before they are followed.</summary>
     public void Restore(RegistrySnapshot snapshot)
     {
+        // Before the instances, so that no plan has them without their owners.
+        lock (_lock)
+        {
+            _snapshot = _snapshot with { Owners = new([.. snapshot.Owners.All.Where(one => _copies.ContainsKey(one.Registry))]) };
+        }
+
         foreach (var (name, copy) in _copies)
         {
             var services = snapshot.Services.Where(service => _names.Split(service.Key).Registry == name);
@@ -171,6 +177,12 @@ internal sealed class RegistryView
             }
 
             SetProtectionLocked(_snapshot.Protection.With(state, _copies[state.Name].Prefix.ToString()));
+            if (_snapshot.Owners.With(state, _copies[state.Name].Prefix.ToString()) is var owners && owners != _snapshot.Owners)
+            {
+                _snapshot = _snapshot with { Owners = owners };
+                _changed.Writer.TryWrite(true);
+            }
+
             if (update.IsReload || update.Services.Count > 0 || state.KeepsUntil != before.KeepsUntil || endsDocument
                 || state.Status != before.Status)
             {

@@ -14,6 +14,7 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
     private StoredDocument? _stored;
     private KnownProtection? _marks;
     private ProtectionPlanner? _protection;
+    private RouteOwnership? _ownership;
     private ProxyDocument _document = ProxyDocument.Empty;
     private ImmutableSortedDictionary<string, RolloutSplit> _rollouts = RegistrySnapshot.Empty.Rollouts;
     private SiteSet _sites = SiteSet.None;
@@ -76,7 +77,8 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
         refusals.AddRange(plans.SelectMany(plan => plan.Refusals));
         refusals.AddRange(ProtectedPorts.FindRefusals(_document, options?.Value.TcpRoutes ?? []));
         refusals.AddRange(snapshot.MarkRefusal is { } unstored ? [unstored] : []);
-        var declarations = plans.SelectMany(plan => plan.Routes).Concat(_document.Routes.Select(
+        _ownership = _ownership?.IsFor(snapshot.Owners, _document) == true ? _ownership : new(snapshot.Owners, _document);
+        var declarations = _ownership.Filter(plans.SelectMany(plan => plan.Routes), refusals).Concat(_document.Routes.Select(
             route => ProtectedPorts.CloseIfShared(route, _services.GetValueOrDefault(route.Service)?.Plan.Cluster, refusals))).ToList();
         refusals.AddRange(_document.Certificates?.FindRefusals(declarations) ?? []);
         var routes = _assembler.Assemble(declarations, refusals);
