@@ -58,6 +58,9 @@ internal static class RecipeErrors
         UnavailableException => TimedOut,
         LeaseNotFoundException => NoLease,
 
+        RequestRefusedException { GrantAdvice: { Length: > 0 } advice, InnerException: RpcException denial } =>
+            new Status(denial.StatusCode, denial.Status.Detail + advice),
+
         // What the node's own methods refused is said as they said it.
         { InnerException: RpcException refusal } => refusal.Status,
         _ => new Status(StatusCode.Unknown, failure.Message),

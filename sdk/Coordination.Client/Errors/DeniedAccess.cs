@@ -22,26 +22,30 @@ internal static class DeniedAccess
         }
 
         var who = user is null ? "the user of the client certificate" : $"the user '{user}'";
-        var what = string.Join(", ", demands.Distinct(StringComparer.Ordinal).Take(DemandsMax));
+        var what = string.Join(", ", demands.Select(Describe).Distinct(StringComparer.Ordinal).Take(DemandsMax));
         var text = demands.Count == 1 ? $"{who} may not {what}" : $"{who} may not do all of this: {what}";
-        return new RequestRefusedException(refusal.Error, $"{refusal.Message}: {text}", refusal.InnerException);
+        var advice = MissingGrant.Describe([.. demands.Select(static demand => demand.Key.ToStringUtf8())], demands.Exists(IsWrite));
+        return new RequestRefusedException(refusal.Error, $"{refusal.Message}: {text}{advice}", refusal.InnerException)
+        {
+            GrantAdvice = advice,
+        };
     }
 
-    private static List<string> FindDemands(IMessage request) => request switch
+    private static List<Demand> FindDemands(IMessage request) => request switch
     {
-        Etcd.RangeRequest range => [$"read {Describe(range.Key, range.RangeEnd)}"],
-        Etcd.PutRequest put => [$"write {Describe(put.Key, ByteString.Empty)}"],
-        Etcd.DeleteRangeRequest delete => [$"delete {Describe(delete.Key, delete.RangeEnd)}"],
-        Etcd.WatchCreateRequest watch => [$"read {Describe(watch.Key, watch.RangeEnd)}"],
+        Etcd.RangeRequest range => [new Demand("read", range.Key, range.RangeEnd)],
+        Etcd.PutRequest put => [new Demand("write", put.Key, ByteString.Empty)],
+        Etcd.DeleteRangeRequest delete => [new Demand("delete", delete.Key, delete.RangeEnd)],
+        Etcd.WatchCreateRequest watch => [new Demand("read", watch.Key, watch.RangeEnd)],
         Etcd.TxnRequest transaction =>
         [
-            .. transaction.Compare.Select(condition => $"read {Describe(condition.Key, condition.RangeEnd)}"),
+            .. transaction.Compare.Select(condition => new Demand("read", condition.Key, condition.RangeEnd)),
             .. transaction.Success.Concat(transaction.Failure).SelectMany(FindDemands),
         ],
         _ => [],
     };
 
-    private static List<string> FindDemands(Etcd.RequestOp operation) => operation.RequestCase switch
+    private static List<Demand> FindDemands(Etcd.RequestOp operation) => operation.RequestCase switch
     {
         Etcd.RequestOp.RequestOneofCase.RequestRange => FindDemands(operation.RequestRange),
         Etcd.RequestOp.RequestOneofCase.RequestPut => FindDemands(operation.RequestPut),
@@ -49,6 +53,10 @@ internal static class DeniedAccess
         Etcd.RequestOp.RequestOneofCase.RequestTxn => FindDemands(operation.RequestTxn),
         _ => [],
     };
+
+    private static bool IsWrite(Demand demand) => demand.Action != "read";
+
+    private static string Describe(Demand demand) => $"{demand.Action} {Describe(demand.Key, demand.End)}";
 
     private static string Describe(ByteString key, ByteString end)
     {
@@ -69,4 +77,6 @@ internal static class DeniedAccess
             ? $"the keys that begin with '{prefix}'"
             : $"the keys from '{start}' to '{end.ToStringUtf8()}'";
     }
+
+    private sealed record Demand(string Action, ByteString Key, ByteString End);
 }

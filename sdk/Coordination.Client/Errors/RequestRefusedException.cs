@@ -10,4 +10,7 @@ public sealed class RequestRefusedException : CoordinationException
         : base(error, message, cause)
     {
     }
+
+    /// <summary>Gets the end of the message that names a missing grant; empty for none.</summary>
+    internal string GrantAdvice { get; init; } = "";
 }

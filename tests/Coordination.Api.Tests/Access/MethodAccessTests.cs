@@ -151,7 +151,10 @@ public sealed class MethodAccessTests(SecuredNode secured) : IClassFixture<Secur
         }
         catch (RpcException refusal)
         {
-            return new Status(refusal.StatusCode, refusal.Status.Detail);
+            // etcd's clients compare the whole text, so only our own services may add the missing grant.
+            var isOwn = path[1].StartsWith("coordination.", StringComparison.Ordinal);
+            var detail = refusal.Status.Detail;
+            return new Status(refusal.StatusCode, isOwn ? detail.Split("; an application needs the grant ")[0] : detail);
         }
 
         // A refused watch does not end the stream.

@@ -107,8 +107,9 @@ public sealed class RegistryOutageTests
 
         var refused = await Assert.ThrowsAsync<HttpRequestException>(() => application.Resolve("http://orders").WaitAsync(Soon, Token));
         Assert.EndsWith(
-            "permission denied: the user 'shop' may not read the keys that begin with 'services/orders/'", refused.Message,
-            StringComparison.Ordinal);
+            "permission denied: the user 'shop' may not read the keys that begin with 'services/orders/'"
+            + "; an application needs the grant 'discover orders'",
+            refused.Message, StringComparison.Ordinal);
         Assert.Equal([Payments], await application.Resolve("https://payments.example.org").WaitAsync(Soon, Token));
 
         // The keys of the registry, services/ up to services0, in base64.
