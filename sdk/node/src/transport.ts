@@ -1,5 +1,6 @@
 import * as http from "node:http";
 import * as https from "node:https";
+import { unescape } from "node:querystring";
 import { text } from "node:stream/consumers";
 import { RefusedError, UnavailableError } from "./errors.js";
 import { backoffMs, Moment, pause } from "./time.js";
@@ -10,9 +11,9 @@ export const POLL_MS = 30_000;
 const ABANDONED = new Error("another request to it has failed");
 
 export interface ConnectionOptions {
-  /** The client URLs of the members, such as `http://127.0.0.1:2379`, in the order of preference. */
-  endpoints: string[];
-  /** The user, if the cluster has users and the client certificate does not name one. */
+  /** The client URLs of the members, such as `http://127.0.0.1:2379`, in the order of preference. Commas separate several. */
+  endpoints: string | string[];
+  /** The user, if the cluster has users. The default is that of an endpoint such as `https://alice:secret@host`, or of the certificate. */
   user?: string;
   password?: string;
   /** The CA to trust, and the client certificate with its key, in PEM format. */
@@ -47,13 +48,21 @@ export class Transport {
   #current = 0;
 
   constructor(options: ConnectionOptions) {
-    this.#endpoints = options.endpoints.map((endpoint) => parseEndpoint(endpoint, options.tls !== undefined));
+    const urls = [options.endpoints].flat().flatMap((list) => list.split(","));
+    this.#endpoints = urls.filter((url) => url.trim() !== "").map((url) => parseEndpoint(url, options.tls !== undefined));
     if (this.#endpoints.length === 0) {
       throw new TypeError("endpoints is empty; name at least one member");
     }
 
-    if (options.user !== undefined) {
-      this.#headers.authorization = `Basic ${Buffer.from(`${options.user}:${options.password ?? ""}`).toString("base64")}`;
+    const named = this.#endpoints.find((endpoint) => endpoint.username !== "");
+    const credentials =
+      options.user !== undefined ? `${options.user}:${options.password ?? ""}` : named && unescape(`${named.username}:${named.password}`);
+    if (credentials !== undefined) {
+      this.#headers.authorization = `Basic ${Buffer.from(credentials).toString("base64")}`;
+    }
+
+    for (const endpoint of this.#endpoints) {
+      endpoint.username = endpoint.password = "";
     }
 
     this.#secure = new https.Agent({ ...options.tls, keepAlive: true });
@@ -157,8 +166,14 @@ export function segment(name: string): string {
 }
 
 function parseEndpoint(endpoint: string, needsTls: boolean): URL {
+  const shown = endpoint.replace(/[^/]*@/, "");
   if (!(needsTls ? /^https:\/\//i : /^https?:\/\//i).test(endpoint.trim())) {
-    throw new TypeError(`the endpoint "${endpoint}" must begin with ${needsTls ? "https://, because tls is set" : "http:// or https://"}`);
+    throw new TypeError(`the endpoint "${shown}" must begin with ${needsTls ? "https://, because tls is set" : "http:// or https://"}`);
+  }
+
+  // The error of the constructor would contain the password.
+  if (!URL.canParse(endpoint)) {
+    throw new TypeError(`the endpoint "${shown}" is not a URL`);
   }
 
   return new URL(endpoint);

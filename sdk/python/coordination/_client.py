@@ -42,8 +42,10 @@ class Client:
     ) -> None:
         """Sends no request.
 
-        :param endpoints: The client URLs of the members, such as `http://127.0.0.1:2379`, in the order of preference.
-        :param user: The user, if the cluster has users and the client certificate does not name one.
+        :param endpoints: The client URLs of the members, such as `http://127.0.0.1:2379`, in the order of preference. One string can
+            have several, with commas.
+        :param user: The user, if the cluster has users. The default is that of an endpoint such as `https://alice:secret@host`, or of the
+            client certificate.
         :param tls: The CA to trust, and the client certificate.
         :param ttl: The time after which the locks and instances of a crashed process are removed.
         :param attempt_timeout: The time for one member to respond before the next one is tried.

@@ -1,4 +1,5 @@
 import http.client
+import re
 import socket
 import ssl
 import threading
@@ -19,7 +20,8 @@ class Endpoint:
         parts = urlsplit(url.strip())
         if parts.scheme not in (("https",) if tls else ("http", "https")) or not parts.hostname:
             schemes = "https://, because tls is set" if tls else "http:// or https://"
-            raise ValueError(f"the endpoint {url!r} must begin with {schemes}")
+            shown = re.sub("[^/]*@", "", url)
+            raise ValueError(f"the endpoint {shown!r} must begin with {schemes}")
         self._tls = (tls or ssl.create_default_context()) if parts.scheme == "https" else None
         self._host, self._port, self._base = parts.hostname, parts.port or (443 if self._tls else 80), parts.path.rstrip("/")
         self._mutex = threading.Lock()

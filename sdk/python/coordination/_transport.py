@@ -8,7 +8,7 @@ import ssl
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeVar
-from urllib.parse import quote
+from urllib.parse import quote, unquote, urlsplit
 
 from ._cancellation import Cancellation, any_of
 from ._endpoint import Endpoint
@@ -40,12 +40,16 @@ class Transport:
         self, endpoints: Sequence[str], user: str | None, password: str, tls: ssl.SSLContext | None, attempt_timeout: float,
         request_timeout: float,
     ) -> None:
-        self._endpoints = [Endpoint(url, tls) for url in ([endpoints] if isinstance(endpoints, str) else endpoints)]
+        urls = [url.strip() for url in (endpoints if isinstance(endpoints, str) else ",".join(endpoints)).split(",") if url.strip()]
+        self._endpoints = [Endpoint(url, tls) for url in urls]
         if not self._endpoints:
             raise ValueError("endpoints is empty; name at least one member")
         self._current = self._endpoints[0]
         self._attempt_timeout, self._request_timeout = attempt_timeout, request_timeout
         self._headers = {"Content-Type": "application/json"}
+        for parts in map(urlsplit, urls):
+            if user is None and parts.username:
+                user, password = unquote(parts.username), unquote(parts.password or "")
         if user is not None:
             self._headers["Authorization"] = "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
 

@@ -21,13 +21,18 @@ public sealed partial class ContractTests
             Cert = machine.CertificateFile,
             Key = machine.KeyFile,
         };
+        var inUrl = server.Urls[0].Replace("://", $"://{ClusterUsers.Name}:{Escape(ClusterUsers.Password)}@", StringComparison.Ordinal);
+        var bySetting = byPassword with { Endpoints = [$"{inUrl},{inUrl}"], User = null, Password = null };
         var distrustful = byPassword with { Ca = untrusted.CertificateFile, Timeout = 1 };
 
         await Task.WhenAll(
             ForEachAsync(byCertificate, LockAsync),
             ForEachAsync(byPassword, LockAsync),
+            ForEachAsync(bySetting, LockAsync),
             ForEachAsync(distrustful, static worker => ExpectAsync(worker, "own/a", "unavailable")));
         await ForEachAsync(byPassword with { Password = "wrong" }, static worker => ExpectAsync(worker, "own/a", "refused"));
+
+        static string Escape(string text) => string.Concat(text.Select(static letter => $"%{(int)letter:X2}"));
 
         static async Task LockAsync(Worker worker)
         {

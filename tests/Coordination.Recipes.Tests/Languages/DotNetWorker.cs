@@ -25,7 +25,7 @@ internal sealed class DotNetWorker(CoordinationClient client, TimeSpan timeToLiv
             RequestTimeout = TimeSpan.FromSeconds(settings.Timeout),
             AttemptTimeout = TimeSpan.FromSeconds(Math.Min(settings.Timeout, 3)),
         };
-        settings.Endpoints.ToList().ForEach(url => options.Endpoints.Add(new Uri(url)));
+        options.TextEndpoints.AddRange(settings.Endpoints);
         List<Task> commands = [];
         await using (var client = new CoordinationClient(options))
         {
