@@ -1,4 +1,5 @@
 using System.Net;
+using Coordination.Formats;
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Requests;
 using Coordination.StateMachine.Access;
@@ -97,6 +98,17 @@ internal sealed class Caller(AccessControl access, string? user) : ICaller
     /// enabled continues.
     /// </summary>
     public StreamAccess? OpenStream() => user is null ? null : new StreamAccess(access, user);
+
+    /// <summary>Checks that the caller may copy the whole store, which includes the hashes of all passwords.</summary>
+    /// <exception cref="RpcException">The caller may not, or must sign in.</exception>
+    public void CheckBackup()
+    {
+        if (Identify() is not { } caller || access.Rules.FindUser(caller.User)?.Roles.Contains(BackupRole.Name) != true
+            || FindReadRefusal(KeyRange.Between([0], null)) is not null)
+        {
+            CheckRoot();
+        }
+    }
 
     /// <summary>Checks that the caller may administer the cluster.</summary>
     /// <exception cref="RpcException">The caller may not, or must sign in.</exception>

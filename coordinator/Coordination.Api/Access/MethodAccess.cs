@@ -8,6 +8,9 @@ internal enum MethodAccess
     /// <summary>Every user.</summary>
     User,
 
+    /// <summary>Backup workers, and users with the role root.</summary>
+    Backup,
+
     /// <summary>Users with the role root.</summary>
     Root,
 }
@@ -22,6 +25,10 @@ internal static class MethodAccessRules
         if (access == MethodAccess.Root)
         {
             caller.CheckRoot();
+        }
+        else if (access == MethodAccess.Backup)
+        {
+            caller.CheckBackup();
         }
         else
         {

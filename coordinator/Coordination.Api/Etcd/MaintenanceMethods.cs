@@ -17,7 +17,7 @@ internal sealed class MaintenanceMethods(
         methods.Unary("Status", StatusRequest.Parser, StatusResponse.Parser, MethodAccess.User, service.StatusAsync);
         methods.Unary("Defragment", DefragmentRequest.Parser, DefragmentResponse.Parser, MethodAccess.Root, service.DefragmentAsync);
         methods.Unary("Hash", HashRequest.Parser, HashResponse.Parser, MethodAccess.Root, service.HashAsync);
-        methods.Unary("HashKV", HashKVRequest.Parser, HashKVResponse.Parser, MethodAccess.Root, service.HashKVAsync);
+        methods.Unary("HashKV", HashKVRequest.Parser, HashKVResponse.Parser, MethodAccess.Backup, service.HashKVAsync);
         methods.Unary("MoveLeader", MoveLeaderRequest.Parser, MoveLeaderResponse.Parser, MethodAccess.Root, service.MoveLeaderAsync);
         methods.Unary("Downgrade", DowngradeRequest.Parser, DowngradeResponse.Parser, MethodAccess.Root, downgrades.DowngradeAsync);
         methods.ServerStream(
@@ -26,7 +26,7 @@ internal sealed class MaintenanceMethods(
             SnapshotResponse.Parser,
             (_, responses, caller, ended) =>
             {
-                caller.CheckRoot();
+                caller.CheckBackup();
                 return snapshots.SnapshotAsync(responses, ended);
             });
     }
