@@ -2,6 +2,7 @@ using Coordination.Ctl.Access;
 using Coordination.Ctl.Backups;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Completion;
+using Coordination.Ctl.Contexts;
 using Coordination.Ctl.Doctor;
 using Coordination.Ctl.Keys;
 using Coordination.Ctl.Leases;
@@ -57,7 +58,7 @@ internal static class Commands
                 MakeMirrorCommand.Command),
             .. Section(
                 "CONTROL ACCESS",
-                AuthCommands.Command, UserCommands.Command, RoleCommands.Command),
+                AuthCommands.Command, UserCommands.Command, RoleCommands.Command, ContextCommands.Command),
             .. Section(
                 "GET HELP",
                 HelpCommand.Command, OptionsCommand.Command, VersionCommand.Command, CompletionCommands.Command),

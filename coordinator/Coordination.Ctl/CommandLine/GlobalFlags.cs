@@ -12,6 +12,7 @@ internal static class GlobalFlags
         Flag.Text("cacert", "verify certificates of TLS-enabled secure servers using this CA bundle"),
         Flag.Text("cert", "identify secure client using this TLS certificate file"),
         Flag.Duration("command-timeout", "timeout for short running command (excluding dial timeout)", "5s"),
+        Flag.Text("context", "use the connection settings that 'coordctl context add' has saved under this name"),
         Flag.Switch("debug", "enable client-side debug logging"),
         Flag.Duration("dial-timeout", "dial timeout for client connections", "2s"),
         Flag.Text("discovery-srv", "domain name to query for SRV records describing cluster endpoints", shortName: 'd'),

@@ -1,5 +1,6 @@
 using Coordination.Client;
 using Coordination.Ctl.Connections;
+using Coordination.Ctl.Contexts;
 using Coordination.Ctl.Printing;
 using Microsoft.Extensions.Logging;
 
@@ -12,8 +13,12 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
     private CoordinationClient? _client;
     private CoordinationClientOptions? _options;
     private Output? _output;
+    private ParsedArguments? _settings;
 
     public ParsedArguments Parsed => parsed;
+
+    /// <summary>Gets the flags together with the connection settings of the context.</summary>
+    public ParsedArguments Settings => _settings ??= ContextSettings.Apply(parsed, ContextFile.Read(ContextFile.DefaultPath));
 
     public Output Output => _output ??= new Output(ReadFormat(parsed.Text("write-out")), parsed.Is("hex"));
 
@@ -33,7 +38,7 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
             if (_options is null)
             {
                 _ = Output;
-                _options = ConnectionSettings.Read(parsed);
+                _options = ConnectionSettings.Read(Settings);
                 _options.LoggerFactory = Loggers;
 
                 // The end of coordctl does not prove that the program under its lock or leadership has ended.
@@ -64,15 +69,15 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
         var options = Options;
         var servers = ReadAddresses(options);
         var first = skipped % Math.Max(1, servers.Count);
-        return new Connection([.. servers.Skip(first), .. servers.Take(first)], options, parsed.Duration("command-timeout"));
+        return new Connection([.. servers.Skip(first), .. servers.Take(first)], options, Settings.Duration("command-timeout"));
     }
 
     private IReadOnlyList<(string Name, Uri Address)> ReadAddresses(CoordinationClientOptions options)
     {
-        var endpoints = parsed.Text("discovery-srv") is { Length: > 0 } domain
-            ? ServiceRecords.FindEndpoints(domain, parsed.Text("discovery-srv-name"), parsed.Is("insecure-discovery"))
-            : parsed.Text("endpoints");
-        return ConnectionSettings.ReadAddresses(endpoints, options.Tls is not null || !parsed.Is("insecure-transport"));
+        var endpoints = Settings.Text("discovery-srv") is { Length: > 0 } domain
+            ? ServiceRecords.FindEndpoints(domain, Settings.Text("discovery-srv-name"), Settings.Is("insecure-discovery"))
+            : Settings.Text("endpoints");
+        return ConnectionSettings.ReadAddresses(endpoints, options.Tls is not null || !Settings.Is("insecure-transport"));
     }
 
     private static OutputFormat ReadFormat(string name) => name switch

@@ -51,8 +51,8 @@ internal static class MigrateCommand
         var target = invocation.Connection;
         if (await FindRevisionAsync(target, FirstAnswerMax) is not { } revision)
         {
-            await CopyAsync(invocation.Parsed, source);
-            revision = await WaitForStartAsync(invocation.Parsed, target);
+            await CopyAsync(invocation.Settings, source);
+            revision = await WaitForStartAsync(invocation.Settings, target);
         }
 
         var sourceRevision = await ChangeReplay.ReadRevisionAsync(source);
@@ -60,8 +60,8 @@ internal static class MigrateCommand
         {
             throw new CommandException(
                 ExitCode.Error,
-                $"The cluster at {invocation.Parsed.Text("endpoints")} runs already, and is not a copy of the old one. Stop it, and start "
-                + "this command with --data-dir=NEW-DIRECTORY. It then creates the data directory for the new cluster.");
+                $"The cluster at {invocation.Settings.Text("endpoints")} runs already, and is not a copy of the old one. Stop it, and "
+                + "start this command with --data-dir=NEW-DIRECTORY. It then creates the data directory for the new cluster.");
         }
 
         using var signals = new ProcessSignals();

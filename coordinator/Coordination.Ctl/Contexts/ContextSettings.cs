@@ -1,0 +1,80 @@
+using Coordination.Client;
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Connections;
+
+namespace Coordination.Ctl.Contexts;
+
+/// <summary>Converts flags to a context, and adds a context to flags.</summary>
+internal static class ContextSettings
+{
+    private static readonly string[] Addresses = ["endpoints", "discovery-srv", "discovery-srv-name", "insecure-discovery"];
+    private static readonly string[] Files = ["cacert", "cert", "key"];
+
+    private static readonly string[] Saved =
+        [.. Addresses, .. Files, "insecure-skip-tls-verify", "insecure-transport", "user", "password", "dial-timeout", "command-timeout"];
+
+    /// <summary>Returns the context for the given flags and variables.</summary>
+    /// <exception cref="CommandException">An address is invalid, or a file cannot be read.</exception>
+    public static Dictionary<string, string> Of(ParsedArguments parsed)
+    {
+        var tls = ConnectionSettings.ReadTls(parsed.Text("cacert"), parsed.Text("cert"), parsed.Text("key"), skipsVerification: false);
+        var context = Saved.Where(flag => parsed.Has(flag) && parsed.Text(flag).Length > 0)
+            .ToDictionary(static flag => flag, flag => Files.Contains(flag) ? Path.GetFullPath(parsed.Text(flag)) : parsed.Text(flag));
+        if (!context.ContainsKey("discovery-srv"))
+        {
+            context["endpoints"] = string.Join(
+                ',', ConnectionSettings.ReadAddresses(parsed.Text("endpoints"), tls is not null).Select(static address => address.Name));
+        }
+
+        // The password has a field of its own, so that the others can be shown.
+        if (parsed.Text("user").Split(':', 2) is [var name, var password] && !context.ContainsKey("password"))
+        {
+            (context["user"], context["password"]) = (name, password);
+        }
+        else if (!context.ContainsKey("user") && EndpointAddress.FindUser(parsed.Text("endpoints")) is { } inUrl)
+        {
+            (context["user"], context["password"]) = inUrl;
+        }
+
+        return context;
+    }
+
+    /// <summary>Adds the settings of the named or the current context that no flag or variable replaces.</summary>
+    /// <exception cref="CommandException">The context does not exist.</exception>
+    public static ParsedArguments Apply(ParsedArguments parsed, ContextFile file)
+    {
+        if ((parsed.Has("context") ? parsed.Text("context") : file.Current) is not { Length: > 0 } name)
+        {
+            return parsed;
+        }
+
+        // The credentials of the current context must not reach another cluster.
+        var context = parsed with { Values = file.Get(name) };
+        if (!parsed.Has("context") && !HasAddressesOf(context, parsed))
+        {
+            return parsed;
+        }
+
+        var hasCertificate = parsed.Has("cert") || parsed.Has("key");
+        var hasUser = parsed.Has("user") || EndpointAddress.FindUser(parsed.Text("endpoints")) is not null;
+        string[] replaced =
+        [
+            .. parsed.Has("endpoints") || parsed.Has("discovery-srv") ? Addresses : [],
+            .. hasCertificate ? ["cert", "key"] : Array.Empty<string>(),
+            .. hasCertificate || hasUser ? ["user", "password"] : Array.Empty<string>(),
+            .. parsed.Has("cacert") ? ["insecure-skip-tls-verify"] : Array.Empty<string>(),
+        ];
+        var added = context.Values.Where(pair => Saved.Contains(pair.Key) && !parsed.Has(pair.Key) && !replaced.Contains(pair.Key));
+        return parsed with { Values = parsed.Values.Concat(added).ToDictionary(StringComparer.Ordinal) };
+    }
+
+    private static bool HasAddressesOf(ParsedArguments context, ParsedArguments parsed)
+    {
+        var hasTls = Files.Any(context.Has) || context.Is("insecure-skip-tls-verify") || !context.Is("insecure-transport");
+        return parsed.Has("discovery-srv")
+            ? parsed.Text("discovery-srv") == context.Text("discovery-srv")
+            : !parsed.Has("endpoints") || (context.Has("endpoints") && !Read(parsed).Except(Read(context)).Any());
+
+        IEnumerable<Uri> Read(ParsedArguments flags) => EndpointAddress.Read(flags.Text("endpoints"), hasTls, errors: []);
+    }
+}
