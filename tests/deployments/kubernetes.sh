@@ -112,8 +112,11 @@ has_zones_of_nodes() {
         <(kubectl get pods -o json | jq -r '.items[] | "\(.metadata.name) zone-of-\(.spec.nodeName)"' | sort)
 }
 
-# Two of the three members share a zone. The doctor must warn of that, and of nothing else.
-is_healthy() { [ "$(coordctl doctor --write-out=json | tee /dev/stderr | jq -r '.findings[].problem')" = ZoneCannotFail ]; }
+# Two of the three members share a zone. The doctor must warn of that and of the missing users, and of nothing else.
+is_healthy() {
+    [ "$(coordctl doctor --write-out=json | tee /dev/stderr | jq -r '[.findings[].problem] | sort | join(" ")')" \
+        = "ClusterHasNoUsers ZoneCannotFail" ]
+}
 
 eventually has_zones_of_nodes
 eventually is_healthy

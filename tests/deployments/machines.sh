@@ -12,10 +12,12 @@ for n in 1 2 3; do create_machine $n; done
 echo "== A new cluster"
 "$packaging/three-machines.sh" coordinator_1.0.0~dev.1_*.deb "${machines[@]}" | tee output
 source <(grep export output)
-coordctl doctor
+coordctl doctor --write-out=json > findings || true
+[ "$(grep -o '"problem":"[A-Za-z]*"' findings)" = '"problem":"ClusterHasNoUsers"' ]
 
 echo "== An upgrade under load, with users and a changed setting"
 coordctl user add root --no-password && coordctl auth enable
+coordctl doctor
 ssh "${machines[0]}" 'echo ETCD_LOG_LEVEL=warn >> /etc/default/coordinator'
 before=$(ssh "${machines[0]}" systemctl show --property=MainPID coordinator)
 start_writing coordctl

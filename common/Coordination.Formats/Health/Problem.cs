@@ -54,4 +54,7 @@ internal enum Problem
     ZoneCannotFail,
     TooManyBusyPartitions,
     QueueHasDeadLetters,
+    ClusterHasNoUsers,
+    RouteHasNoOwner,
+    ApplicationIsOutdated,
 }

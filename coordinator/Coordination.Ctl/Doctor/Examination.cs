@@ -22,6 +22,9 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
 
     public WorkloadState Workload { get; init; } = new();
 
+    /// <summary>Gets a value that indicates whether clients need a user; null if that is unknown.</summary>
+    public bool? HasUsers { get; init; }
+
     public IEnumerable<ObservedServer> Responding => Members.Where(static member => member.Responds);
 
     /// <summary>Observes all members and the given proxies for some time.</summary>
@@ -42,13 +45,16 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
         };
 
         // Without a leader, the reads would only wait for their timeout.
-        return cluster with
+        if (listing is null
+            || (cluster.Responding.Any() && cluster.Responding.All(static member => member.Now.Find("etcd_server_has_leader") == 0)))
         {
-            Workload = listing is null ? WorkloadState.Unknown("the members cannot be listed")
-                : cluster.Responding.Any() && cluster.Responding.All(static member => member.Now.Find("etcd_server_has_leader") == 0)
-                    ? WorkloadState.Unknown(NotCheckedException.NoLeader)
-                : await WorkloadState.ReadAsync(new WorkloadSource(connection, listing)),
-        };
+            var reason = listing is null ? "the members cannot be listed" : NotCheckedException.NoLeader;
+            return cluster with { Workload = WorkloadState.Unknown(reason) };
+        }
+
+        var hasUsers = ReadHasUsersAsync(connection, listing);
+        var workload = await WorkloadState.ReadAsync(new WorkloadSource(connection, listing));
+        return cluster with { Workload = workload, HasUsers = await hasUsers };
     }
 
     /// <summary>Returns the name of the member with an id from a metric.</summary>
@@ -88,6 +94,19 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
         {
             // The metrics still show the partitions that have a replica on a running member.
             return [];
+        }
+    }
+
+    private static async Task<bool?> ReadHasUsersAsync(Connection connection, ServerEndpoint server)
+    {
+        try
+        {
+            return (await connection.CallAsync(server, static (calls, call) => calls.Auth.AuthStatusAsync(new(), call))).Enabled;
+        }
+        catch (RpcException error)
+        {
+            // etcd 3.4 lacks the method.
+            return error.StatusCode == StatusCode.PermissionDenied ? true : null;
         }
     }
 

@@ -1,12 +1,14 @@
+using Coordination.Client;
 using Coordination.Ctl.Overview;
 
 namespace Coordination.Ctl.Doctor;
 
-/// <summary>Finds certificates that expire, failed sign-ins, and gaps in audit logs.</summary>
+/// <summary>Finds open clusters, certificates that expire, failed sign-ins, and gaps in audit logs.</summary>
 internal static class SecurityChecks
 {
     public static IEnumerable<Finding> Run(Examination cluster) =>
     [
+        .. FindOpen(cluster),
         .. cluster.Responding.SelectMany(FindExpiring),
         .. cluster.Responding.SelectMany(FindExpiringAuthorities),
         .. from member in cluster.Responding
@@ -23,6 +25,20 @@ internal static class SecurityChecks
                $"{member.Name} could not write all entries of its audit log since its start. It served these requests all the same.",
                "Check the free space and the permissions of the log's directory."),
     ];
+
+    private static IEnumerable<Finding> FindOpen(Examination cluster) => cluster.Members
+        .SelectMany(static member => member.Member?.ClientURLs ?? [])
+        .Where(url => cluster.HasUsers == false && EndpointAddress.Read(url, hasTls: false, errors: [])
+            .Any(static address => EndpointAddress.FindSocketFile(address) is null && !address.IsLoopback))
+        .Take(1)
+        .Select(static url => Finding.Warning(
+            Problem.ClusterHasNoUsers, "",
+            $"Other machines can reach the cluster at {url}, and users are disabled. Every client that can connect may do everything.",
+            "Give each client a user with 'coordctl app add NAME', including proxies and backup workers. Then enable users:") with
+        {
+            Commands = ["coordctl user add root", "coordctl auth enable"],
+            Page = "operations/applications.md",
+        });
 
     private static IEnumerable<Finding> FindExpiring(ObservedServer member) => member.Now["coordination_certificate_expiry_seconds"]
         .Select(expiry => ClusterRules.FindExpiring(
