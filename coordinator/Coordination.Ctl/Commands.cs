@@ -1,4 +1,5 @@
 using Coordination.Ctl.Access;
+using Coordination.Ctl.Applications;
 using Coordination.Ctl.Backups;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Completion;
@@ -58,7 +59,7 @@ internal static class Commands
                 MakeMirrorCommand.Command),
             .. Section(
                 "CONTROL ACCESS",
-                AuthCommands.Command, UserCommands.Command, RoleCommands.Command, ContextCommands.Command),
+                AppCommands.Command, AuthCommands.Command, UserCommands.Command, RoleCommands.Command, ContextCommands.Command),
             .. Section(
                 "GET HELP",
                 HelpCommand.Command, OptionsCommand.Command, VersionCommand.Command, CompletionCommands.Command),

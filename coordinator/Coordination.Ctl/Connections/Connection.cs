@@ -85,6 +85,9 @@ internal sealed class Connection : IDisposable
     public Task<T> OpenAsync<T>(Func<Endpoint, Metadata, Task<T>> open, CancellationToken cancellationToken) =>
         RetryAsync(only: null, async server => await open(server.Calls, await SignInAsync(server, cancellationToken)), cancellationToken);
 
+    /// <summary>Discards the token, so that the next call signs in again.</summary>
+    public void SignOut() => _headers = null;
+
     public void Dispose()
     {
         foreach (var server in Servers)

@@ -1,3 +1,4 @@
+using Coordination.Ctl.Applications;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
 using Coordination.Ctl.Overview;
@@ -52,7 +53,11 @@ internal static class DoctorCommand
             await Console.Error.WriteLineAsync($"Observing the cluster for {Ages.Format(time)} ...");
         }
 
-        return Diagnosis.Of(await Examination.RunAsync(connection, proxies, time));
+        var cluster = await Examination.RunAsync(connection, proxies, time);
+        var diagnosis = Diagnosis.Of(cluster);
+        return cluster is { HasUsers: true, Workload.HasServices: true }
+            ? await ApplicationChecks.AddAsync(diagnosis, invocation)
+            : diagnosis;
     }
 
     private static Diagnosis Examine(IEnumerable<string> folders)

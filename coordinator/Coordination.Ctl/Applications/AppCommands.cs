@@ -1,0 +1,230 @@
+using System.Security.Cryptography;
+using Coordination.Client;
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Printing;
+
+namespace Coordination.Ctl.Applications;
+
+/// <summary>The commands <c>app ...</c>. They need the role root.</summary>
+internal static class AppCommands
+{
+    private const int PasswordDigits = 40;
+
+    private const string GrantHelp = """
+        A grant has two words. A name includes the names below it, and a final * all that begin with it:
+
+          register SERVICE        register instances, which get the route /SERVICE
+          serve HOST[/PATH]       declare routes for this host, or with /PATH, routes without a host
+          discover SERVICE|*      find instances
+          lock NAME               take a lock; likewise: campaign NAME, queue NAME, job NAME
+          config NAME             read a configuration document
+          read KEY, write KEY     use keys
+          role proxy|backup       run a proxy or a backup worker
+        """;
+
+    private static readonly Flag Force = Flag.Switch("force", "accept grants that overlap those of others, or that end a working route");
+
+    public static readonly Command Command = new("app", "Gives applications their own user, services, routes and locks")
+    {
+        IsAddition = true,
+        Commands =
+        [
+            new Command("add", "Adds an application with everything under its name, and prints its connection setting", AddAsync)
+            {
+                Arguments = "<name> [grant...]",
+                Description = $"The password is shown only once. An application with a role gets no default grants.\n\n{GrantHelp}",
+                Flags =
+                [
+                    Flag.Switch("adopt", "use the existing user of this name, with its password and roles"),
+                    Force,
+                    Flag.Switch("no-defaults", "give it only the named grants"),
+                    Flag.Switch("no-password", "let it sign in only with a client certificate for its name"),
+                ],
+            },
+            new Command("grant", "Adds grants to an application", GrantAsync)
+            {
+                Arguments = "<name> <grant>...",
+                Description = GrantHelp,
+                Flags = [Force],
+            },
+            new Command("list", "Lists the applications with their grants", ListAsync) { ArgumentsMax = 0 },
+            new Command("remove", "Deletes an application and its user, and ends its registrations, locks and watches", RemoveAsync)
+            {
+                Arguments = "<name>",
+                ArgumentsMax = 1,
+            },
+            new Command("revoke", "Removes grants, and ends the registrations and locks that needed them", RevokeAsync)
+            {
+                Arguments = "<name> <grant>...",
+            },
+            new Command("show", "Shows the grants of an application, with the keys that they permit", ShowAsync)
+            {
+                Arguments = "<name>",
+                ArgumentsMax = 1,
+            },
+            new Command("sync", "Derives the permissions of one or all applications from their grants again", SyncAsync)
+            {
+                Arguments = "[name]",
+                ArgumentsMax = 1,
+            },
+        ],
+    };
+
+    private static async Task<int> AddAsync(Invocation invocation)
+    {
+        var (parsed, name) = (invocation.Parsed, NameOf(invocation));
+        var grants = Grant.Parse(parsed.Arguments.Skip(1));
+        if (!parsed.Is("no-defaults") && !grants.Any(static grant => grant.Verb == "role"))
+        {
+            grants = Application.IsReserved(name)
+                ? throw CommandException.BadArguments($"the keys below {name}/ have another use; choose another name, or add --no-defaults")
+                : [.. Grant.DefaultsOf(name).Union(grants)];
+        }
+
+        var store = new ApplicationStore(invocation);
+        var application = await store.FindAsync(name) ?? new Application(name, []);
+        var roles = await store.Accounts.FindRolesAsync(name);
+        CheckUser(application, roles, parsed.Is("adopt"));
+        if (!parsed.Is("force"))
+        {
+            await GrantConflicts.CheckAsync(invocation, store, application, grants);
+        }
+
+        var (urls, hasUsers) = (await ListUrlsAsync(invocation), await store.Accounts.AreEnabledAsync());
+        await store.Accounts.AddRoleAsync(application.Role);
+        await store.GrantAsync(application, grants);
+
+        // The user comes last, so that a command that fails earlier can be repeated.
+        var password = roles is null && !parsed.Is("no-password")
+            ? RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true)
+            : null;
+        await (roles is null ? store.Accounts.AddUserAsync(name, password) : Task.CompletedTask);
+        await store.Accounts.GrantRoleAsync(name, application.Role);
+        await store.SyncAsync(name, leaving: []);
+
+        var credentials = password is null ? "" : $"{name}:{password}@";
+        var setting = string.Join(',', urls.Select(url => url.Replace("://", $"://{credentials}", StringComparison.Ordinal)));
+        var all = application.With(grants).Grants.Select(static grant => $"{grant}").ToList();
+        await Console.Error.WriteLineAsync(
+            $"Application {name} added: {string.Join(", ", all.DefaultIfEmpty("no grants"))}."
+            + (roles is [_, ..] ? $"\nIts user keeps these roles until 'coordctl user revoke-role': {string.Join(", ", roles)}." : "")
+            + (hasUsers ? "" : "\nUsers are disabled, so permissions have no effect until 'coordctl auth enable'.")
+            + (password is null ? "" : "\nUse this as the endpoints of its client. The password is not shown again:"));
+        var json = GoJson.Object(("application", name), ("endpoints", setting), ("grants", all));
+        invocation.Output.Write(new Reply([setting]) { Json = json });
+        return ExitCode.Success;
+    }
+
+    private static void CheckUser(Application application, IReadOnlyList<string>? roles, bool adopts)
+    {
+        var name = application.Name;
+        var error = roles switch
+        {
+            null => adopts ? $"There is no user '{name}' to adopt." : null,
+            _ when roles.Contains(application.Role) =>
+                $"The application '{name}' exists. 'coordctl user passwd {name}' sets a new password.",
+            _ when roles.Contains("root") => $"The user '{name}' is an administrator. Choose another name.",
+            _ => adopts ? null : $"The user '{name}' exists. Add --adopt to make it the application's user.",
+        };
+        if (error is not null)
+        {
+            throw new CommandException(ExitCode.Error, error);
+        }
+    }
+
+    /// <summary>Returns the members' URLs with the best scheme. Not every client supports unix sockets.</summary>
+    private static async Task<IReadOnlyList<string>> ListUrlsAsync(Invocation invocation)
+    {
+        var members = await invocation.Connection.CallAsync(static (server, call) => server.Cluster.MemberListAsync(new(), call));
+        var urls = members.Members.Where(static member => !member.IsLearner).SelectMany(static member => member.ClientURLs)
+            .DefaultIfEmpty(invocation.Connection.Servers[0].Calls.Address.OriginalString).Select(EndpointAddress.WithoutUser).Distinct();
+        var schemes = urls.GroupBy(static url => url.Split(':')[0]);
+        return [.. schemes.MaxBy(static same => same.Key switch { "https" => 2, "http" => 1, _ => 0 })!];
+    }
+
+    private static async Task<int> GrantAsync(Invocation invocation)
+    {
+        var (name, grants) = (NameOf(invocation), GrantsOf(invocation));
+        var store = new ApplicationStore(invocation);
+        var application = await store.GetAsync(name);
+        if (!invocation.Parsed.Is("force"))
+        {
+            await GrantConflicts.CheckAsync(invocation, store, application, grants);
+        }
+
+        await store.GrantAsync(application, grants);
+        invocation.Output.Line($"Granted to {name}: {string.Join(", ", grants)}.");
+        return ExitCode.Success;
+    }
+
+    private static async Task<int> RevokeAsync(Invocation invocation)
+    {
+        var (name, grants) = (NameOf(invocation), GrantsOf(invocation));
+        var store = new ApplicationStore(invocation);
+        var application = await store.GetAsync(name);
+        if (grants.Except(application.Grants).FirstOrDefault() is { } absent)
+        {
+            throw new CommandException(ExitCode.Error, $"'{name}' has no grant '{absent}'. See 'coordctl app show {name}'.");
+        }
+
+        invocation.Output.Line($"Revoked from {name}: {string.Join(", ", grants)}.{await store.RevokeAsync(application, grants)}");
+        return ExitCode.Success;
+    }
+
+    private static async Task<int> RemoveAsync(Invocation invocation)
+    {
+        var name = NameOf(invocation);
+        var store = new ApplicationStore(invocation);
+        invocation.Output.Line($"Application {name} removed.{await store.RemoveAsync(await store.GetAsync(name))}");
+        return ExitCode.Success;
+    }
+
+    private static async Task<int> ListAsync(Invocation invocation)
+    {
+        var listing = new Listing("application", "grants");
+        foreach (var application in await new ApplicationStore(invocation).ListAsync())
+        {
+            var grants = application.Grants.Select(static grant => $"{grant}").ToList();
+            listing.Add(application.Name, new Cell(grants, Shown: string.Join(", ", grants.DefaultIfEmpty("-"))));
+        }
+
+        invocation.Output.Write(listing.ToReply("There is no application. Add one with: coordctl app add NAME"));
+        return ExitCode.Success;
+    }
+
+    private static async Task<int> ShowAsync(Invocation invocation)
+    {
+        var name = NameOf(invocation);
+        var listing = new Listing("grant", "writes", "reads", "route");
+        foreach (var grant in (await new ApplicationStore(invocation).GetAsync(name)).Grants)
+        {
+            var keys = GrantKeys.Of(grant).ToLookup(static access => access.CanWrite, static access => access.Pattern);
+            listing.Add($"{grant}", string.Join(' ', keys[true]), string.Join(' ', keys[false]), grant.Route);
+        }
+
+        invocation.Output.Write(listing.ToReply($"The application {name} has no grants."));
+        return ExitCode.Success;
+    }
+
+    private static async Task<int> SyncAsync(Invocation invocation)
+    {
+        var store = new ApplicationStore(invocation);
+        var all = (await store.ListAsync()).Select(static application => application.Name).Union(await store.ListPublishedAsync()).ToList();
+        var only = invocation.Parsed.Count > 0 ? NameOf(invocation) : null;
+        foreach (var name in only is null ? all : [all.Contains(only) ? only : (await store.GetAsync(only)).Name])
+        {
+            invocation.Output.Line($"Application {name} {(await store.SyncAsync(name, leaving: []) ? "updated" : "is up to date")}.");
+        }
+
+        return ExitCode.Success;
+    }
+
+    private static string NameOf(Invocation invocation) => invocation.Parsed.Arguments is [var name, ..] && Application.IsName(name)
+        ? name
+        : throw CommandException.BadArguments("name the application with up to 63 lower-case letters, digits, '-' and '_', and not root");
+
+    private static IReadOnlyList<Grant> GrantsOf(Invocation invocation) =>
+        Grant.Parse(invocation.Parsed.Arguments.Skip(1)) is [_, ..] grants
+            ? grants
+            : throw CommandException.BadArguments("name a grant, such as 'lock invoices/*'");
+}

@@ -1,0 +1,103 @@
+using System.Text.RegularExpressions;
+using Coordination.Client;
+using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Connections;
+using Coordination.Ctl.Doctor;
+using Coordination.Proxy;
+using Grpc.Core;
+
+namespace Coordination.Ctl.Applications;
+
+/// <summary>Finds applications whose permissions do not match their grants, and proposes grants for routes without an owner.</summary>
+internal static partial class ApplicationChecks
+{
+    private const string Page = "operations/applications.md";
+    private const int CommandsMax = 20;
+
+    public static async Task<Diagnosis> AddAsync(Diagnosis diagnosis, Invocation invocation)
+    {
+        try
+        {
+            return diagnosis with { Findings = [.. diagnosis.Findings, .. await RunAsync(invocation)] };
+        }
+        catch (Exception failure) when (failure is RpcException or CoordinationException or CommandException or OperationCanceledException)
+        {
+            var reason = failure switch
+            {
+                RpcException { StatusCode: StatusCode.PermissionDenied } => "the user lacks the role root",
+                OperationCanceledException => NotCheckedException.NoResponse,
+                _ => $"they cannot be read ({ErrorText.Of(failure)})",
+            };
+            return diagnosis with { NotChecked = [.. diagnosis.NotChecked, $"Not checked, because {reason}: applications."] };
+        }
+    }
+
+    private static async Task<List<Finding>> RunAsync(Invocation invocation)
+    {
+        var store = new ApplicationStore(invocation);
+        var applications = (await store.ListAsync()).Select(static application => application.Name).ToList();
+        using var limit = new CancellationTokenSource(invocation.Connection.Timeout);
+        var preview = new RoutePreview(await RoutingSources.ReadAsync(invocation.Client.Root, ProxyDocument.NameDefault, limit.Token));
+        List<Finding> findings = [];
+        foreach (var name in applications.Union(await store.ListPublishedAsync()))
+        {
+            if (await store.IsOutdatedAsync(name))
+            {
+                findings.Add(Finding.Warning(
+                    Problem.ApplicationIsOutdated, name, $"The permissions or routes of the application {name} do not match its grants.",
+                    "An upgrade, an interrupted command or a manual change can cause this. Derive them again:") with
+                {
+                    Commands = [$"coordctl app sync {name}"],
+                    Page = Page,
+                });
+            }
+        }
+
+        var owned = preview.Sources.Owners.All.SelectMany(static owner => owner.Owned.Services).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var unowned = preview.Routes.Select(static used => used.Route)
+            .Where(route => !route.IsFromDocument && !owned.Contains(route.Service))
+            .Where(static route => route is not { HasOwnPath: true, Hosts: [], Order: >= 0 })
+            .GroupBy(static route => route.Service).OrderBy(static routes => routes.Key, StringComparer.Ordinal).ToList();
+        if (unowned.Count > 0)
+        {
+            var users = await store.Accounts.ListUsersAsync();
+            var names = RouteConflict.Join([.. unowned.Select(static routes => routes.Key)]);
+            findings.Add(Finding.Warning(
+                Problem.RouteHasNoOwner, "",
+                $"These services declare routes but belong to no application, so they can take the requests of others: {names}.",
+                "Move routes with an order below 0 to the proxy's document. If the other routes are right, grant them:") with
+            {
+                Commands = [.. unowned.Select(routes => Propose(routes, applications, users)).OfType<string>().Take(CommandsMax)],
+                Page = Page,
+            });
+        }
+
+        return findings;
+    }
+
+    /// <summary>Returns the command that gives a service an owner; null if no grant can have its name.</summary>
+    private static string? Propose(IGrouping<string, RouteDeclaration> routes, List<string> applications, IReadOnlyList<string> users)
+    {
+        var register = new Grant("register", routes.Key);
+        var name = string.Concat(routes.Key.Select(static letter => letter == '.' ? '-' : char.ToLowerInvariant(letter)));
+        name = Application.IsReserved(name) || name == "root" ? $"app-{name}" : name;
+        if (register.Error is not null || !Application.IsName(name))
+        {
+            return null;
+        }
+
+        var exists = applications.Contains(name);
+        var grants = routes.SelectMany(RouteClaim.Of).Select(static claim => new Grant("serve", $"{claim}")).Prepend(register)
+            .DistinctBy(static grant => grant.Route).Except(exists ? [] : Grant.DefaultsOf(name));
+        return $"coordctl app {(exists ? "grant" : "add")} {name}"
+            + string.Concat(grants.Select(static one => $" {one.Verb} {Quote(one.Target)}"))
+            + (!exists && users.Contains(name) ? " --adopt" : "");
+    }
+
+    /// <summary>The registering process chooses the path, and an administrator pastes it into a shell.</summary>
+    private static string Quote(string word) =>
+        PlainWord().IsMatch(word) ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    [GeneratedRegex(@"^[A-Za-z0-9._/-]+\z")]
+    private static partial Regex PlainWord();
+}
