@@ -50,6 +50,8 @@
     href: operations/deployment.md
   - name: Security
     href: operations/security.md
+  - name: Applications
+    href: operations/applications.md
   - name: Backups
     href: operations/backups.md
   - name: Sizing
