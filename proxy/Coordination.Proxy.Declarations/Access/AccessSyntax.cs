@@ -78,10 +78,10 @@ internal static partial class AccessSyntax
     public static IEnumerable<ProtectedPath> FindIntended(string text)
     {
         text = Comment().Replace(text.Replace('“', '"').Replace('”', '"'), string.Empty);
-        var open = PublicRule().Matches(text).Select(static rule => rule.Groups[1].Value)
-            .Where(static name => !Is(name, "access")).ToHashSet();
+        var open = OpenRule().Matches(text).Where(static rule => !Is(rule.Groups[1].Value, "access"))
+            .ToLookup(static rule => rule.Groups[1].Value, static rule => rule.Groups[2].Value);
         return
-            from part in NextPart().Split(NamedRule().Replace(text, use => open.Contains(use.Groups[1].Value) ? "{}" : use.Value))
+            from part in NextPart().Split(NamedRule().Replace(text, use => open[use.Groups[1].Value].FirstOrDefault(use.Value)))
             let route = HeaderMap().Replace(part, string.Empty)
             where RuleField().IsMatch(route)
             let fields = RouteField().Matches(OtherService().Replace(route, string.Empty)).ToLookup(
@@ -153,8 +153,8 @@ internal static partial class AccessSyntax
     [GeneratedRegex("""["]access"\s*:\s*\{\s*"deny"\s*:\s*("[^"]*"|\[[^\]]*\])\s*\}""")]
     private static partial Regex OnlyDeny();
 
-    [GeneratedRegex("""["]([^"]+)"\s*:\s*\{\s*"public"\s*:\s*true\s*\}""")]
-    private static partial Regex PublicRule();
+    [GeneratedRegex("""["]([^"]+)"\s*:\s*(\{\s*("public"\s*:\s*true|"deny"\s*:\s*("[^"]*"|\[[^\]]*\]))\s*\})""")]
+    private static partial Regex OpenRule();
 
     [GeneratedRegex("""\{\s*"rule"\s*:\s*"([^"]+)"\s*\}""")]
     private static partial Regex NamedRule();

@@ -32,7 +32,7 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
                 Route = route.Name,
                 DenyOnly = AdmitsStrangers(route),
                 Removed = route.RemovedPrefix.Length == 0 ? null : route.RemovedPrefix,
-                Shared = routes.Any(other => !other.IsRestricted
+                Shared = routes.Any(other => (AdmitsStrangers(route) ? !other.IsRestricted : AdmitsStrangers(other))
                     && AreSame(PortOf(other), PortOf(route)) && AreSame(other.InstancePath, route.InstancePath)),
             });
     }
@@ -48,7 +48,8 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         var relevant = routes.Where(route => AreSame(PortOf(route), wanted.Port) || AreSame(PortOf(route), alias ?? wanted.Port)).ToList();
         if (FindOwners(relevant, wanted) is not { } owners)
         {
-            return _restricted.Length > 0 && relevant.All(route => route.IsRestricted || !IsBelow(route.InstancePath, wanted.Path));
+            return _restricted.Length > 0 && relevant.All(route => !IsBelow(route.InstancePath, wanted.Path)
+                || (wanted.DenyOnly ? route.IsRestricted : !AdmitsStrangers(route)));
         }
 
         // A public route beside a restricted one is only right if the other document has one too, or already had this restricted route.
@@ -57,20 +58,17 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
                 && owners.Any(route => Guards(route, wanted) && (!wanted.Pending || route.Name == wanted.Route)));
     }
 
-    /// <summary>Returns whether a route for exactly a path of an earlier version has a rule, or opens it for all requests.</summary>
+    /// <summary>Returns whether a route for exactly the path and port of an earlier version has a rule, or opens it to all.</summary>
     public bool Declares(ProtectedPath earlier)
     {
         var ofPort = routes.Where(route => AreSame(PortOf(route), earlier.Port)).ToList();
-
-        // The port may have been renamed. But neither a rule nor a public "/" says anything about another port.
-        ofPort = ofPort.Count > 0 ? ofPort : [.. routes.Where(route => AdmitsStrangers(route) && earlier.Path.Length > 0)];
 
         // An open /health that removes its prefix leads to all paths too, but says nothing about them.
         var exact = ofPort.FindAll(route => AreSame(route.InstancePath, earlier.Path)
             && (!AdmitsStrangers(route) || route.RemovedPrefix.Length == 0 || AreSame(route.RemovedPrefix, earlier.Removed ?? "")));
         var outer = ofPort.Where(route => AdmitsStrangers(route) && IsBelow(earlier.Path, route.InstancePath));
         return exact.Count > 0 && exact.TrueForAll(static route => route.Rules.Access is not null)
-            && (exact.Exists(static route => route.IsRestricted)
+            && (exact.Exists(route => Guards(route, earlier))
                 || (exact.Exists(TakesAllRequests) && outer.All(wide => exact.Exists(open => IsAsWide(open, wide)))));
     }
 

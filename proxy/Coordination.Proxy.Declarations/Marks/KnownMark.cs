@@ -42,7 +42,9 @@ internal sealed record KnownMark(
             return this;
         }
 
+        // A reset that a restore brings back says nothing about the paths that were protected after it.
         var mark = ProtectionMark.Read(key);
+        mark = mark.Revision is null && key!.ModRevision < KeyRevision ? ProtectionMark.None : mark;
 
         // The writer of a later mark may never have known the lost paths, so it must have declared their services.
         var lost = mark == ProtectionMark.None || mark.Revision < Stored.Revision ? Lost.Union(Stored.Paths)

@@ -33,7 +33,8 @@ internal sealed class ProtectionPlanner
         CheckOwn(own, document);
         foreach (var mark in known.Marks)
         {
-            foreach (var paths in ByService(mark == own ? mark.GetNewer() : mark.GetNewer().Concat(mark.Derived)))
+            ProtectedPath[] required = [.. mark == own ? mark.GetNewer() : mark.GetNewer().Concat(mark.Derived)];
+            foreach (var paths in ByService(required.Where(path => !AddsNothing(path, required))))
             {
                 CheckOther(mark, paths, sites.Contains(mark.Registry));
             }
@@ -83,7 +84,7 @@ internal sealed class ProtectionPlanner
     private void CheckOwn(KnownMark own, ProxyDocument document)
     {
         var inForce = document.ProtectedPaths.ToLookup(static one => one.Service, static one => one.Hash, StringComparer.OrdinalIgnoreCase);
-        foreach (var paths in ByService(own.Derived.Where(static path => !IsOmitted(path))))
+        foreach (var paths in ByService(own.Derived.Where(path => !IsOmitted(path) && !AddsNothing(path, own.Derived))))
         {
             var missing = paths.Where(path => !inForce[paths.Key].Contains(path.Hash)).ToList();
             if (missing.Exists(static path => !path.Pending))
@@ -204,7 +205,7 @@ internal sealed class ProtectionPlanner
         // Only the instances show whether two names are the same port.
         var routes = new ServiceRoutes([.. _routes[route.Service]]);
         var reached = paths.Except(omitted)
-            .Where(path => !route.IsRestricted && !routes.Covers(path, alias: route.Rules.Port ?? string.Empty));
+            .Where(path => ServiceRoutes.AdmitsStrangers(route) && !routes.Covers(path, alias: route.Rules.Port ?? string.Empty));
         return route.With(own with
         {
             IdentityHeaders = [.. own.IdentityHeaders.Union(paths.SelectMany(static path => path.Headers?.Split(',') ?? []))],
@@ -217,6 +218,11 @@ internal sealed class ProtectionPlanner
         {
             Service = service,
         });
+
+    /// <summary>Returns whether a rejected version only repeats the accepted routes of a service, or an omitted rule.</summary>
+    private static bool AddsNothing(ProtectedPath path, IEnumerable<ProtectedPath> all) => path.Pending && all.Any(other =>
+        !other.Pending && (other.Service, other.Port, other.Path) == (path.Service, path.Port, path.Path)
+        && (IsOmitted(other) ? other is { Refused: true, Shared: false } : path.Hash is not null && path.Hash == other.Hash));
 
     private static bool IsOmitted(ProtectedPath path) => path is { Omitted: true, Lost: false };
 

@@ -12,6 +12,9 @@ namespace Coordination.Proxy;
 /// <param name="Accepted">The version; null if it is missing or rejected.</param>
 internal sealed record Publication(NamedVersion Found, ProxyDocument Document, StoredDocument? Accepted)
 {
+    /// <summary>Gets what the version in force protects while this one is rejected. No proxy may have seen that version before.</summary>
+    public IReadOnlyList<ProtectedPath> InForce { get; init; } = [];
+
     public static Publication Of(NamedVersion found)
     {
         if (found.Version is not { } version)
@@ -50,7 +53,8 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
                 : path.Pending ? null
                 : declared.Contains(path.Service) ? FindOmitted(path, routes[path.Service])
                 : path)
-            .OfType<ProtectedPath>();
+            .OfType<ProtectedPath>().ToList();
+        kept.AddRange(FindMissed(kept));
         var own = Document.ProtectedPaths.Select(path => path with
         {
             Revision = Found.Revision,
@@ -73,6 +77,24 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
         Document.Routes.Where(static route => route.Rules.Access is not null).Select(static route => route.Service)
             .Concat(Document.Services.Keys.Where(IsExposed))
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the unknown paths of the version in force. They get the revision of the known ones, so they replace none.</summary>
+    private List<ProtectedPath> FindMissed(List<ProtectedPath> known)
+    {
+        var byService = known.Where(static path => !path.Pending).ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);
+        var rejected = Document.ProtectedPaths.ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);
+        return
+        [
+            .. from path in InForce
+               let others = byService[path.Service]
+               where !others.Any(other => (other.Port, other.Path) == (path.Port, path.Path))
+               let revision = others.Select(static other => other.Revision).DefaultIfEmpty(Found.Revision).Max()
+
+               // An earlier release may have applied a part of this version, so the rules in force can be weaker than those before.
+               let isOutdated = !others.Any() && rejected[path.Service].Any(other => other.Hash != path.Hash)
+               select path with { Revision = revision, Last = Found.Last, Route = null, Hash = isOutdated ? null : path.Hash },
+        ];
+    }
 
     private bool IsExposed(string service) => Document.Services.GetValueOrDefault(service)?.Expose == true && Document.Refusals.Count == 0;
 

@@ -104,7 +104,7 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
             // Encrypted tokens have four dots. "crit" lists extensions that a validator must understand (RFC 7515, section 4.1.11).
             return text.Span.Count('.') == 2 && new JsonWebToken(text) is { IsSigned: true } token && Algorithms.Contains(token.Alg)
                 && !token.TryGetHeaderValue<object>("crit", out _)
-                ? (token, token.Kid, token.Issuer)
+                ? (token, token.Kid ?? string.Empty, token.Issuer ?? string.Empty)
                 : null;
         }
         catch (Exception malformed) when (malformed is not OutOfMemoryException)

@@ -47,7 +47,11 @@ internal sealed partial class DocumentFollower(
             // This proxy may have missed the previous version: it was not running, or had no connection.
             var history = new DocumentHistory(root, found.Key);
             var (isKnown, last) = await history.FindLastInForceAsync(cancellationToken);
-            view.SetDocument(isKnown ? last : before ?? await history.FindNewestAsync(cancellationToken), publication);
+            var inForce = isKnown ? last : before ?? await history.FindNewestAsync(cancellationToken);
+            view.SetDocument(inForce, inForce is null ? publication : publication with
+            {
+                InForce = ProxyDocument.Read(inForce).ProtectedPaths,
+            });
             view.RefuseDocument(new UnreadableDocument(found.Version?.Number ?? 0, found.Key.ToString(), reason));
             return;
         }

@@ -70,6 +70,19 @@ public sealed class OmittedRuleTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
+    public async Task A_public_route_on_another_port_does_not_replace_the_rule()
+    {
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await site.Publish(Document(Public, Route("/app", $""" "hosts": "ops.test", "port": "admin", {Office}""")), proxy);
+
+        await site.Publish(Document(Public), proxy);
+
+        Assert.Equal(200, await proxy.GetStatus("/app"));
+        Assert.Equal("admin", Assert.Single(proxy.Plan.Snapshot.Protection.Get("", "proxy").Derived).Port);
+    }
+
+    [Fact]
     public async Task No_mirror_reaches_an_omitted_path()
     {
         const string Api = $$"""{ "name": "api", "service": "app", "path": "/app/api", "strip": false, {{Local}} }""";

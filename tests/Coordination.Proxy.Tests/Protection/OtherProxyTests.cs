@@ -74,9 +74,43 @@ public sealed class OtherProxyTests(TestStore store) : IClassFixture<TestStore>
 
         await Eventually.Equal(503, () => proxy.GetStatus("/app"));
 
-        // Two documents that agree may both have the public route.
+        // Two documents that agree may both have the public route. Only a route for the same port ends the earlier rule.
+        await site.Publish(Document(Public), "edge");
+        await Eventually.Holds(() => proxy.Plan.Snapshot.Protection.Get("", "edge").Stored.Paths.Count == 0);
         await site.Publish(document, "edge");
         await Eventually.Equal(200, () => proxy.GetStatus("/app"));
+    }
+
+    [Theory]
+    [InlineData(""" "path": "/app", "port": "web" """)]
+    [InlineData(""" "path": "/app/api" """)]
+    public async Task A_deny_list_does_not_replace_the_rule_of_another_document(string route)
+    {
+        var backend = await Backend.StartAsync("1");
+        await using var site = await CreateAsync(store, backend);
+        await site.Put("services/app/1", $$$"""{"address":"127.0.0.1","port":{{{backend.Port}}},"ports":{"web":{{{backend.Port}}}}}""");
+        await site.Publish(Document(Office));
+        await site.Publish(
+            $$"""{ "routes": [ { "name": "r", "service": "app", "strip": false, {{route}}, "access": { "deny": "192.0.2.1" } } ] }""",
+            "edge");
+
+        var edge = await site.StartProxy(options => options.ConfigurationName = "edge");
+
+        Assert.Equal(503, await edge.GetStatus("/app/api"));
+    }
+
+    [Fact]
+    public async Task A_version_that_no_proxy_saw_before_a_rejected_one_is_remembered()
+    {
+        await using var site = await CreateAsync(store);
+        await site.Publish(Document(Office));
+        await site.Publish("""{ "routes": [""");
+        var proxy = await site.StartProxy();
+        await site.UntilMarked();
+
+        await site.Publish("{}", proxy);
+
+        Assert.Equal(404, await proxy.GetStatus("/app"));
     }
 
     [Fact]
