@@ -172,6 +172,35 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         }
     }
 
+    /// <summary>Binds a method with streams in both directions that makes calls of other methods, for gRPC and grains.</summary>
+    public void DuplexCarrier<TRequest, TResponse>(
+        string name,
+        MessageParser<TRequest> request,
+        MessageParser<TResponse> response,
+        Func<IFeatureCollection, LocalStreamMethod<TRequest, TResponse>> open)
+        where TRequest : class, IMessage<TRequest>, IBufferMessage
+        where TResponse : class, IMessage<TResponse>, IBufferMessage
+    {
+        var (definition, binding) = Define(MethodType.DuplexStreaming, name, request, response);
+        calls.Grains.AddStream<TRequest, TResponse>(
+            definition.FullName, binding.Counters, request,
+            (reader, writer, features, left) => _boundary.StreamAsync(binding, Serve(reader, writer, features), features, left));
+        context.AddDuplexStreamingMethod(
+            definition, [],
+            (_, reader, writer, call) => _boundary.StreamAsync(binding, Serve(reader, writer, call.GetHttpContext().Features), call));
+
+        Func<Caller, CancellationToken, Task> Serve(
+            IAsyncStreamReader<TRequest> reader, IServerStreamWriter<TResponse> writer, IFeatureCollection features) => (caller, ended) =>
+        {
+            MethodAccess.User.Check(caller);
+            return open(features)(
+                new CountedReader<TRequest>(reader, binding.Counters, _boundary.Limits, caller),
+                new CountedWriter<TResponse>(writer, binding.Counters, _boundary.Limits, caller) { Access = caller.OpenStream() },
+                caller,
+                ended);
+        };
+    }
+
     private BoundMethod<TRequest, TResponse> Unary<TRequest, TResponse>(
         string name,
         MessageParser<TRequest> request,

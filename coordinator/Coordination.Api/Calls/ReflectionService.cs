@@ -19,7 +19,8 @@ internal sealed class ReflectionService : ServerReflection.ServerReflectionBase
         KV.Descriptor, Watch.Descriptor, Lease.Descriptor, Protocol.Etcd.Cluster.Descriptor, Maintenance.Descriptor, Auth.Descriptor,
         Protocol.Etcd.Locks.Lock.Descriptor, Protocol.Etcd.Elections.Election.Descriptor, Partitions.Descriptor,
         Services.Descriptor, Queues.Descriptor, Protocol.V1.Configuration.Descriptor, Protocol.V1.Audit.Descriptor, Folders.Descriptor,
-        Batches.Descriptor, Sessions.Descriptor, Locks.Descriptor, Elections.Descriptor, Grpc.Health.V1.Health.Descriptor,
+        Batches.Descriptor, Sessions.Descriptor, Locks.Descriptor, Elections.Descriptor, LockStreams.Descriptor,
+        Grpc.Health.V1.Health.Descriptor,
     ];
 
     public override Task ServerReflectionInfo(

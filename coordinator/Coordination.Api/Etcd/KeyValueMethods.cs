@@ -1,4 +1,5 @@
 using Coordination.Api.Calls;
+using Coordination.Api.Locking;
 using Coordination.Partitioning.Maps;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
@@ -6,9 +7,10 @@ using Grpc.AspNetCore.Server.Model;
 
 namespace Coordination.Api.Etcd;
 
-/// <summary>Binds etcd's KV service, and the batches of its writes, to the protocol's names.</summary>
+/// <summary>Binds etcd's KV service, and the services that carry its writes, to the protocol's names.</summary>
 internal sealed class KeyValueMethods(
-    KeyValueService keys, RangeStreamService ranges, CompactionService service, PartitionMaps maps, CallSetup calls) : IServiceMethods
+    KeyValueService keys, RangeStreamService ranges, CompactionService service, LockStreamService locks, PartitionMaps maps,
+    CallSetup calls) : IServiceMethods
 {
     public void Bind(ServiceMethodProviderContext<ApiService> context)
     {
@@ -21,5 +23,7 @@ internal sealed class KeyValueMethods(
         methods.Unary("Compact", CompactionRequest.Parser, CompactionResponse.Parser, service.CompactAsync);
         new MethodBinder(ServiceNames.Batches, context, calls)
             .Carrier("Write", WriteBatchRequest.Parser, WriteBatchResponse.Parser, new BatchService(maps, put, txn).WriteAsync);
+        new MethodBinder(ServiceNames.LockStreams, context, calls)
+            .DuplexCarrier("Attach", LockStreamRequest.Parser, LockStreamResponse.Parser, features => locks.Open(txn, features));
     }
 }

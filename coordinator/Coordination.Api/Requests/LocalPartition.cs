@@ -116,7 +116,7 @@ internal sealed class LocalPartition(
                 if (RequestChecks.IsReadOnly(request, out var isSerializable))
                 {
                     var view = await ViewAsync(isSerializable).ConfigureAwait(false);
-                    return await ReadAsync(RequestTranslation.ToOperation(request), view, caller).ConfigureAwait(false);
+                    return await ReadAsync(RequestTranslation.ToOperation(request, isRead: true), view, caller).ConfigureAwait(false);
                 }
 
                 var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);

@@ -8,6 +8,7 @@ using Coordination.Api.Etcd;
 using Coordination.Api.Grains;
 using Coordination.Api.Json;
 using Coordination.Api.Local;
+using Coordination.Api.Locking;
 using Coordination.Api.Recipes;
 using Coordination.Api.Requests;
 using Coordination.Api.Unary;
@@ -208,6 +209,7 @@ internal static class NodeServices
         services.AddSingleton<SnapshotService>();
         services.AddSingleton<DowngradeService>();
         services.AddSingleton<WatchService>();
+        services.AddSingleton<LockStreamService>();
         AddService<CompactionService, KeyValueMethods>(services);
         services.AddSingleton<LeaseAccess>();
         AddService<LeaseService, LeaseMethods>(services);

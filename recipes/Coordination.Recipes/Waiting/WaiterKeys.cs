@@ -13,11 +13,14 @@ internal static class WaiterKeys
     /// Returns whether a key has a lease, and is <c>ID</c>, <c>read/ID</c> or <c>write/ID</c> after the prefix. Any id counts, because
     /// etcd's clients choose their own.
     /// </summary>
-    public static bool IsWaiter(Key prefix, KeyValue key)
+    public static bool IsWaiter(Key prefix, KeyValue key) =>
+        key.Lease != LeaseId.None && IsWaiterName(key.Key.Bytes.Span[prefix.Bytes.Length..]);
+
+    /// <summary>Returns whether the part of a key after the prefix is that of a waiter.</summary>
+    public static bool IsWaiterName(ReadOnlySpan<byte> name)
     {
-        var name = key.Key.Bytes.Span[prefix.Bytes.Length..];
         var id = name.StartsWith("read/"u8) || name.StartsWith("write/"u8) ? name[(name.IndexOf((byte)'/') + 1)..] : name;
-        return key.Lease != LeaseId.None && !id.Contains((byte)'/') && !id.EndsWith(new Key(DelaySuffix).Bytes.Span);
+        return !id.Contains((byte)'/') && !id.EndsWith(new Key(DelaySuffix).Bytes.Span);
     }
 
     /// <summary>Reads all waiters in their order.</summary>

@@ -88,12 +88,16 @@ internal sealed class ClientCallFilter(IServiceProvider services) : IIncomingGra
     }
 
     /// <summary>
-    /// A stream keeps the method of its first call, whatever later calls name. So each message is read as a watch request, in which the
-    /// field of a lease renewal is unknown.
+    /// A stream keeps the method of its first call, whatever later calls name. So each message is read as a request of both methods that
+    /// have keys. The requests of the three methods do not share a field with keys.
     /// </summary>
-    private StoreReply? CheckStream(StoreCall call) => call.Method is "/etcdserverpb.Watch/Watch" or "/etcdserverpb.Lease/LeaseKeepAlive"
-        ? call.Messages.Select(message => Check(WatchRequest.Parser.ParseFrom(message).CreateRequest)).OfType<StoreReply>().FirstOrDefault()
-        : MethodDenied;
+    private StoreReply? CheckStream(StoreCall call) =>
+        call.Method is "/etcdserverpb.Watch/Watch" or "/etcdserverpb.Lease/LeaseKeepAlive" or "/coordination.v1.LockStreams/Attach"
+            ? call.Messages.Select(CheckMessage).OfType<StoreReply>().FirstOrDefault()
+            : MethodDenied;
+
+    private StoreReply? CheckMessage(byte[] message) =>
+        Check(WatchRequest.Parser.ParseFrom(message).CreateRequest) ?? Check(LockStreamRequest.Parser.ParseFrom(message));
 
     /// <summary>Allows only the methods of <see cref="CoordinationClient"/>, so that new methods of the server are closed.</summary>
     private async ValueTask<StoreReply?> CheckAsync(IStoreGrain grain, StoreCall call, byte[] message) => call.Method switch

@@ -1,4 +1,5 @@
 using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
 using Google.Protobuf;
 
 namespace Coordination.Orleans;
@@ -22,6 +23,10 @@ internal sealed class ProviderKeys(IEnumerable<string> prefixes)
             || transaction.Success.Concat(transaction.Failure).Any(AreUsedBy),
         RequestOp operation => AreUsedBy(operation.RequestRange) || AreUsedBy(operation.RequestPut)
             || AreUsedBy(operation.RequestDeleteRange) || AreUsedBy(operation.RequestTxn),
+        LockStreamRequest locks => locks.Operations.Any(operation => AreUsedBy(operation.Acquire) || AreUsedBy(operation.Release)),
+        AcquireOperation acquire => Contains(acquire.Key) || Contains(acquire.DelayMarker) || Contains(acquire.Fence)
+            || Overlaps(acquire.Queue, ByteString.CopyFrom(KeyRange.Prefix(acquire.Queue.Memory).End.Bytes.Span)),
+        ReleaseOperation release => Contains(release.Key),
         _ => true,
     };
 

@@ -168,6 +168,7 @@ internal static class MethodTable
         Row(Sessions.Descriptor, "OpenSession", new OpenSessionRequest(), MethodNeed.User, "POST /v1/sessions"),
         Row(Sessions.Descriptor, "RenewSession", new SessionRequest { LeaseId = Lease }, "POST /v1/sessions/{lease_id}/renew"),
         Row(Sessions.Descriptor, "EndSession", new SessionRequest { LeaseId = Lease }, "DELETE /v1/sessions/{lease_id}"),
+        Row(LockStreams.Descriptor, "Attach", new LockStreamRequest(), MethodNeed.User),
         Row(Locks.Descriptor, "AcquireLock", Acquisition, "POST /v1/locks/{name}/acquire"),
         Row(Locks.Descriptor, "ReleaseLock", Release, "POST /v1/locks/{name}/release"),
         Row(Locks.Descriptor, "GetHolder", new GetHolderRequest { Name = Name }, "GET /v1/locks/{name}"),

@@ -97,6 +97,10 @@ internal static class WorstRequests
         Call("Election/Campaign", 1_000, new CampaignRequest { Name = Key("election") }, NoWatches) with { Manner = Manner.Leaks },
         Call("Election/Observe", 8, new LeaderRequest { Name = Key("big") }, "memory") with { Manner = Manner.Leaks },
         new(PathOf("Locks/AcquireLock"), 1_000, static i => Load.Frame(Acquiring(i))) { Manner = Manner.Leaks, Expected = NoWatches },
+        Call("LockStreams/Attach", 3_000, new LockStreamRequest(), NoWatches) with { Manner = Manner.NeverEnds },
+        Call("LockStreams/Attach", 8, new LockStreamRequest { Operations = { Enumerable.Repeat(new LockOperation(), 500_000) } }, TooLarge),
+        new(PathOf("LockStreams/Attach"), 2, static _ => Entering(25_600, "tried/", new string('x', 1_000))) { Expected = NoWatches },
+        new(PathOf("LockStreams/Attach"), 2, static _ => Entering(8, "many/", "")) { Manner = Manner.Stalls, Expected = Served },
         Call("Elections/Campaign", 8, new AcquireRequest(Acquiring(0)) { Value = EscapedText }, ""),
         Call("Locks/GetHolder", 1_000, new GetHolderRequest { Name = "idle", Wait = new() { Seconds = 60 } }, NoWatches) with
         {
@@ -189,6 +193,24 @@ internal static class WorstRequests
         Wait = new() { Seconds = 60 },
         Value = new string('x', 4096),
     };
+
+    /// <summary>Returns requests with acquisitions that stay open. They have one key, and read all keys of the queue.</summary>
+    private static byte[] Entering(int count, string queue, string value)
+    {
+        var acquire = new AcquireOperation
+        {
+            Key = Key($"entered/{count}"),
+            Value = Key(value),
+            LeaseId = WorstData.LeaseWithKeys + 1,
+            Queue = Key(queue),
+            Permits = int.MaxValue,
+        };
+        return
+        [
+            .. Enumerable.Range(1, count).Select(number => new LockOperation { Number = number, Acquire = acquire }).Chunk(128)
+                .SelectMany(static operations => Load.Frame(new LockStreamRequest { Operations = { operations } })),
+        ];
+    }
 
     private static RangeRequest All(string folder, long limit = 0) => new() { Key = Key(folder), RangeEnd = EndOf(folder), Limit = limit };
 

@@ -15,7 +15,7 @@ public sealed class ServiceNamesTests
             KV.Descriptor, Watch.Descriptor, Lease.Descriptor, Protocol.Etcd.Cluster.Descriptor, Maintenance.Descriptor, Auth.Descriptor,
             Protocol.Etcd.Locks.Lock.Descriptor, Protocol.Etcd.Elections.Election.Descriptor, Partitions.Descriptor,
             Services.Descriptor, Protocol.V1.Queues.Descriptor, Protocol.V1.Configuration.Descriptor, Protocol.V1.Audit.Descriptor,
-            Folders.Descriptor, Batches.Descriptor, Sessions.Descriptor, Locks.Descriptor, Elections.Descriptor,
+            Folders.Descriptor, Batches.Descriptor, Sessions.Descriptor, Locks.Descriptor, Elections.Descriptor, LockStreams.Descriptor,
             global::Grpc.Health.V1.Health.Descriptor, global::Grpc.Reflection.V1Alpha.ServerReflection.Descriptor,
         ];
 

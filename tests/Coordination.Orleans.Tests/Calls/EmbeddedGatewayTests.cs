@@ -96,6 +96,7 @@ public sealed class EmbeddedGatewayTests
     {
         const string Watch = "/etcdserverpb.Watch/Watch";
         const string KeepAlive = "/etcdserverpb.Lease/LeaseKeepAlive";
+        const string Attach = "/coordination.v1.LockStreams/Attach";
         var grain = StoreGrains.GetReplica(grains, 0, member);
         var put = new Etcd.RequestOp { RequestPut = new() { Key = ByteString.CopyFromUtf8("orleans/a") } };
         var nested = new Etcd.RequestOp { RequestTxn = new() { Failure = { put } } };
@@ -103,11 +104,16 @@ public sealed class EmbeddedGatewayTests
         Assert.Equal(StoreOutcome.Done, (await grain.SendAsync(stream, 0, Call(Watch, WatchOf("open")))).Outcome);
         var renewal = Call(KeepAlive, new Etcd.LeaseKeepAliveRequest { ID = 7 });
         Assert.Equal(StoreOutcome.Done, (await grain.SendAsync(Guid.NewGuid(), 0, renewal)).Outcome);
+        var locks = Guid.NewGuid();
+        Assert.Equal(StoreOutcome.Done, (await grain.SendAsync(locks, 0, Call(Attach, Entering("open/a", "open/")))).Outcome);
 
         StoreReply[] replies =
         [
             await grain.SendAsync(stream, 1, Call(Watch, WatchOf("orleans/a"))),
             await grain.SendAsync(stream, 1, Call(KeepAlive, WatchOf("orleans/a"))),
+            await grain.SendAsync(stream, 1, Call(Attach, WatchOf("orleans/a"))),
+            await grain.SendAsync(locks, 1, Call(Watch, Entering("orleans/a", "open/"))),
+            await grain.SendAsync(locks, 1, Call(Attach, Entering("open/a", "orleans/"))),
             await grain.ReadAsync(Call("/etcdserverpb.KV/Txn", new Etcd.TxnRequest { Success = { nested } })),
             await grain.ReadAsync(Call("/etcdserverpb.Lease/LeaseTimeToLive", new Etcd.LeaseTimeToLiveRequest { ID = lease, Keys = true })),
             await grain.SendAsync(Guid.NewGuid(), 0, Call("/etcdserverpb.Maintenance/Snapshot", new Etcd.SnapshotRequest())),
@@ -120,6 +126,12 @@ public sealed class EmbeddedGatewayTests
         Assert.All(replies, static reply => Assert.Equal(StatusCode.PermissionDenied, (StatusCode)reply.Code));
         Assert.Equal(StatusCode.FailedPrecondition, (StatusCode)batch.Code);
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => grain.AsReference<IPartitionReplicaGrain>().GetReportAsync(Token));
+
+        static Protocol.V1.LockStreamRequest Entering(string key, string queue)
+        {
+            var acquire = new Protocol.V1.AcquireOperation { Key = ByteString.CopyFromUtf8(key), Queue = ByteString.CopyFromUtf8(queue) };
+            return new() { Operations = { new Protocol.V1.LockOperation { Number = 1, Acquire = acquire } } };
+        }
 
         static StoreCall Call(string method, IMessage request) => new(method, [request.ToByteArray()], Token: null, NeedsLeader: false);
 

@@ -1,3 +1,4 @@
+using Coordination.Api.Locking;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
@@ -51,8 +52,18 @@ internal sealed class RecentRequests(TimeProvider time)
 
     public void Add(TxnRequest request)
     {
-        ByteString? first = null;
-        Add(request, ref first);
+        if (!StepBatch.IsMerged(request))
+        {
+            ByteString? first = null;
+            Add(request, ref first);
+            return;
+        }
+
+        // A new partition would not break these, because lock streams merge only within a partition.
+        foreach (var part in request.Success)
+        {
+            Add(part.RequestTxn);
+        }
     }
 
     /// <summary>Returns the first two folders of a key.</summary>

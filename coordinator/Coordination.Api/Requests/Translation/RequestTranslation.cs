@@ -30,11 +30,13 @@ internal static class RequestTranslation
         MaxCreateRevision = request.MaxCreateRevision,
     };
 
-    /// <summary>Translates a read outside of a transaction. It never enters the log, so it can have filters that the log lacks.</summary>
+    /// <summary>Translates a read outside of a write. It never enters the log, so it can have filters that the log lacks.</summary>
     public static RangeOperation ToRead(Proto.RangeRequest request) =>
         request.LeasedOnly ? ToOperation(request) with { LeasedOnly = true } : ToOperation(request);
 
-    public static TxnOperation ToOperation(Proto.TxnRequest request)
+    /// <param name="request">The transaction.</param>
+    /// <param name="isRead">Whether it only reads, so that its ranges are translated with <see cref="ToRead"/>.</param>
+    public static TxnOperation ToOperation(Proto.TxnRequest request, bool isRead = false)
     {
         var comparisons = new Comparison[request.Compare.Count];
         for (var i = 0; i < comparisons.Length; i++)
@@ -42,10 +44,10 @@ internal static class RequestTranslation
             comparisons[i] = ToComparison(request.Compare[i]);
         }
 
-        return new TxnOperation(comparisons, ToOperations(request.Success), ToOperations(request.Failure));
+        return new TxnOperation(comparisons, ToOperations(request.Success, isRead), ToOperations(request.Failure, isRead));
     }
 
-    private static Operation[] ToOperations(RepeatedField<Proto.RequestOp> requests)
+    private static Operation[] ToOperations(RepeatedField<Proto.RequestOp> requests, bool isRead)
     {
         var operations = new Operation[requests.Count];
         for (var i = 0; i < operations.Length; i++)
@@ -53,7 +55,7 @@ internal static class RequestTranslation
             var request = requests[i];
             operations[i] = request.RequestCase switch
             {
-                Proto.RequestOp.RequestOneofCase.RequestRange => ToOperation(request.RequestRange),
+                Proto.RequestOp.RequestOneofCase.RequestRange => isRead ? ToRead(request.RequestRange) : ToOperation(request.RequestRange),
                 Proto.RequestOp.RequestOneofCase.RequestPut => ToOperation(request.RequestPut),
                 Proto.RequestOp.RequestOneofCase.RequestDeleteRange => ToOperation(request.RequestDeleteRange),
                 Proto.RequestOp.RequestOneofCase.RequestTxn => ToOperation(request.RequestTxn),

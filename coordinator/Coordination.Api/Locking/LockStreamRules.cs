@@ -1,0 +1,49 @@
+using Coordination.Client;
+using Coordination.Protocol.V1;
+
+namespace Coordination.Api.Locking;
+
+/// <summary>Checks the requests of a lock stream.</summary>
+internal static class LockStreamRules
+{
+    /// <summary>Returns the first rule that a request breaks; null if it is valid.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="lastNumber">The number of the stream's last operation; 0 for none.</param>
+    public static string? FindViolation(LockStreamRequest request, long lastNumber)
+    {
+        if (request.Operations.Count > LockStreamClient.OperationsMax)
+        {
+            return $"a request can have up to {LockStreamClient.OperationsMax} operations";
+        }
+
+        foreach (var operation in request.Operations)
+        {
+            if (operation.Number <= lastNumber)
+            {
+                return $"operation {operation.Number} follows {lastNumber}; the numbers must increase";
+            }
+
+            lastNumber = operation.Number;
+            if (FindViolation(operation) is { } violation)
+            {
+                return $"operation {operation.Number} {violation}";
+            }
+        }
+
+        return null;
+    }
+
+    private static string? FindViolation(LockOperation operation) => operation switch
+    {
+        _ when operation.CalculateSize() > LockStreamClient.OperationBytesMax =>
+            $"is too large; it can have up to {LockStreamClient.OperationBytesMax} bytes",
+        { Acquire: null, Release: null } => "must be an acquisition or a release",
+        { Acquire: { Key.IsEmpty: true } or { LeaseId: 0 } or { Permits: < 1 } } => "needs a key, a lease and at least one permit",
+        { Acquire: { } acquire } when !acquire.Queue.Span.EndsWith("/"u8) => "needs a queue that ends with a slash",
+        { Acquire: { IsTry: true, Fence.IsEmpty: false } } => "is a try, and cannot have a fence",
+        { Acquire: { FencingToken: < 0 } or { FencingToken: 0, IsGranted: true } } or { Release.FencingToken: < 0 } =>
+            "has an invalid fencing token",
+        { Release: { FencingToken: not 0, Key.IsEmpty: true } } => "needs a key",
+        _ => null,
+    };
+}

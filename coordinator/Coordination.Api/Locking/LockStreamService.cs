@@ -1,0 +1,60 @@
+using Coordination.Api.Access;
+using Coordination.Api.Audit;
+using Coordination.Api.Calls;
+using Coordination.Api.Local;
+using Coordination.Api.Watching;
+using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Memory;
+using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Primitives;
+
+namespace Coordination.Api.Locking;
+
+/// <summary>Serves lock streams. Each transaction is a call of the KV service, with its <see cref="CallBoundary"/>. Thread-safe.</summary>
+internal sealed class LockStreamService(PartitionMaps maps, WatchService watches, UserLimits limits, AuditLog audit, ClientMemory memory)
+{
+    /// <summary>Returns the method that serves one call.</summary>
+    /// <param name="txn">The method for transactions.</param>
+    /// <param name="features">The features of the call.</param>
+    public LocalStreamMethod<LockStreamRequest, LockStreamResponse> Open(
+        BoundMethod<TxnRequest, TxnResponse> txn, IFeatureCollection features) => async (requests, responses, caller, ended) =>
+    {
+        // grpc-proxy adds its namespace only to the keys of the methods that it knows.
+        if (features.GetRequiredFeature<IHttpRequestFeature>().Headers.ContainsKey("X-Forwarded-Host"))
+        {
+            throw EtcdErrors.Refuse(
+                new Status(StatusCode.FailedPrecondition, "coordination: a lock stream cannot pass a proxy; use transactions and watches"));
+        }
+
+        // The limits of users and the audit log need each write as a request of its own.
+        var server = new LockStreamServer(key => maps.Current.OwnerOf(key.Span).Id, merges: !limits.IsOn && !audit.IsOn);
+        var origin = CopyOrigin(features);
+        var owner = new WatchOwner(NeedsLeader: true)
+        {
+            FindRefusal = caller.FindReadRefusal,
+            Access = caller.OpenStream(),
+            Limits = limits.FindWatches(caller),
+        };
+        using var watch = new LocalWatch(watches, owner, ended);
+        using var call = new LockStreamCall(server, requests, watch, request => txn(request, origin), memory, ended);
+        await call.RunAsync(responses).ConfigureAwait(false);
+    };
+
+    /// <summary>Copies what identifies the caller. A transaction can outlive the stream, whose features Kestrel then reuses.</summary>
+    private static FeatureCollection CopyOrigin(IFeatureCollection features)
+    {
+        var headers = new Dictionary<string, StringValues>(
+            features.GetRequiredFeature<IHttpRequestFeature>().Headers, StringComparer.OrdinalIgnoreCase);
+        var connection = features.Get<IHttpConnectionFeature>();
+        var copy = new FeatureCollection();
+        copy.Set<IHttpRequestFeature>(new HttpRequestFeature { Headers = new HeaderDictionary(headers) });
+        copy.Set<IHttpConnectionFeature>(
+            new HttpConnectionFeature { RemoteIpAddress = connection?.RemoteIpAddress, RemotePort = connection?.RemotePort ?? 0 });
+        copy.Set(features.Get<BasicUser>());
+        copy.Set(features.Get<CertificateUser>());
+        return copy;
+    }
+}

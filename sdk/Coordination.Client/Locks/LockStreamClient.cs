@@ -1,0 +1,279 @@
+using Grpc.Core;
+using Kind = Coordination.Protocol.V1.LockEvent.Types.Kind;
+using V1 = Coordination.Protocol.V1;
+
+namespace Coordination.Client;
+
+/// <summary>
+/// The client's side of the lock protocol (<c>lock_streams.proto</c>), as a pure state machine without a clock, a task or a connection. It
+/// keeps the open tickets, numbers their operations, and repeats them on each new stream. <see cref="LockStream"/> and the simulation own
+/// one. Not thread-safe.
+/// </summary>
+/// <param name="overdueTicks">The number of ticks after which an operation without an answer needs another member.</param>
+/// <param name="pings">Whether a silent member gets pings. They are useless without another endpoint.</param>
+internal sealed class LockStreamClient(int overdueTicks, bool pings)
+{
+    public const int OperationsMax = 128;
+    public const int OperationBytesMax = 4096;
+
+    /// <summary>Limits the work that a member gets at once, so that resuming many locks is not mistaken for a failure.</summary>
+    private const int UnansweredMax = 1024;
+
+    /// <summary>A frozen member delays a waiter's turn, but only the rare removal of a holder.</summary>
+    private const int WaiterPingTicks = 4;
+    private const int HolderPingTicks = 20;
+
+    private readonly HashSet<LockTicket> _open = [];
+    private readonly Queue<LockTicket> _unsent = new();
+    private readonly Dictionary<long, LockTicket> _sent = [];
+    private readonly HashSet<LockTicket> _unanswered = [];
+    private readonly HashSet<LockTicket> _failed = [];
+    private readonly Queue<long> _forgotten = new();
+    private bool _isConnected;
+    private bool _isPingDue;
+    private long _lastNumber;
+    private int _silentTicks;
+    private int? _pingTicks;
+
+    public bool IsEmpty => _open.Count == 0;
+
+    public bool HasUnsent => _unsent.Count > 0;
+
+    public void Acquire(LockTicket ticket)
+    {
+        _open.Add(ticket);
+        Enqueue(ticket);
+    }
+
+    /// <summary>Begins to delete a ticket's key. Returns false if the ticket has ended or has no token.</summary>
+    public bool TryRelease(LockTicket ticket)
+    {
+        if (ticket.Stage is LockStage.Releasing or LockStage.Ended || ticket.Token == 0)
+        {
+            return false;
+        }
+
+        (ticket.Stage, ticket.ReleasedNumber, ticket.Ticks) = (LockStage.Releasing, ticket.Number, 0);
+        Detach(ticket);
+        Enqueue(ticket);
+        return true;
+    }
+
+    /// <summary>Ends a ticket without deleting its key. A release continues.</summary>
+    public void Forget(LockTicket ticket)
+    {
+        if (ticket.Stage is LockStage.Releasing or LockStage.Ended)
+        {
+            return;
+        }
+
+        if (ticket.Number != 0)
+        {
+            _forgotten.Enqueue(ticket.Number);
+            ticket.MayArriveLate |= ticket.Token == 0;
+        }
+
+        End(ticket);
+    }
+
+    /// <summary>Called when a member has answered the first ping of a stream. So no operation reaches a server that lacks them.</summary>
+    public void Connect() => _isConnected = true;
+
+    /// <summary>Called when the stream has ended. Its member may still run the operations that it has received.</summary>
+    public void Disconnect()
+    {
+        foreach (var ticket in _open)
+        {
+            ticket.MayArriveLate |= ticket is { Number: not 0, Token: 0 };
+            (ticket.ReleasedNumber, ticket.Ticks) = (0, 0);
+            Detach(ticket);
+            Enqueue(ticket);
+        }
+
+        _forgotten.Clear();
+        (_isConnected, _isPingDue, _silentTicks, _pingTicks) = (false, false, 0, null);
+    }
+
+    /// <summary>Ends the stream and all tickets, which count as <see cref="LockOutcome.Refused"/>.</summary>
+    public void RefuseAll(List<(LockTicket Ticket, LockOutcome Outcome)> outcomes)
+    {
+        Disconnect();
+        while (_unsent.TryDequeue(out var ticket))
+        {
+            if (ticket.Stage != LockStage.Ended)
+            {
+                End(ticket);
+                outcomes.Add((ticket, LockOutcome.Refused));
+            }
+        }
+    }
+
+    /// <summary>Returns the next message for the stream; null if there is none.</summary>
+    public V1.LockStreamRequest? TakeRequest()
+    {
+        if (_isPingDue)
+        {
+            _isPingDue = false;
+            return new V1.LockStreamRequest();
+        }
+
+        if (!_isConnected || _forgotten.Count + _unsent.Count == 0)
+        {
+            return null;
+        }
+
+        var request = new V1.LockStreamRequest();
+        var operations = request.Operations;
+        while (operations.Count < OperationsMax && _forgotten.TryDequeue(out var number))
+        {
+            operations.Add(new V1.LockOperation { Number = ++_lastNumber, Release = new() { Acquisition = number } });
+        }
+
+        while (operations.Count < OperationsMax && _unanswered.Count < UnansweredMax && _unsent.TryDequeue(out var ticket))
+        {
+            ticket.IsUnsent = false;
+            if (ticket.Stage != LockStage.Ended)
+            {
+                operations.Add(Send(ticket));
+            }
+        }
+
+        return operations.Count > 0 ? request : null;
+    }
+
+    /// <summary>Handles a message of the current stream, and adds what the owners of the tickets must learn to a list.</summary>
+    public void Receive(V1.LockStreamResponse response, List<(LockTicket Ticket, LockOutcome Outcome)> outcomes)
+    {
+        (_silentTicks, _pingTicks) = (0, null);
+        foreach (var received in response.Events)
+        {
+            // An unknown number is that of an acquisition that was released or forgotten since.
+            if (_sent.TryGetValue(received.Number, out var ticket) && Handle(ticket, received) is { } outcome)
+            {
+                outcomes.Add((ticket, outcome));
+            }
+        }
+    }
+
+    /// <summary>Lets time pass on the current stream, and retries failed operations. Returns false if the stream must end.</summary>
+    public bool Tick()
+    {
+        var isHealthy = true;
+        foreach (var ticket in _unanswered.Concat(_failed))
+        {
+            isHealthy &= ++ticket.Ticks <= overdueTicks;
+        }
+
+        foreach (var ticket in _failed)
+        {
+            Enqueue(ticket);
+        }
+
+        _failed.Clear();
+        if (_pingTicks is not null)
+        {
+            return ++_pingTicks <= Math.Max(1, overdueTicks / 3) && isHealthy;
+        }
+
+        if (pings && !IsEmpty && ++_silentTicks >= WaiterPingTicks
+            && (_silentTicks >= HolderPingTicks || _open.Any(static ticket => ticket.Stage == LockStage.Waiting)))
+        {
+            (_isPingDue, _pingTicks) = (true, 0);
+        }
+
+        return isHealthy;
+    }
+
+    private V1.LockOperation Send(LockTicket ticket)
+    {
+        var operation = new V1.LockOperation { Number = ticket.Number = ++_lastNumber };
+        _sent.Add(ticket.Number, ticket);
+        _unanswered.Add(ticket);
+        if (ticket.Stage == LockStage.Releasing)
+        {
+            operation.Release = new() { Acquisition = ticket.ReleasedNumber, Key = ticket.Acquisition.Key, FencingToken = ticket.Token };
+            ticket.ReleasedNumber = 0;
+            return operation;
+        }
+
+        operation.Acquire = ticket is { Token: 0, MayArriveLate: false } ? ticket.Acquisition : new(ticket.Acquisition)
+        {
+            IsRetry = ticket.MayArriveLate,
+            FencingToken = ticket.Token,
+            IsGranted = ticket.Stage == LockStage.Holding,
+        };
+        return operation;
+    }
+
+    private LockOutcome? Handle(LockTicket ticket, V1.LockEvent received)
+    {
+        ticket.Token = ticket.Token == 0 ? received.FencingToken : ticket.Token;
+        if (received.Kind == Kind.Failed)
+        {
+            return Fail(ticket, new Status((StatusCode)received.Code, received.Message));
+        }
+
+        ticket.Ticks = 0;
+        _unanswered.Remove(ticket);
+        switch (received.Kind, ticket.Stage)
+        {
+            case (Kind.Queued, LockStage.Entering):
+                ticket.Stage = LockStage.Waiting;
+                return LockOutcome.Queued;
+            case (Kind.Granted, LockStage.Entering or LockStage.Waiting):
+                ticket.Stage = LockStage.Holding;
+                return received.IsDelayed ? LockOutcome.Delayed : LockOutcome.Granted;
+            case (Kind.Busy or Kind.Lost or Kind.Released, _):
+                End(ticket);
+                return received.Kind switch { Kind.Busy => LockOutcome.Busy, Kind.Lost => LockOutcome.Lost, _ => LockOutcome.Released };
+            default:
+                // A resumed ticket is where it was.
+                return null;
+        }
+    }
+
+    private LockOutcome? Fail(LockTicket ticket, Status status)
+    {
+        var kind = CallFailure.KindOf(new RpcException(status));
+        ticket.MayArriveLate |= ticket.Token == 0 && kind is FailureKind.Interrupted or FailureKind.Faulted;
+        if (kind is FailureKind.Refused or FailureKind.Faulted)
+        {
+            End(ticket);
+            return LockOutcome.Refused;
+        }
+
+        Detach(ticket);
+        _failed.Add(ticket);
+        return null;
+    }
+
+    private void Enqueue(LockTicket ticket)
+    {
+        if (!ticket.IsUnsent)
+        {
+            ticket.IsUnsent = true;
+            _unsent.Enqueue(ticket);
+        }
+    }
+
+    private void End(LockTicket ticket)
+    {
+        ticket.Stage = LockStage.Ended;
+        Detach(ticket);
+        _open.Remove(ticket);
+
+        // Otherwise the attempts of a long outage would pile up.
+        while (_unsent.TryPeek(out var first) && first.Stage == LockStage.Ended)
+        {
+            _unsent.Dequeue();
+        }
+    }
+
+    private void Detach(LockTicket ticket)
+    {
+        _sent.Remove(ticket.Number);
+        _unanswered.Remove(ticket);
+        _failed.Remove(ticket);
+        ticket.Number = 0;
+    }
+}

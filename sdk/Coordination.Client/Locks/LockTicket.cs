@@ -1,0 +1,55 @@
+using V1 = Coordination.Protocol.V1;
+
+namespace Coordination.Client;
+
+/// <summary>How far a <see cref="LockTicket"/> has come.</summary>
+internal enum LockStage
+{
+    Entering,
+    Waiting,
+    Holding,
+    Releasing,
+    Ended,
+}
+
+/// <summary>What a server has reported about a <see cref="LockTicket"/>.</summary>
+internal enum LockOutcome
+{
+    Queued,
+    Granted,
+
+    /// <summary>The waiter is at the head, but the lock has a delay marker.</summary>
+    Delayed,
+    Busy,
+    Lost,
+    Released,
+
+    /// <summary>The stream does not serve the ticket any more. Its owner continues with transactions and watches.</summary>
+    Refused,
+}
+
+/// <summary>One position in a queue, from its acquisition to its release. Only <see cref="LockStreamClient"/> changes it.</summary>
+/// <param name="acquisition">The first attempt.</param>
+internal class LockTicket(V1.AcquireOperation acquisition)
+{
+    public V1.AcquireOperation Acquisition => acquisition;
+
+    public LockStage Stage { get; set; }
+
+    /// <summary>Gets or sets the create revision of the key; 0 until a server has reported it.</summary>
+    public long Token { get; set; }
+
+    /// <summary>Gets or sets a value that indicates whether an attempt without a known outcome can still create the key.</summary>
+    public bool MayArriveLate { get; set; }
+
+    /// <summary>Gets or sets the number of its operation on the current stream; 0 for none.</summary>
+    public long Number { get; set; }
+
+    /// <summary>Gets or sets the number of the acquisition that its unsent release ends; 0 for none.</summary>
+    public long ReleasedNumber { get; set; }
+
+    public bool IsUnsent { get; set; }
+
+    /// <summary>Gets or sets the number of ticks for which the current stream has not answered it, or only with failures.</summary>
+    public int Ticks { get; set; }
+}
