@@ -145,8 +145,8 @@ public sealed class CoordinationClientOptions
     /// <value>The default is null: connections.</value>
     internal Func<Uri, CallInvoker>? CallInvokers { get; set; }
 
-    /// <summary>Gets or sets a value that indicates whether <see cref="CallInvokers"/> serve batches of writes, as grains do.</summary>
-    internal bool CallInvokersServeBatches { get; set; }
+    /// <summary>Gets or sets a value that indicates whether <see cref="CallInvokers"/> serve batches and lock streams.</summary>
+    internal bool CallInvokersServeExtensions { get; set; }
 
     /// <summary>Gets or sets the function that creates the limit of each <see cref="PrefixFeed"/>; null for no limits.</summary>
     internal Func<IFeedLimit>? FeedLimits { get; set; }

@@ -44,6 +44,9 @@ public sealed class CoordinationNamespace
     /// <summary>Gets an object that is the same for all namespaces and scopes of a client.</summary>
     internal object ClientIdentity => _connections;
 
+    /// <summary>Gets the lock stream of the client.</summary>
+    internal LockStream LockStream => _connections.Locks;
+
     /// <inheritdoc cref="CoordinationClientOptions.FeedLimits"/>
     internal Func<IFeedLimit>? FeedLimits => _connections.Options.FeedLimits;
 

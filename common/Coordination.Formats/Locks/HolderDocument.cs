@@ -18,6 +18,9 @@ internal sealed record HolderDocument(string? Host, string? Process, int? Pid, s
         ? AppDomain.CurrentDomain.FriendlyName
         : Path.GetFileNameWithoutExtension(Environment.ProcessPath)!;
 
+    /// <summary>Reading the name is a system call, and each acquisition needs it.</summary>
+    private static readonly string MachineName = Environment.MachineName;
+
     /// <summary>Returns whether a waiter's value is that of a lock, rather than the proposal of a candidate.</summary>
     public static bool IsOfLock(ReadOnlySpan<byte> value) =>
         value.IsEmpty || (value[0] == '{' && StoredJson.Find(value.ToArray(), StoredJson.Default.HolderDocument) is { Since: not null });
@@ -29,7 +32,7 @@ internal sealed record HolderDocument(string? Host, string? Process, int? Pid, s
     public static byte[] Describe(DateTimeOffset joined, DateTimeOffset? acquired = null, string? attempt = null) =>
         JsonSerializer.SerializeToUtf8Bytes(
             new HolderDocument(
-                Environment.MachineName, ProcessName, Environment.ProcessId, StoredTime.Write(joined),
+                MachineName, ProcessName, Environment.ProcessId, StoredTime.Write(joined),
                 acquired is { } time ? StoredTime.Write(time) : null, attempt),
             StoredJson.Default.HolderDocument);
 }

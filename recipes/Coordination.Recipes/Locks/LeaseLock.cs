@@ -85,25 +85,27 @@ internal sealed class LeaseLock(
     {
         cancellationToken.ThrowIfCancellationRequested();
         var joined = options.TimeProvider.GetUtcNow();
+        var entry = new QueueEntry(store, queue, KeyOf(session.Id), session);
+        LockHandle? handle = null;
         try
         {
             // Not cancelled with the caller: an abandoned request could still create the key, which would block the queue until the session
             // ends.
             var retriedKey = endsSession ? default : _name.Append($".entered/{Guid.NewGuid():n}");
-            var (waiter, existing, status) = await queue.EnterAsync(
-                KeyOf(session.Id), attemptId, session.Id, session.LostToken, session.LostToken, retriedKey).ConfigureAwait(false);
-            if (existing is not null && existing.Value != attemptId)
-            {
-                throw new InvalidOperationException(
-                    "The session already holds this lock or waits for it. Use another session, or AcquireAsync, which opens one.");
-            }
-
+            var status = await entry.EnterAsync(attemptId, retriedKey).ConfigureAwait(false);
             _ = _descriptions.AddWaiterAsync(session);
-            return await WaitOrLeaveAsync(session, endsSession, waiter, status, joined, cancellationToken).ConfigureAwait(false);
+            return handle = await WaitOrLeaveAsync(entry, endsSession, status, joined, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (IsLoss(failure, session, cancellationToken))
         {
             throw new LockLostException("The session was lost during the wait for the lock.");
+        }
+        finally
+        {
+            if (handle is null)
+            {
+                entry.Forget();
+            }
         }
     }
 
@@ -132,7 +134,7 @@ internal sealed class LeaseLock(
     private async Task<LockAttempt> AttemptAsync(Deadline? wait, bool isRestart, CancellationToken cancellationToken)
     {
         var session = await store.Leases.BorrowSessionAsync(options.TimeToLive, isRestart, cancellationToken).ConfigureAwait(false);
-        var entry = new QueueEntry(store, queue, session);
+        var entry = new QueueEntry(store, queue, KeyOf(session.Id), session);
         LockHandle? handle = null;
         var joined = options.TimeProvider.GetUtcNow();
         try
@@ -140,12 +142,10 @@ internal sealed class LeaseLock(
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, session.LostToken);
             var canWait = wait is not { HasPassed: true };
             var value = HolderDocument.Describe(joined, attempt: $"{Interlocked.Increment(ref _attempts):x}");
-            if (await entry.TryEnterAsync(KeyOf(session.Id), value, canWait, limit.Token).ConfigureAwait(false) is var (waiter, status)
-                && await IsAvailableAsync(entry, waiter, status, wait, limit.Token).ConfigureAwait(false))
+            if (await entry.TryEnterAsync(value, canWait, limit.Token).ConfigureAwait(false) is { } status
+                && await IsAvailableAsync(entry, status, wait, limit.Token).ConfigureAwait(false))
             {
-                entry.BeginHolding();
-                handle = await HoldAsync(
-                    session, endsSession: true, waiter, joined, () => ReleaseWithSessionAsync(session, waiter, entry), limit.Token)
+                handle = await HoldAsync(entry, endsSession: true, joined, () => ReleaseWithSessionAsync(entry), limit.Token)
                     .ConfigureAwait(false);
             }
 
@@ -160,15 +160,15 @@ internal sealed class LeaseLock(
         {
             if (handle is null)
             {
-                await entry.DisposeAsync().ConfigureAwait(false);
+                await EndLoanAsync(entry).ConfigureAwait(false);
             }
         }
     }
 
     /// <summary>Returns true when the lock can be acquired, false when a server confirms after the wait that it cannot.</summary>
-    private async Task<bool> IsAvailableAsync(
-        QueueEntry entry, OwnedKey waiter, WaiterStatus status, Deadline? wait, CancellationToken cancellationToken)
+    private async Task<bool> IsAvailableAsync(QueueEntry entry, WaiterStatus status, Deadline? wait, CancellationToken cancellationToken)
     {
+        var waiter = entry.Waiter;
         if (status.IsUnknown)
         {
             status = await queue.GetStatusAsync(waiter, cancellationToken, retriesOutages: wait is null).ConfigureAwait(false);
@@ -184,8 +184,7 @@ internal sealed class LeaseLock(
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, wait?.Token ?? CancellationToken.None);
             try
             {
-                status = await entry.WaitForPredecessorAsync(status, limit.Token).ConfigureAwait(false) ?? status;
-                await AwaitAvailableAsync(waiter, status, limit.Token).ConfigureAwait(false);
+                await AwaitAvailableAsync(entry, status, limit.Token).ConfigureAwait(false);
                 return true;
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -204,56 +203,54 @@ internal sealed class LeaseLock(
     }
 
     private async Task<LockHandle> WaitOrLeaveAsync(
-        LeaseSession session, bool endsSession, OwnedKey waiter, WaiterStatus status, DateTimeOffset joined,
-        CancellationToken cancellationToken)
+        QueueEntry entry, bool endsSession, WaiterStatus status, DateTimeOffset joined, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, session.LostToken);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, entry.Session.LostToken);
         try
         {
-            await AwaitAvailableAsync(waiter, status, limit.Token).ConfigureAwait(false);
-            return await HoldAsync(session, endsSession, waiter, joined, () => ReleaseAsync(session, waiter), limit.Token)
-                .ConfigureAwait(false);
+            await AwaitAvailableAsync(entry, status, limit.Token).ConfigureAwait(false);
+            return await HoldAsync(entry, endsSession, joined, () => ReleaseAsync(entry), limit.Token).ConfigureAwait(false);
         }
         catch
         {
-            await ReleaseAsync(session, waiter).ConfigureAwait(false);
+            await ReleaseAsync(entry).ConfigureAwait(false);
             throw;
         }
     }
 
     /// <summary>Waits for the holders ahead, and for the lock delay after a holder that was lost.</summary>
-    private async Task AwaitAvailableAsync(OwnedKey waiter, WaiterStatus status, CancellationToken cancellationToken)
+    private async Task AwaitAvailableAsync(QueueEntry entry, WaiterStatus status, CancellationToken cancellationToken)
     {
         if (!status.IsAtHead)
         {
-            status = await queue.WaitForHeadAsync(waiter, cancellationToken).ConfigureAwait(false);
+            status = await entry.WaitForHeadAsync(cancellationToken).ConfigureAwait(false);
         }
 
         if (delay is not null && status.DelayMarker is not null)
         {
             await delay.StartAsync(status.DelayMarker, cancellationToken).ConfigureAwait(false);
             await delay.WaitAsync(cancellationToken).ConfigureAwait(false);
-            await queue.GetStatusAsync(waiter, cancellationToken).ConfigureAwait(false);
+            await queue.GetStatusAsync(entry.Waiter, cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>Makes the waiter at the head the holder.</summary>
     private async Task<LockHandle> HoldAsync(
-        LeaseSession session, bool endsSession, OwnedKey holder, DateTimeOffset joined, Func<ValueTask> release,
-        CancellationToken cancellationToken)
+        QueueEntry entry, bool endsSession, DateTimeOffset joined, Func<ValueTask> release, CancellationToken cancellationToken)
     {
+        var (session, holder) = (entry.Session, entry.Waiter);
         if (delay is not null)
         {
             await delay.WriteMarkerAsync(holder, cancellationToken).ConfigureAwait(false);
         }
 
         // The response showed that the key exists, but this process may have been paused since.
-        if (session.IsLost)
+        if (session.IsLost || entry.IsRemoved)
         {
             throw new LockLostException("The session was lost while the lock was acquired.");
         }
 
-        var ownership = new KeyOwnership(store, session, holder, endsSession);
+        var ownership = new KeyOwnership(store, session, holder, endsSession, entry);
         var handle = new LockHandle(store, ownership, holders.IsEmpty ? Measure(ownership, joined, release) : Count(ownership, release));
         _ = _descriptions.AddHolderAsync(session, holder, handle, joined);
         store.Scope.Add(handle);
@@ -294,36 +291,57 @@ internal sealed class LeaseLock(
         }
     }
 
-    private async ValueTask ReleaseWithSessionAsync(LeaseSession session, OwnedKey holder, QueueEntry entry)
+    private async ValueTask ReleaseWithSessionAsync(QueueEntry entry)
     {
         if (delay is { IsEnabled: true })
         {
-            await ReleaseAsync(session, holder).ConfigureAwait(false);
+            await ReleaseAsync(entry).ConfigureAwait(false);
         }
 
-        await entry.DisposeAsync().ConfigureAwait(false);
+        await EndLoanAsync(entry).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Removes a holder or waiter with a borrowed lease. The lease is returned only if it certainly has no key, and no request can create
+    /// one. Otherwise it is revoked. If no server responds, that continues in the background.
+    /// </summary>
+    private static async ValueTask EndLoanAsync(QueueEntry entry)
+    {
+        if (entry.IsSettled)
+        {
+            await entry.Session.ReturnAsync(entry.Waiter.Revision == 0 ? null : entry.LeaveAsync).ConfigureAwait(false);
+            entry.Forget();
+        }
+        else
+        {
+            entry.Forget();
+            await entry.Session.DisposeAsync().ConfigureAwait(false);
+        }
     }
 
     /// <summary>
     /// Removes a holder or waiter, and waits for that while the session lasts. Then it continues in the background, because the servers
     /// can keep the lease of a lost session for a whole time to live after an outage.
     /// </summary>
-    private async ValueTask ReleaseAsync(LeaseSession session, OwnedKey holder)
+    private async ValueTask ReleaseAsync(QueueEntry entry)
     {
-        if (session.Cause is LeaseLossCause.None or LeaseLossCause.NotRenewedInTime)
+        if (entry.Session.Cause is LeaseLossCause.None or LeaseLossCause.NotRenewedInTime)
         {
-            await LeaveAsync(session, holder).WaitAsync(session.LostToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await LeaveAsync(entry).WaitAsync(entry.Session.LostToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        entry.Forget();
     }
 
-    private async Task LeaveAsync(LeaseSession session, OwnedKey holder)
+    private async Task LeaveAsync(QueueEntry entry)
     {
+        var session = entry.Session;
         try
         {
             // A holder that was lost before its release leaves its marker, so the lock delay applies.
             await (delay is { IsEnabled: true } && !session.IsLost
-                ? delay.LeaveAsync(holder, session.ClientStopping)
-                : queue.LeaveAsync(holder, session.ClientStopping)).ConfigureAwait(false);
+                ? delay.LeaveAsync(entry.Waiter, session.ClientStopping)
+                : entry.LeaveAsync(session.ClientStopping)).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is CoordinationException or OperationCanceledException or ObjectDisposedException)
         {

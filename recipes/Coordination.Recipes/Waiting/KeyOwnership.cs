@@ -20,12 +20,13 @@ internal sealed class KeyOwnership
     /// <param name="session">The session of the key.</param>
     /// <param name="holder">The key.</param>
     /// <param name="endsSession">Whether the session ends when the key is removed. A caller's session can hold other locks.</param>
-    public KeyOwnership(CoordinationNamespace store, LeaseSession session, OwnedKey holder, bool endsSession)
+    /// <param name="entry">The entry of the key, if it is in a queue.</param>
+    public KeyOwnership(CoordinationNamespace store, LeaseSession session, OwnedKey holder, bool endsSession, QueueEntry? entry = null)
     {
         (_store, _session, Holder) = (store, session, holder);
         _lost = endsSession ? null : new CancellationTokenSource();
         _sessionLoss = session.LostToken.UnsafeRegister(static ownership => ((KeyOwnership)ownership!).OnSessionLost(), this);
-        _ = WatchAsync();
+        _ = WatchAsync(entry?.WaitForRemovalAsync(_watching.Token) ?? RemovalWatch.WaitAsync(store, holder, _watching.Token));
     }
 
     public OwnedKey Holder { get; }
@@ -54,9 +55,9 @@ internal sealed class KeyOwnership
         _lost?.Cancel();
     }
 
-    private async Task WatchAsync()
+    private async Task WatchAsync(Task<bool> removal)
     {
-        if (!await RemovalWatch.WaitAsync(_store, Holder, _watching.Token).ConfigureAwait(false))
+        if (!await removal.ConfigureAwait(false))
         {
             return;
         }

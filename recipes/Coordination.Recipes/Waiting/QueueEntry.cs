@@ -1,140 +1,121 @@
-using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
-
 namespace Coordination.Recipes;
 
 /// <summary>
-/// One attempt to acquire a lock with a borrowed lease, until the lock is released. The lease is returned only if it certainly has no key,
-/// and no request can create one. Otherwise it is revoked.
-/// <para>
-/// If two neighbours in a queue belong to one client, the write that removes the first also reads the status of the second, which then
-/// needs no watch and no read. The store still decides the order, so the waiters of other processes keep their turns.
-/// </para>
-/// <para>Used by one caller at a time, and by the entry behind it from any thread.</para>
+/// One position in a queue, from the entry to the release. Each step uses the client's lock stream, on which the server pushes the grant
+/// and the loss. If the server has no such stream, or refuses a step, the <see cref="WaiterQueue"/> continues with the same key. Used by
+/// one caller at a time, and by the holder's <see cref="KeyOwnership"/>.
 /// </summary>
-internal sealed class QueueEntry : IAsyncDisposable
+/// <param name="store">The namespace of the lock.</param>
+/// <param name="queue">The queue of the lock.</param>
+/// <param name="key">The waiter's key.</param>
+/// <param name="session">The session of the key.</param>
+internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue, Key key, LeaseSession session)
 {
-    /// <summary>
-    /// How long a waiter expects a direct handover from a holder in the same client. After that it watches the holder's key, because an
-    /// operator can delete the key. Measured with the system clock, because tests can stop the injected one.
-    /// </summary>
-    private static readonly TimeSpan HandoverMax = TimeSpan.FromMilliseconds(100);
+    private StreamedLock? _streamed;
 
-    /// <summary>The entries of each client, by their leases.</summary>
-    private static readonly ConditionalWeakTable<object, ConcurrentDictionary<LeaseId, QueueEntry>> Clients = [];
+    public LeaseSession Session => session;
 
-    private readonly ConcurrentDictionary<LeaseId, QueueEntry> _entries;
-    private readonly WaiterQueue _queue;
-    private readonly LeaseSession _session;
+    /// <summary>Gets the key with its revision; that is 0 before the entry.</summary>
+    public OwnedKey Waiter { get; private set; } = new(key, 0);
 
-    /// <summary>Completes when the attempt to create the key has ended.</summary>
-    private readonly TaskCompletionSource _entered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>Gets a value that indicates whether every request that can create the key has got its response.</summary>
+    public bool IsSettled { get; private set; } = true;
 
-    /// <summary>Completes when the entry holds the lock or begins to leave.</summary>
-    private readonly TaskCompletionSource _waited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>Gets a value that indicates whether a server has already pushed the loss of the key.</summary>
+    public bool IsRemoved => _streamed?.Ended is { IsCompletedSuccessfully: true, Result: LockOutcome.Lost };
 
-    /// <summary>Completes when the entry has left, with the successor that is now at the head, if that is known.</summary>
-    private readonly TaskCompletionSource<(OwnedKey Successor, WaiterStatus Status)?> _left =
-        new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    private OwnedKey? _waiter;
-    private volatile StrongBox<OwnedKey>? _successor;
-
-    /// <summary>Whether every request that creates the key has got its response.</summary>
-    private bool _isSettled = true;
-
-    /// <param name="store">The namespace of the lock.</param>
-    /// <param name="queue">The queue of the lock.</param>
-    /// <param name="session">The borrowed session. It ends with this entry.</param>
-    public QueueEntry(CoordinationNamespace store, WaiterQueue queue, LeaseSession session)
+    /// <summary>Adds a waiter whose lease has no other key; see <see cref="WaiterQueue.TryEnterAsync"/>.</summary>
+    public async Task<WaiterStatus?> TryEnterAsync(Value value, bool canWait, CancellationToken cancellationToken)
     {
-        _queue = queue;
-        _session = session;
-        _entries = Clients.GetValue(store.ClientIdentity, static _ => new());
-        _entries[session.Id] = this;
-    }
-
-    /// <summary>Adds the waiter to the queue; see <see cref="WaiterQueue.TryEnterAsync"/>.</summary>
-    public async Task<(OwnedKey Waiter, WaiterStatus Status)?> TryEnterAsync(
-        Key key, Value value, bool canWait, CancellationToken cancellationToken)
-    {
+        IsSettled = false;
         var isRetried = false;
-        _isSettled = false;
-        try
+        _streamed = store.LockStream.TryAcquire(queue.Describe(key, value, session.Id, canWait, retriedKey: default));
+        if (_streamed is not null)
         {
-            var entered = await _queue.TryEnterAsync(key, value, _session.Id, canWait, () => isRetried = true, cancellationToken)
-                .ConfigureAwait(false);
-            _waiter = entered?.Waiter;
-            _isSettled = !isRetried;
-            return entered;
+            var outcome = await store.LockStream.WaitForEntryAsync(_streamed, cancellationToken).ConfigureAwait(false);
+            isRetried = _streamed.MayArriveLate;
+            if (outcome != LockOutcome.Refused || _streamed.Token != 0)
+            {
+                var status = outcome == LockOutcome.Busy ? (WaiterStatus?)null : Accept(outcome);
+                IsSettled = !isRetried;
+                return status;
+            }
         }
-        finally
+
+        var entered = await queue.TryEnterAsync(key, value, session.Id, canWait, () => isRetried = true, cancellationToken)
+            .ConfigureAwait(false);
+        Waiter = entered?.Waiter ?? Waiter;
+        IsSettled = !isRetried;
+        return entered?.Status;
+    }
+
+    /// <summary>Adds a waiter, and retries while the session lasts; see <see cref="WaiterQueue.EnterAsync"/>.</summary>
+    /// <exception cref="InvalidOperationException">The key exists with another value.</exception>
+    public async Task<WaiterStatus> EnterAsync(Value value, Key retriedKey)
+    {
+        _streamed = store.LockStream.TryAcquire(queue.Describe(key, value, session.Id, canWait: true, retriedKey));
+        if (_streamed is not null
+            && await _streamed.Entered.WaitAsync(session.LostToken).ConfigureAwait(false) is var outcome
+            && (outcome != LockOutcome.Refused || _streamed.Token != 0))
         {
-            _entered.SetResult();
+            return Accept(outcome);
+        }
+
+        var (waiter, existing, status) = await queue.EnterAsync(
+            key, value, session.Id, session.LostToken, session.LostToken, retriedKey, _streamed is { MayArriveLate: true })
+            .ConfigureAwait(false);
+        if (existing is not null && existing.Value != value)
+        {
+            throw new InvalidOperationException(
+                "The session already holds this lock or waits for it. Use another session, or AcquireAsync, which opens one.");
+        }
+
+        Waiter = waiter;
+        return status;
+    }
+
+    /// <inheritdoc cref="WaiterQueue.WaitForHeadAsync"/>
+    public async Task<WaiterStatus> WaitForHeadAsync(CancellationToken cancellationToken) =>
+        _streamed is not null
+        && await _streamed.Waited.WaitAsync(cancellationToken).ConfigureAwait(false) is var end
+        && end is LockOutcome.Granted or LockOutcome.Lost
+            ? Accept(end)
+            : await queue.WaitForHeadAsync(Waiter, cancellationToken).ConfigureAwait(false);
+
+    /// <inheritdoc cref="RemovalWatch.WaitAsync"/>
+    public async Task<bool> WaitForRemovalAsync(CancellationToken released) =>
+        _streamed is not null && await _streamed.Ended.ConfigureAwait(false) is not LockOutcome.Refused and var end
+            ? end == LockOutcome.Lost && !released.IsCancellationRequested
+            : await RemovalWatch.WaitAsync(store, Waiter, released).ConfigureAwait(false);
+
+    /// <inheritdoc cref="WaiterQueue.LeaveAsync"/>
+    public async Task LeaveAsync(CancellationToken cancellationToken)
+    {
+        if (_streamed is null || !store.LockStream.TryRelease(_streamed)
+            || await _streamed.Ended.WaitAsync(cancellationToken).ConfigureAwait(false) != LockOutcome.Released)
+        {
+            await queue.LeaveAsync(Waiter, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Waits for the waiter ahead. Returns the status if this one is then known to be at the head; otherwise null.</summary>
-    /// <param name="status">The status when this waiter entered the queue.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    public Task<WaiterStatus?> WaitForPredecessorAsync(WaiterStatus status, CancellationToken cancellationToken) =>
-        status.Predecessor is not { } predecessor ? Task.FromResult<WaiterStatus?>(null)
-        : _entries.TryGetValue(predecessor.Lease, out var ahead) && ahead._queue.IsLike(_queue)
-            ? FollowAsync(ahead, new OwnedKey(predecessor.Key, predecessor.CreateRevision), cancellationToken)
-        : _queue.WaitForPredecessorAsync(_waiter!.Value, predecessor, status.Revision, cancellationToken);
-
-    /// <summary>Notes that the wait is over, and the entry holds the lock.</summary>
-    public void BeginHolding() => _waited.TrySetResult();
-
-    /// <summary>Removes the waiter or holder from the queue. If no server responds, that continues in the background.</summary>
-    public async ValueTask DisposeAsync()
+    /// <summary>Ends the server's reports about the key, which something else deletes. A release that has begun continues.</summary>
+    public void Forget()
     {
-        _waited.TrySetResult();
-        if (_isSettled)
+        if (_streamed is not null)
         {
-            await _session.ReturnAsync(_waiter is null ? null : HandOverAsync).ConfigureAwait(false);
+            store.LockStream.Forget(_streamed);
         }
-        else
-        {
-            await _session.DisposeAsync().ConfigureAwait(false);
-        }
-
-        _left.TrySetResult(null);
-
-        // The lease may have its next borrower already.
-        _entries.TryRemove(new(_session.Id, this));
     }
 
-    private async Task<WaiterStatus?> FollowAsync(QueueEntry ahead, OwnedKey predecessor, CancellationToken cancellationToken)
+    private WaiterStatus Accept(LockOutcome outcome)
     {
-        // The predecessor may have left already. Then this is the next borrower of its lease, which can be behind this waiter.
-        if (!await CompletesInTimeAsync(ahead._entered.Task, cancellationToken).ConfigureAwait(false) || ahead._waiter != predecessor)
+        if (outcome == LockOutcome.Lost)
         {
-            return null;
+            throw new LockLostException("The waiter's key does not exist any more: its lease ended, or it was deleted.");
         }
 
-        // While the predecessor waits, so must this waiter, even if the predecessor's key is deleted: both wait for the same keys.
-        ahead._successor = new(_waiter!.Value);
-        await ahead._waited.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        return await CompletesInTimeAsync(ahead._left.Task, cancellationToken).ConfigureAwait(false)
-            && await ahead._left.Task.ConfigureAwait(false) is var (successor, status) && successor == _waiter
-            ? status
-            : null;
-    }
-
-    private static async Task<bool> CompletesInTimeAsync(Task task, CancellationToken cancellationToken)
-    {
-        await task.WaitAsync(HandoverMax, TimeProvider.System, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellationToken.ThrowIfCancellationRequested();
-        return task.IsCompleted;
-    }
-
-    private async Task HandOverAsync(CancellationToken cancellationToken)
-    {
-        var successor = _successor?.Value;
-        if (await _queue.HandOverAsync(_waiter!.Value, successor, cancellationToken).ConfigureAwait(false) is { } status)
-        {
-            _left.TrySetResult((successor!.Value, status));
-        }
+        Waiter = new OwnedKey(key, _streamed!.Token);
+        return new WaiterStatus(
+            outcome == LockOutcome.Granted, null, Waiter.Revision, IsUnknown: outcome is LockOutcome.Delayed or LockOutcome.Refused);
     }
 }

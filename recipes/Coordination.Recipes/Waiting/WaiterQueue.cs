@@ -4,7 +4,7 @@ namespace Coordination.Recipes;
 /// A FIFO queue of waiters in the store, in the layout of etcd's concurrency package. Each waiter has a key with a lease, and the keys are
 /// ordered by their create revisions. A waiter is at the head when fewer keys than permits are ahead of it. It watches only
 /// the keys ahead, so a deletion wakes few waiters. Other keys below the name are ignored (<see cref="WaiterKeys"/>).
-/// Stateless and thread-safe.
+/// It needs only transactions and watches, and so is the fallback for servers without the lock stream. Stateless and thread-safe.
 /// </summary>
 /// <param name="store">The namespace of the keys.</param>
 /// <param name="ahead">The keys to wait for. They can be a part of the queue: readers wait only for writers.</param>
@@ -13,7 +13,6 @@ namespace Coordination.Recipes;
 internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, int permits = 1, Key delayMarker = default)
 {
     private static readonly ReadOptions WithoutValues = new() { KeysOnly = true };
-    private static readonly ReadOptions FromMember = WithoutValues with { AllowStale = true };
 
     private readonly DepartureWatch _departures = new(store, ahead, permits);
 
@@ -22,6 +21,10 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
 
     private (Key Namespace, KeyRange Ahead, int Permits, Key DelayMarker, bool CountsAllKeys) Rules =>
         (store.Prefix, ahead, permits, delayMarker, CountsAllKeys);
+
+    /// <summary>Returns an entry into this queue as an operation of the lock stream.</summary>
+    public LockEntry Describe(Key key, Value value, LeaseId lease, bool canWait, Key retriedKey) =>
+        new(store.Prefix, key, value, lease, ahead.Start, permits, CountsAllKeys, delayMarker, IsTry: !canWait, Fence: retriedKey);
 
     /// <summary>
     /// Adds a waiter to the end of the queue. If its key already exists, nothing is written and the waiter keeps its position. Idempotent.
@@ -35,6 +38,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     /// A key that only this call uses, for a lease that can outlive the wait. Every retry writes it, and an attempt creates the waiter's
     /// key only if it does not exist. So an attempt that arrives late, when the waiter has already left the queue, does not add it again.
     /// </param>
+    /// <param name="isRetry">Whether an attempt on the lock stream can still arrive.</param>
     /// <exception cref="LockLostException">The key was created, and has been deleted since.</exception>
     public async Task<(OwnedKey Waiter, KeyValue? Existing, WaiterStatus Status)> EnterAsync(
         Key key,
@@ -42,33 +46,21 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         LeaseId lease,
         CancellationToken requestToken,
         CancellationToken cancellationToken,
-        Key retriedKey = default)
+        Key retriedKey = default,
+        bool isRetry = false)
     {
-        var first = Operation.GetRange(
-            ahead, new RangeOptions { Read = WithoutValues, SortBy = SortBy.CreateRevision, Limit = permits + 1 });
-        var entry = store.KeyValues.When(Condition.Missing(key))
-            .Then(Operation.Put(key, value, new PutOptions { Lease = lease }), first)
-            .Else(Operation.Get(key), first);
-        entry = delayMarker.IsEmpty ? entry : entry.Then(Operation.Get(delayMarker)).Else(Operation.Get(delayMarker));
+        var entry = CreateEntry(key, value, lease);
         entry = retriedKey.IsEmpty ? entry : entry.When(Condition.Missing(retriedKey));
         var markRetried = Operation.Put(retriedKey, "", new PutOptions { Lease = lease });
-        var next = entry;
         var entered = await Retry.UntilAnsweredAsync(
             _ =>
             {
-                var attempt = next;
-                next = retriedKey.IsEmpty ? entry : entry.Then(markRetried).Else(markRetried);
+                var attempt = isRetry && !retriedKey.IsEmpty ? entry.Then(markRetried).Else(markRetried) : entry;
+                isRetry = true;
                 return attempt.CommitAsync(requestToken);
             },
             cancellationToken).ConfigureAwait(false);
-        var existing = entered.Succeeded
-            ? null
-            : ((GetResult)entered.Results[0]).KeyValue ?? throw new LockLostException("The waiter's key was deleted.");
-        var waiter = new OwnedKey(key, existing?.CreateRevision ?? entered.Revision);
-        var before = ((RangeResult)entered.Results[1]).KeyValues.Where(other => other.CreateRevision < waiter.Revision).ToList();
-        var isKnown = before.TrueForAll(IsWaiter);
-        var status = new WaiterStatus(isKnown && before.Count < permits, FindDelayMarker(entered), entered.Revision, !isKnown);
-        return (waiter, existing, status);
+        return ReadEntry(key, entered) ?? throw new LockLostException("The waiter's key was deleted.");
     }
 
     /// <summary>Adds a waiter whose lease has no other key. Throws the client's exception when no server responds in time.</summary>
@@ -82,29 +74,14 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     public async Task<(OwnedKey Waiter, WaiterStatus Status)?> TryEnterAsync(
         Key key, Value value, LeaseId lease, bool canWait, Action onRetry, CancellationToken cancellationToken)
     {
-        var last = Operation.GetRange(
-            ahead, new RangeOptions { Read = WithoutValues, SortBy = SortBy.CreateRevision, Descending = true, Limit = permits + 1 });
-        var put = Operation.Put(key, value, new PutOptions { Lease = lease });
-        var own = Operation.Get(key);
-        var entry = canWait
-            ? store.KeyValues.When(Condition.Missing(key)).Else(own)
-            : store.KeyValues.When(Condition.Missing(key), Condition.NoLeaseIn(ahead)).Else(own, last);
-        entry = delayMarker.IsEmpty ? entry.Then(put, last) : entry.Then(put, last, Operation.Get(delayMarker));
+        var entry = CreateEntry(key, value, lease);
+        entry = canWait ? entry : entry.When(Condition.NoLeaseIn(ahead));
         var entered = await entry.CommitRepeatablyAsync(onRetry, cancellationToken).ConfigureAwait(false);
-        if (entered.Succeeded)
-        {
-            var before = ((RangeResult)entered.Results[1]).KeyValues.Where(other => other.Key != key).ToList();
-            var isKnown = before.TrueForAll(IsWaiter);
-            var status = new WaiterStatus(isKnown && before.Count < permits, FindDelayMarker(entered), entered.Revision, !isKnown);
-            var predecessor = isKnown && permits == 1 ? before.FirstOrDefault() : null;
-            return (new OwnedKey(key, entered.Revision), status with { Predecessor = predecessor });
-        }
-
-        if (((GetResult)entered.Results[0]).KeyValue is { } existing)
+        if (ReadEntry(key, entered) is var (waiter, existing, status))
         {
             // Only the key of an attempt whose response was lost is taken. The token of an earlier key was used, and greater ones since.
-            return existing.Value == value
-                ? (new OwnedKey(key, existing.CreateRevision), new WaiterStatus(false, null, entered.Revision, IsUnknown: true))
+            return existing is null || existing.Value == value
+                ? (waiter, status)
                 : throw new LockLostException("The lease has the key of an earlier holder: the store was restored.");
         }
 
@@ -153,47 +130,6 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         }
     }
 
-    /// <summary>
-    /// Waits until a waiter's predecessor has left. Returns the status if the waiter is then at the head. Otherwise, or if that is not
-    /// known, it returns null, and the caller continues with <see cref="WaitForHeadAsync"/>.
-    /// </summary>
-    /// <param name="waiter">The waiter.</param>
-    /// <param name="predecessor">The last waiter ahead.</param>
-    /// <param name="revision">The revision at which the predecessor existed.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    public async Task<WaiterStatus?> WaitForPredecessorAsync(
-        OwnedKey waiter, KeyValue predecessor, long revision, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _departures.WaitAsync([predecessor], revision + 1, cancellationToken).ConfigureAwait(false);
-
-            // The read needs no majority: a waiter that was at the head at any revision stays there until its key is deleted.
-            var read = store.KeyValues.When().Then(CreateStatusReads(waiter, ahead, limit: 1, FromMember));
-            return FindHead(waiter, await read.CommitAsync(cancellationToken).ConfigureAwait(false));
-        }
-        catch (Exception failure) when (failure is CompactedException or UnavailableException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>
-    /// Removes a waiter from the queue, and reads the status of the next one in the same transaction. Returns that status if the next
-    /// waiter is at the head. An attempt that arrives late has no effect, even if the key was created again.
-    /// </summary>
-    /// <param name="waiter">The waiter or holder.</param>
-    /// <param name="successor">The next waiter; null to read nothing.</param>
-    /// <param name="cancellationToken">Cancels the wait for a response.</param>
-    /// <exception cref="UnavailableException">No server responded in time.</exception>
-    public async Task<WaiterStatus?> HandOverAsync(OwnedKey waiter, OwnedKey? successor, CancellationToken cancellationToken)
-    {
-        var leave = store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key));
-        leave = successor is null ? leave : leave.Then(CreateStatusReads(successor.Value, ahead, limit: 1, WithoutValues));
-        var left = await leave.CommitRepeatablyAsync(onRetry: null, cancellationToken).ConfigureAwait(false);
-        return successor is { } next && left.Succeeded ? FindHead(next, left with { Results = [.. left.Results.Skip(1)] }) : null;
-    }
-
     /// <summary>Returns a waiter's predecessor. Returns null if the waiter is first in the queue or its key was deleted.</summary>
     public async Task<OwnedKey?> FindPredecessorAsync(OwnedKey waiter, CancellationToken cancellationToken)
     {
@@ -211,12 +147,39 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     /// <summary>Returns the same queue for waiters that ignore the lock delay, and so need no permission for its marker.</summary>
     public WaiterQueue WithoutDelay() => new(store, ahead, permits) { CountsAllKeys = CountsAllKeys };
 
-    /// <summary>Returns whether the waiters of another queue wait for the same keys as those of this one.</summary>
-    public bool IsLike(WaiterQueue other) => Rules == other.Rules;
+    /// <summary>Removes a waiter from the queue. An attempt that arrives late has no effect, even if the key was created again.</summary>
+    public Task LeaveAsync(OwnedKey waiter, CancellationToken cancellationToken)
+    {
+        var leave = store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key));
+        return Retry.UntilAnsweredAsync(token => leave.CommitRepeatablyAsync(onRetry: null, token), cancellationToken);
+    }
 
-    /// <summary>Removes a waiter from the queue. Does nothing if its key does not exist any more.</summary>
-    public Task LeaveAsync(OwnedKey waiter, CancellationToken cancellationToken) => Retry.UntilAnsweredAsync(
-        store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key)).CommitAsync, cancellationToken);
+    /// <summary>Returns the transaction that creates a waiter's key or reads it, and then reads the first keys and the marker.</summary>
+    private Transaction CreateEntry(Key key, Value value, LeaseId lease)
+    {
+        var first = Operation.GetRange(
+            ahead, new RangeOptions { Read = WithoutValues, SortBy = SortBy.CreateRevision, Limit = permits + 1 });
+        var entry = store.KeyValues.When(Condition.Missing(key))
+            .Then(Operation.Put(key, value, new PutOptions { Lease = lease }), first)
+            .Else(Operation.Get(key), first);
+        return delayMarker.IsEmpty ? entry : entry.Then(Operation.Get(delayMarker)).Else(Operation.Get(delayMarker));
+    }
+
+    /// <summary>Reads the result of <see cref="CreateEntry"/>. Returns null if a further condition has kept the key missing.</summary>
+    private (OwnedKey Waiter, KeyValue? Existing, WaiterStatus Status)? ReadEntry(Key key, TransactionResult entered)
+    {
+        var existing = entered.Succeeded ? null : ((GetResult)entered.Results[0]).KeyValue;
+        if (!entered.Succeeded && existing is null)
+        {
+            return null;
+        }
+
+        var waiter = new OwnedKey(key, existing?.CreateRevision ?? entered.Revision);
+        var before = ((RangeResult)entered.Results[1]).KeyValues.Where(other => other.CreateRevision < waiter.Revision).ToList();
+        var isKnown = before.TrueForAll(IsWaiter);
+        var status = new WaiterStatus(isKnown && before.Count < permits, FindDelayMarker(entered), entered.Revision, !isKnown);
+        return (waiter, existing, status);
+    }
 
     /// <summary>Returns the waiters ahead, the last one first.</summary>
     private async Task<(IReadOnlyList<KeyValue> Before, long Revision, KeyValue? DelayMarker)> ReadAsync(
@@ -240,7 +203,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     private async Task<(IReadOnlyList<KeyValue> Before, long Revision, KeyValue? DelayMarker)> ReadKeysAsync(
         OwnedKey waiter, KeyRange range, int limit, bool retriesOutages, CancellationToken cancellationToken)
     {
-        var read = store.KeyValues.When().Then(CreateStatusReads(waiter, range, limit, WithoutValues));
+        var read = store.KeyValues.When().Then(CreateStatusReads(waiter, range, limit));
         var answer = await Retry.SendAsync(retriesOutages, read.CommitAsync, cancellationToken).ConfigureAwait(false);
         return ((GetResult)answer.Results[0]).KeyValue is { } own && own.CreateRevision == waiter.Revision
             ? (((RangeResult)answer.Results[1]).KeyValues, answer.Revision, FindDelayMarker(answer))
@@ -248,25 +211,19 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     }
 
     /// <summary>Returns the reads of a waiter's own key, of the keys ahead with the last one first, and of the delay marker.</summary>
-    private Operation[] CreateStatusReads(OwnedKey waiter, KeyRange range, int limit, ReadOptions options)
+    private Operation[] CreateStatusReads(OwnedKey waiter, KeyRange range, int limit)
     {
-        var own = Operation.Get(waiter.Key, options);
+        var own = Operation.Get(waiter.Key, WithoutValues);
         var before = Operation.GetRange(range, new RangeOptions
         {
-            Read = options,
+            Read = WithoutValues,
             MaxCreateRevision = waiter.Revision - 1,
             SortBy = SortBy.CreateRevision,
             Descending = true,
             Limit = limit,
         });
-        return delayMarker.IsEmpty ? [own, before] : [own, before, Operation.Get(delayMarker, options with { KeysOnly = false })];
+        return delayMarker.IsEmpty ? [own, before] : [own, before, Operation.Get(delayMarker)];
     }
-
-    /// <summary>Returns the status if the results of <see cref="CreateStatusReads"/> have the waiter's key, and no key ahead.</summary>
-    private WaiterStatus? FindHead(OwnedKey waiter, TransactionResult answer) =>
-        ((GetResult)answer.Results[0]).KeyValue?.CreateRevision == waiter.Revision && ((RangeResult)answer.Results[1]).KeyValues.Count == 0
-            ? new WaiterStatus(true, FindDelayMarker(answer), answer.Revision)
-            : null;
 
     private bool IsWaiter(KeyValue key) => CountsAllKeys || WaiterKeys.IsWaiter(ahead.Start, key);
 

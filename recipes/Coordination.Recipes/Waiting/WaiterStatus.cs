@@ -5,8 +5,4 @@ namespace Coordination.Recipes;
 /// <param name="DelayMarker">The lock's delay marker, if the queue has one and it exists.</param>
 /// <param name="Revision">The revision.</param>
 /// <param name="IsUnknown">Whether unrelated keys filled the response. The caller must then read the status again.</param>
-internal readonly record struct WaiterStatus(bool IsAtHead, KeyValue? DelayMarker, long Revision, bool IsUnknown = false)
-{
-    /// <summary>Gets the last waiter ahead in a queue with one permit; null if there is none, or if it was not read.</summary>
-    public KeyValue? Predecessor { get; init; }
-}
+internal readonly record struct WaiterStatus(bool IsAtHead, KeyValue? DelayMarker, long Revision, bool IsUnknown = false);

@@ -15,6 +15,7 @@ internal sealed class Connections : IAsyncDisposable
         UnaryCaller = new UnaryCaller(Endpoints, Authenticator, Leaders, Zones, options, Telemetry);
         Keeper = new LeaseKeeper(Endpoints, Authenticator, Zones, options, Telemetry);
         Spares = new SpareLeases(Keeper.Time);
+        Locks = new LockStream(this);
     }
 
     public CoordinationClientOptions Options { get; }
@@ -40,10 +41,13 @@ internal sealed class Connections : IAsyncDisposable
 
     public SpareLeases Spares { get; }
 
+    public LockStream Locks { get; }
+
     public async ValueTask DisposeAsync()
     {
         await Spares.DisposeAsync().ConfigureAwait(false);
         await Keeper.DisposeAsync().ConfigureAwait(false);
+        await Locks.DisposeAsync().ConfigureAwait(false);
         if (Leaders is not null)
         {
             await Leaders.DisposeAsync().ConfigureAwait(false);

@@ -37,7 +37,7 @@ internal sealed class Endpoint : IDisposable
         Leases = new Etcd.Lease.LeaseClient(calls);
         Watches = new Etcd.Watch.WatchClient(calls);
         WatchProbe = new WatchProbe(Cluster, options.AttemptTimeout / 3);
-        _servesBatches = _channel is not null || options.CallInvokersServeBatches;
+        _servesBatches = _channel is not null || options.CallInvokersServeExtensions;
     }
 
     public Uri Address { get; }

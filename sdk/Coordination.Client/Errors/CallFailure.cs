@@ -24,13 +24,16 @@ internal static class CallFailure
     /// <summary>The beginning of the message of a witness, which has no data and refuses all requests for it.</summary>
     private const string IsWitness = "coordination: this member is a witness";
 
-    /// <summary>Messages of requests that were rejected before a server proposed them.</summary>
-    private static readonly HashSet<string> NotBegun = new(StringComparer.Ordinal)
+    /// <summary>Messages of members that lack the memory or the disk for a request.</summary>
+    private static readonly HashSet<string> Declines = new(StringComparer.Ordinal)
     {
-        "etcdserver: no leader", "etcdserver: not leader", "etcdserver: too many requests", NotAccepted,
-        "coordination: the server's disk is stalled; use another member",
+        "etcdserver: too many requests", "coordination: the server's disk is stalled; use another member",
         "coordination: the server lags behind because its disk is full; use another member",
     };
+
+    /// <summary>Messages of requests that were rejected before a server proposed them.</summary>
+    private static readonly HashSet<string> NotBegun =
+        new(Declines, StringComparer.Ordinal) { "etcdserver: no leader", "etcdserver: not leader", NotAccepted };
 
     /// <summary>Messages of servers that rejected a token because it is missing, unknown or outdated.</summary>
     private static readonly HashSet<string> TokenRejections = new(StringComparer.Ordinal)
@@ -42,6 +45,9 @@ internal static class CallFailure
     /// Returns whether the server rejected the token of a request. The request was not processed; a retry with a new token may succeed.
     /// </summary>
     public static bool IsTokenRejected(Status status) => TokenRejections.Contains(status.Detail);
+
+    /// <summary>Returns whether a member lacks the memory or the disk for a request. Another one may serve it.</summary>
+    public static bool IsDeclined(Status status) => Declines.Contains(status.Detail);
 
     /// <summary>
     /// Returns whether an exception of a read or write means that its stream has ended. Reads throw exceptions of gRPC; writes can also

@@ -46,7 +46,7 @@ internal static class GrainClient
 
         options.Endpoints.Add(Address);
         options.CallInvokers = _ => CreateCalls(services, options);
-        options.CallInvokersServeBatches = true;
+        options.CallInvokersServeExtensions = true;
         return new CoordinationClient(options);
     }
 

@@ -10,30 +10,6 @@ public sealed class HandoverTests(SharedServers servers)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Theory, EveryServer]
-    public async Task A_waiter_of_the_same_client_needs_no_request_to_get_the_lock(ServerKind kind)
-    {
-        using var road = new Road();
-        await using var client = servers.Connect(kind, road);
-        await using var other = servers[kind].Connect(client.Root.Prefix);
-
-        // A waiter watches a holder that is slow, as any can be on a busy machine. So one quick round is enough.
-        await Eventually.Holds(async () =>
-        {
-            var held = await Mutex(other).AcquireAsync(Cancelled);
-            var first = await Enqueue(client, other, length: 2);
-            var second = await Enqueue(client, other, length: 3);
-            await held.DisposeAsync();
-            var handle = await first.Acquired;
-            road.TakeCalls();
-
-            await handle.DisposeAsync();
-
-            await using var next = await second.Acquired;
-            return road.TakeCalls() is ["Txn"];
-        });
-    }
-
-    [Theory, EveryServer]
     public async Task Waiters_of_several_clients_keep_their_order(ServerKind kind)
     {
         await using var a = servers.Connect(kind);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
@@ -15,7 +16,10 @@ public sealed class Road : Interceptor, IDisposable
     private readonly TaskCompletionSource _watching = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _probed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentQueue<string> _calls = new();
+    private readonly ConcurrentQueue<IDisposable> _lockStreams = new();
     private HeldWrite? _wanted;
+    private TaskCompletionSource<LockStreamRequest>? _lostAcquisition;
+    private volatile RpcException? _streamRefusal;
     private volatile bool _isCut;
 
     /// <summary>Gets a task that completes when the client opens its first watch.</summary>
@@ -45,6 +49,20 @@ public sealed class Road : Interceptor, IDisposable
         }
 
         return calls;
+    }
+
+    /// <summary>Drops the next message of a lock stream that has an acquisition, and returns it.</summary>
+    public Task<LockStreamRequest> LoseAcquisition() => (_lostAcquisition = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
+    /// <summary>Breaks the open lock streams.</summary>
+    /// <param name="refusal">The status of later ones; null to serve them.</param>
+    public void BreakLockStreams(Status? refusal = null)
+    {
+        _streamRefusal = refusal is { } status ? new RpcException(status) : null;
+        for (var open = _lockStreams.Count; open > 0 && _lockStreams.TryDequeue(out var stream); open--)
+        {
+            stream.Dispose();
+        }
     }
 
     /// <summary>Blocks all further requests. Open streams continue.</summary>
@@ -114,6 +132,30 @@ public sealed class Road : Interceptor, IDisposable
             _watching.TrySetResult();
         }
 
-        return continuation(context);
+        if (typeof(TRequest) != typeof(LockStreamRequest))
+        {
+            return continuation(context);
+        }
+
+        var call = _streamRefusal is { } refusal ? throw new RpcException(refusal.Status) : continuation(context);
+        _lockStreams.Enqueue(call);
+        return new(
+            new LossyWriter<TRequest>(call.RequestStream, this), call.ResponseStream, call.ResponseHeadersAsync, call.GetStatus,
+            call.GetTrailers, call.Dispose);
+    }
+
+    private sealed class LossyWriter<T>(IClientStreamWriter<T> requests, Road road) : IClientStreamWriter<T>
+    {
+        public WriteOptions? WriteOptions { get; set; }
+
+        public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
+
+        public Task WriteAsync(T message, CancellationToken cancellationToken) =>
+            message is LockStreamRequest { Operations: [{ Acquire: not null }] } request
+            && road._lostAcquisition?.TrySetResult(request) == true
+                ? Task.CompletedTask
+                : requests.WriteAsync(message, cancellationToken);
+
+        public Task CompleteAsync() => requests.CompleteAsync();
     }
 }
