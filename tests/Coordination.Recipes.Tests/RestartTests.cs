@@ -122,6 +122,9 @@ public sealed class RestartTests(BreakableClusters clusters) : IClassFixture<Bre
         var held = await new DistributedMutex(others.Root, "lock", options).AcquireAsync(Cancelled);
         var locking = new DistributedMutex(cutOff.Root, "lock", options).AcquireAsync(Cancelled);
         await LineOf.AwaitLength(others.Root, "lock/", 2);
+
+        // Only a confirmed entry outlasts an outage. Its response precedes that of a later lock.
+        await (await new DistributedMutex(cutOff.Root, "later", options).AcquireAsync(Cancelled)).DisposeAsync();
         var barrier = new DistributedBarrier(others.Root, "barrier");
         await barrier.CloseAsync(cancellationToken: Cancelled);
         var passing = new DistributedBarrier(cutOff.Root, "barrier").WaitAsync(Cancelled);
