@@ -240,7 +240,7 @@ internal sealed class ReplicaProposals(
             return node.Propose(command.Bytes);
         }
 
-        if (_work.Admit(command, applier.View) is not { } work)
+        if (_work.Admit(command, applier.State, node) is not { } work)
         {
             return null;
         }

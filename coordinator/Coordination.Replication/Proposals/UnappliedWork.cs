@@ -1,5 +1,9 @@
+using Coordination.Raft;
+using Coordination.StateMachine;
 using Coordination.StateMachine.Commands;
+using Coordination.StateMachine.Leases;
 using Coordination.StateMachine.Mvcc;
+using Coordination.StateMachine.Partitions;
 
 namespace Coordination.Replication.Proposals;
 
@@ -14,6 +18,9 @@ internal sealed class UnappliedWork
 
     /// <summary>A write with so few scans, such as that of a lock, does not count the keys of unapplied writes.</summary>
     private const int FewScans = 8;
+
+    /// <summary>Only nested transactions have more scans.</summary>
+    private const int ManyScans = 384;
 
     /// <summary>A write with so few steps always passes.</summary>
     private const int FewSteps = 1024;
@@ -37,17 +44,25 @@ internal sealed class UnappliedWork
     }
 
     /// <summary>Returns the work of a command, or null if it must be refused now.</summary>
-    public Work? Admit(EncodedCommand command, StoreView view)
+    public Work? Admit(EncodedCommand command, PartitionState state, RaftNode node)
     {
+        var view = state.View;
         var work = command.Command switch
         {
             TxnCommand txn => view.EstimateWork(txn.Txn),
             DeleteRangeCommand delete => view.EstimateWork(delete.Delete),
-            _ => new WriteWork(Steps: 0, Scans: 0, ChangedKeys: 1),
+            LeaseRevokeCommand revoke => Changing(state.FindLeaseKeys(revoke.Id)?.Count ?? 0),
+            LeaseEndCommand end => Changing(state.FindLeaseKeys(end.Lease)?.Count ?? 0),
+            ReceiveCommand chunk => Changing(chunk.Keys.Count),
+            JoinCommand join => Changing(join.Keys.Count),
+            _ => Changing(1),
         };
 
+        // Other entries are those of earlier leaders, or end expired leases. They can change any key.
+        var keys = work.Scans > ManyScans && node.Unapplied.Length > _entries.Count ? _total.Keys + view.IndexedKeys : _total.Keys;
+
         // The estimate stops at the limit of one write, so a larger result says nothing about the real work.
-        var steps = work.Steps + (work.Scans > FewScans ? work.Scans * _total.Keys : 0);
+        var steps = work.Steps + (work.Scans > FewScans ? work.Scans * keys : 0);
         return steps <= FewSteps || (work.Steps <= view.WriteStepsMax && _total.Steps + steps <= WritesMax * view.WriteStepsMax)
             ? new Work(steps, work.ChangedKeys + (command.Bytes.Length / BytesPerKey))
             : null;
@@ -59,6 +74,8 @@ internal sealed class UnappliedWork
         _entries.Enqueue((index, work));
         _total = new Work(_total.Steps + work.Steps, _total.Keys + work.Keys);
     }
+
+    private static WriteWork Changing(long keys) => new(Steps: 0, Scans: 0, keys);
 
     /// <summary>The steps to apply commands, and those that they add to each later scan.</summary>
     public readonly record struct Work(long Steps, long Keys);

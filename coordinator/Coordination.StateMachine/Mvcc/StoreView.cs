@@ -84,7 +84,7 @@ public sealed class StoreView
     public long WriteStepsMax => WriteCost.StepsAllowed + ((1 + WriteCost.SortSteps) * IndexedKeys);
 
     /// <summary>Gets the number of keys in the index, including tombstones.</summary>
-    internal long IndexedKeys { get; init; }
+    public long IndexedKeys { get; internal init; }
 
     internal KeyTreeSnapshot Index => _index;
 

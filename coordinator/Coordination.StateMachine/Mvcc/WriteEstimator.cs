@@ -104,13 +104,19 @@ internal struct WriteEstimator(StoreView view)
     {
         var (bytes, keys, steps) = (0L, 0L, WriteCost.StepsToVisit(range.Range));
         _steps += SeekSteps + Math.Min(_puts, range.Limit);
-        _scans += range.Range.IsSingleKey ? 0 : steps;
+        if (!range.Range.IsSingleKey)
+        {
+            // Earlier operations can delete the first keys. The reader then passes them, and the deleted keys behind them.
+            var (entries, live) = (view.Index.Measure(range.Range, needsBytes: false).Entries, view.Index.CountLive(range.Range));
+            _steps += (entries - live + Math.Min(_deleted, live + _puts)) * steps;
+            _scans += steps;
+        }
 
         // The reader looks for one more key than it returns.
         var cursor = view.Index.Scan(range.Range);
         while (keys <= range.Limit && cursor.MoveNext())
         {
-            _steps += steps;
+            _steps += cursor.Current.IsTombstone ? 0 : steps;
             bytes += keys < range.Limit ? ResultBudget.SizeOf(cursor.Current, !range.KeysOnly) : 0;
             keys += cursor.Current.IsTombstone ? 0 : 1;
         }

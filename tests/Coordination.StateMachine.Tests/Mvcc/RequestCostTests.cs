@@ -41,6 +41,14 @@ public sealed class RequestCostTests
     }
 
     [Fact]
+    public void A_read_of_the_first_key_counts_the_keys_that_its_transaction_deletes()
+    {
+        var txn = new TxnOperation([], [new DeleteRangeOperation(All), .. Enumerable.Repeat(ScanOf("first"), 128)], []);
+
+        Assert.True(_state.View.EstimateCost(txn).Steps > _state.View.WriteStepsMax);
+    }
+
+    [Fact]
     public void Sorting_a_few_large_values_counts_their_bytes()
     {
         Apply(new TxnOperation([], [.. Enumerable.Range(0, 20).Select(static i => new PutOperation([1, (byte)i], new byte[100_000]))], []));
