@@ -98,8 +98,12 @@ internal sealed class PeerLink : IAsyncDisposable
     }
 
     /// <summary>Forwards a request to the peer.</summary>
-    public Task<ForwardResult> ForwardAsync(ForwardRequest request, CancellationToken cancellation) =>
-        (request.IsUrgent && _urgent.IsOpen ? _urgent : _forwarder).SendAsync(request, cancellation);
+    public Task<ForwardResult> ForwardAsync(ForwardRequest request, CancellationToken cancellation)
+    {
+        // Urgent requests share their connection with the pings. If a firewall has dropped it, the other one may still work.
+        var isSeparate = request.IsUrgent && _urgent.IsOpen && !(IsPingOverdue && _forwarder.Pending == 0);
+        return (isSeparate ? _urgent : _forwarder).SendAsync(request, cancellation);
+    }
 
     /// <summary>Sends a snapshot on a separate connection.</summary>
     public async Task<SnapshotResult> SendSnapshotAsync(
