@@ -23,6 +23,9 @@ internal sealed partial class SpaceGuard(
     /// <summary>The memory for a deletion in the index, in the changes for the store, and in the events for watches.</summary>
     private const long DeletionBytes = 512;
 
+    /// <summary>A larger write that does not fit says little about the store, so it raises no alarm.</summary>
+    private const long AlarmBytesMax = 4L << 20;
+
     /// <summary>Smaller writes, such as those of locks, never wait for the memory of the log.</summary>
     private const long WaitingBytesMin = 1024;
 
@@ -154,6 +157,11 @@ internal sealed partial class SpaceGuard(
                 // An alarm would outlast the shortage.
                 throw new RefusedException(Refusals.NoSpace);
             }
+        }
+
+        if (bytes > AlarmBytesMax)
+        {
+            throw new RefusedException(Refusals.NoSpace);
         }
 
         await RefuseAsync().ConfigureAwait(false);

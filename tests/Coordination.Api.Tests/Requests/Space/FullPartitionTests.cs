@@ -51,6 +51,21 @@ public sealed class FullPartitionTests
     }
 
     [Fact]
+    public async Task A_short_request_that_names_much_data_raises_no_alarm()
+    {
+        await using var node = await SingleNode.StartAsync(static options => options with { QuotaBytes = Quota });
+        using var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
+        var (keys, key) = (new KV.KVClient(channel), ByteString.CopyFromUtf8("key"));
+        await keys.PutAsync(new PutRequest { Key = key, Value = ByteString.CopyFrom(new byte[ValueSize]) }, cancellationToken: Token);
+        var copy = new RequestOp { RequestPut = new PutRequest { Key = key, IgnoreValue = true } };
+
+        await Assert.ThrowsAsync<RpcException>(
+            () => keys.TxnAsync(new TxnRequest { Success = { Enumerable.Repeat(copy, 100) } }, cancellationToken: Token).ResponseAsync);
+
+        Assert.Empty((await AlarmsAsync(new Maintenance.MaintenanceClient(channel))).Alarms);
+    }
+
+    [Fact]
     public async Task Leases_and_keys_count_against_the_same_quota()
     {
         await using var node = await SingleNode.StartAsync();
