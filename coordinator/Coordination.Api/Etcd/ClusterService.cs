@@ -8,6 +8,7 @@ using Coordination.Protocol.Etcd;
 using Coordination.Replication.Members;
 using Coordination.Replication.Network;
 using Coordination.Silo.Partitions;
+using Coordination.StateMachine.Commands;
 using Google.Protobuf.Collections;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
@@ -60,8 +61,9 @@ internal sealed class ClusterService(
     public async ValueTask<MemberRemoveResponse> RemoveAsync(MemberRemoveRequest request)
     {
         var up = await responding.FindAsync().ConfigureAwait(false);
+        var working = await FindWorkingAsync(request.ID, up).ConfigureAwait(false);
         var needing = await editor.RemoveAsync(
-            request.ID, current => _rules.CheckRemoval(current, request.ID, FindWorking(), up.Contains(request.ID)), up)
+            request.ID, current => _rules.CheckRemoval(current, request.ID, working, up.Contains(request.ID)), up)
             .ConfigureAwait(false);
         await AwaitAsync(
             group => !group.Voters.Contains(request.ID) && !group.Learners.Contains(request.ID), request.ID,
@@ -157,8 +159,47 @@ internal sealed class ClusterService(
         ];
     }
 
-    /// <summary>Returns the connected members that can store entries. Only they help a smaller group to commit.</summary>
-    private HashSet<ulong> FindWorking() => [.. FindConnected().Where(partition.Replica.CanStore)];
+    /// <summary>
+    /// Returns the members that help a group to commit after a removal. A connection does not show a slow link or a hung disk, so they must
+    /// apply a new entry.
+    /// </summary>
+    private async Task<HashSet<ulong>> FindWorkingAsync(ulong removed, IReadOnlySet<ulong> up)
+    {
+        var connected = FindConnected().Where(partition.Replica.CanStore).ToArray();
+        if (!options.StrictMemberChecks || !up.Contains(removed) || members.Find(removed) is not { IsVoter: true })
+        {
+            return [.. connected];
+        }
+
+        await partition.ApplyAsync(new LeaseCheckpointCommand([])).ConfigureAwait(false);
+        var index = partition.Replica.GetStatus().AppliedIndex;
+        var works = await Task.WhenAll(connected.Select(async member =>
+            member == removed || (up.Contains(member) && await AppliesAsync(member, index).ConfigureAwait(false)))).ConfigureAwait(false);
+        return [.. connected.Where((_, i) => works[i])];
+    }
+
+    private async Task<bool> AppliesAsync(ulong member, ulong index)
+    {
+        var began = time.GetTimestamp();
+        try
+        {
+            while ((await replicas.GetReportAsync(new ReplicaAddress(0, member)).ConfigureAwait(false)).AppliedIndex < index)
+            {
+                if (time.GetElapsedTime(began) > options.RequestTimeout / 2)
+                {
+                    return false;
+                }
+
+                await Task.Delay(LookInterval, time).ConfigureAwait(false);
+            }
+
+            return true;
+        }
+        catch (MemberUnreachableException)
+        {
+            return false;
+        }
+    }
 
     private async Task<bool> IsReadyAsync(ulong learner)
     {
