@@ -92,6 +92,8 @@ internal static class ConfigCommand
             lines = [$"warning: the changes cannot be shown. {failure.Message}"];
         }
 
+        // No proxy may have seen the version that this one replaces.
+        await UpdateMarkAsync(invocation, name);
         var response = await invocation.Connection.CallAsync((server, call) =>
             new Documents(server.Calls).PutDocumentAsync(new PutDocumentRequest { Name = name, Body = content }, call));
 
@@ -110,26 +112,28 @@ internal static class ConfigCommand
         return [.. DocumentChanges.Describe(before, after).Concat(warnings).Select(ExplanationText.Clean)];
     }
 
-    /// <summary>Closes the document's protected services for other proxies, even if none of its own proxies is running.</summary>
     private static async Task MarkProtectedAsync(Invocation invocation, string name, string[] shown)
+    {
+        var warnings = (await UpdateMarkAsync(invocation, name)).Where(static path => path.Refused).GroupBy(static path => path.Service)
+            .Select(static paths => $"warning: service {paths.Key}: {ProtectedPath.DescribeOmitted(paths)}");
+        foreach (var warning in warnings.Except(shown))
+        {
+            await Console.Error.WriteLineAsync(warning);
+        }
+    }
+
+    /// <summary>Closes the document's protected services for other proxies, even if none of its own proxies is running.</summary>
+    private static async Task<IReadOnlyList<ProtectedPath>> UpdateMarkAsync(Invocation invocation, string name)
     {
         try
         {
-            if (name == ProxyDocument.NameDefault)
-            {
-                var mark = await ProtectionMark.UpdateAsync(
-                    invocation.Client.Root, ServiceRegistry.PrefixDefault, name, [], CancellationToken.None);
-                var warnings = mark.Paths.Where(static path => path.Refused).GroupBy(static path => path.Service)
-                    .Select(static paths => $"warning: service {paths.Key}: {ProtectedPath.DescribeOmitted(paths)}");
-                foreach (var warning in warnings.Except(shown))
-                {
-                    await Console.Error.WriteLineAsync(warning);
-                }
-            }
+            return name != ProxyDocument.NameDefault ? [] : (await ProtectionMark.UpdateAsync(
+                invocation.Client.Root, ServiceRegistry.PrefixDefault, name, [], CancellationToken.None)).Paths;
         }
         catch (CoordinationException)
         {
-            // The version is published, and that needs no access to the registry. The proxies write the mark too, and report a failure.
+            // Publishing needs no access to the registry. The proxies write the mark too, and report a failure.
+            return [];
         }
     }
 

@@ -31,23 +31,16 @@ internal sealed record RoutingSources(
             protection = protection.With(string.Empty, ProxyDocument.NameDefault, usual);
         }
 
-        var document = publication.Accepted;
-        if (publication.Document.Rejection is not null)
-        {
-            var history = new DocumentHistory(root, publication.Found.Key);
-            var (isKnown, last) = await history.FindLastInForceAsync(cancellationToken);
-            document = isKnown ? last : await history.FindNewestAsync(cancellationToken);
-        }
-
         var rollouts = await UnlessDeniedAsync(ReadRolloutsAsync());
-        return new(name, registry, publication, document, protection, rollouts ?? [])
+        return new(name, registry, publication, publication.Accepted ?? publication.InForce, protection, rollouts ?? [])
         {
             LacksRollouts = rollouts is null,
             Owners = KnownOwners.None.With(registry, Prefix),
         };
 
-        async Task<Publication> ReadDocumentAsync(string wanted) =>
-            Publication.Of(await NamedConfiguration.FollowAsync(root, wanted, cancellationToken).FirstAsync(cancellationToken));
+        async Task<Publication> ReadDocumentAsync(string wanted) => await Publication.ReadAsync(
+            root, await NamedConfiguration.FollowAsync(root, wanted, cancellationToken).FirstAsync(cancellationToken), before: null,
+            cancellationToken);
 
         async Task<List<RolloutSplit>> ReadRolloutsAsync()
         {

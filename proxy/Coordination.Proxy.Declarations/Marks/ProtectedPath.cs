@@ -37,7 +37,7 @@ internal sealed record ProtectedPath(
     /// <summary>Returns the message for the omitted paths of one service.</summary>
     public static string DescribeOmitted(IEnumerable<ProtectedPath> paths) =>
         $"the document no longer has a rule for {string.Join(" and ", paths.Select(Describe).Distinct())}, so such requests are refused. "
-        + "Check the route's \"service\", \"path\" and \"access\". To open the path, give it a route with \"strip\": false and "
+        + "Check the route's \"service\", \"path\" and \"access\". To open the path, give it a route on its port with \"strip\": false and "
         + "\"access\": { \"public\": true }.";
 
     /// <summary>Returns the path as messages show it.</summary>

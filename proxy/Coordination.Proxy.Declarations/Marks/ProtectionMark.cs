@@ -49,7 +49,7 @@ internal sealed record ProtectionMark(long? Revision, IReadOnlyList<ProtectedPat
             var stored = (await root.KeyValues.GetAsync(key, cancellationToken: cancellationToken)).KeyValue;
             var found = await NamedConfiguration.FollowAsync(root, document, cancellationToken).FirstAsync(cancellationToken);
             var before = Read(stored).Paths;
-            var publication = Publication.Of(found);
+            var publication = await Publication.ReadAsync(root, found, before: null, cancellationToken);
             var mark = new ProtectionMark(found.Revision, publication.Apply(before.Concat(known)))
             {
                 Declared = publication.Accepted is null ? null : [.. publication.GetDeclared().Order(StringComparer.Ordinal)],

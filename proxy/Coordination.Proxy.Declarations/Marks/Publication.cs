@@ -12,8 +12,31 @@ namespace Coordination.Proxy;
 /// <param name="Accepted">The version; null if it is missing or rejected.</param>
 internal sealed record Publication(NamedVersion Found, ProxyDocument Document, StoredDocument? Accepted)
 {
-    /// <summary>Gets what the version in force protects while this one is rejected. No proxy may have seen that version before.</summary>
-    public IReadOnlyList<ProtectedPath> InForce { get; init; } = [];
+    /// <summary>Gets the version that stays in force because this one is rejected; otherwise null.</summary>
+    public StoredDocument? InForce { get; init; }
+
+    /// <summary>Gets a value that indicates whether the store's history confirms <see cref="InForce"/>.</summary>
+    public bool IsHistoryKnown { get; init; }
+
+    /// <summary>Parses a state. For a rejected version, it finds the previous one, which the reader may have missed.</summary>
+    /// <param name="root">The namespace of the document.</param>
+    /// <param name="found">The state.</param>
+    /// <param name="before">The version that the reader has used so far, in case the history is compacted.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    public static async Task<Publication> ReadAsync(
+        CoordinationNamespace root, NamedVersion found, StoredDocument? before, CancellationToken cancellationToken)
+    {
+        var publication = Of(found);
+        if (publication.Document.Rejection is null)
+        {
+            return publication;
+        }
+
+        var history = new DocumentHistory(root, found.Key);
+        var (isKnown, last) = await history.FindLastInForceAsync(cancellationToken);
+        var inForce = isKnown ? last : before ?? await history.FindNewestAsync(cancellationToken);
+        return publication with { InForce = inForce, IsHistoryKnown = isKnown };
+    }
 
     public static Publication Of(NamedVersion found)
     {
@@ -54,7 +77,6 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
                 : declared.Contains(path.Service) ? FindOmitted(path, routes[path.Service])
                 : path)
             .OfType<ProtectedPath>().ToList();
-        kept.AddRange(FindMissed(kept));
         var own = Document.ProtectedPaths.Select(path => path with
         {
             Revision = Found.Revision,
@@ -66,7 +88,7 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
         // An accepted version replaces all paths of a service. A rejected one may have lost a route, so it only replaces the same one.
         return
         [
-            .. kept.Union(own)
+            .. CatchUp(kept).Union(own)
                 .GroupBy(static path => (path.Service.ToUpperInvariant(), path.Pending ? $"{path.Port} {path.Path} {path.Route}" : null))
                 .SelectMany(static service => service.GroupBy(static path => path.Revision).MaxBy(static paths => paths.Key)!),
         ];
@@ -78,23 +100,38 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             .Concat(Document.Services.Keys.Where(IsExposed))
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Returns the unknown paths of the version in force. They get the revision of the known ones, so they replace none.</summary>
-    private List<ProtectedPath> FindMissed(List<ProtectedPath> known)
+    /// <summary>Applies the version in force first, for the services where it differs from what is known: no proxy has seen it.</summary>
+    private List<ProtectedPath> CatchUp(List<ProtectedPath> known)
     {
-        var byService = known.Where(static path => !path.Pending).ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);
-        var rejected = Document.ProtectedPaths.ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);
+        if (InForce is null)
+        {
+            return known;
+        }
+
+        var missed = new Publication(Found with { IsRestored = false }, ProxyDocument.Read(InForce), InForce);
+        var (accepted, inForce) = (ByService(known.Where(static path => !path.Pending)), ByService(missed.Document.ProtectedPaths));
+        var (result, rejected) = (ByService(missed.Apply(accepted.SelectMany(static paths => paths))), ByService(Document.ProtectedPaths));
+        var changed = inForce.Concat(accepted).Select(static paths => paths.Key)
+            .Where(service => !accepted.Contains(service) || (IsHistoryKnown && HasChanged(accepted[service], inForce[service])))
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+        // An earlier release may have applied a part of this version, so rules that no mark confirms can be weaker than those before.
         return
         [
-            .. from path in InForce
-               let others = byService[path.Service]
-               where !others.Any(other => (other.Port, other.Path) == (path.Port, path.Path))
-               let revision = others.Select(static other => other.Revision).DefaultIfEmpty(Found.Revision).Max()
-
-               // An earlier release may have applied a part of this version, so the rules in force can be weaker than those before.
-               let isOutdated = !others.Any() && rejected[path.Service].Any(other => other.Hash != path.Hash)
-               select path with { Revision = revision, Last = Found.Last, Route = null, Hash = isOutdated ? null : path.Hash },
+            .. known.Where(path => path.Pending || !changed.Contains(path.Service)),
+            .. from service in changed
+               from path in result[service]
+               let isOutdated = !accepted.Contains(service) && rejected[service].Any(other => other.Hash is { } hash && hash != path.Hash)
+               select isOutdated ? path with { Hash = null } : path,
         ];
+
+        bool HasChanged(IEnumerable<ProtectedPath> before, IEnumerable<ProtectedPath> now) =>
+            before.All(path => !path.Lost && path.Revision < Found.Revision && (path.Omitted || path.Hash is not null))
+            && before.FirstOrDefault(static path => !path.Omitted)?.Hash != now.FirstOrDefault()?.Hash;
     }
+
+    private static ILookup<string, ProtectedPath> ByService(IEnumerable<ProtectedPath> paths) =>
+        paths.ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);
 
     private bool IsExposed(string service) => Document.Services.GetValueOrDefault(service)?.Expose == true && Document.Refusals.Count == 0;
 

@@ -21,7 +21,8 @@ internal sealed class DefaultDocumentFollower(ServedRegistry registry, RegistryV
             await foreach (var found in NamedConfiguration.FollowAsync(registry.Root, ProxyDocument.NameDefault, cancellationToken))
             {
                 answered();
-                view.SetPublication(registry.Name, ProxyDocument.NameDefault, Publication.Of(found));
+                var publication = await Publication.ReadAsync(registry.Root, found, before: null, cancellationToken);
+                view.SetPublication(registry.Name, ProxyDocument.NameDefault, publication);
                 _settled.TrySetResult();
             }
         }

@@ -35,23 +35,16 @@ internal sealed partial class DocumentFollower(
                 await registry.CheckStoreAsync(cancellationToken);
             }
 
-            await ApplyAsync(Publication.Of(found), cancellationToken);
+            Apply(await Publication.ReadAsync(root, found, view.Document, cancellationToken));
         }
     }
 
-    private async Task ApplyAsync(Publication publication, CancellationToken cancellationToken)
+    private void Apply(Publication publication)
     {
         var (found, before) = (publication.Found, view.Document);
         if (publication.Document.Rejection is { } reason)
         {
-            // This proxy may have missed the previous version: it was not running, or had no connection.
-            var history = new DocumentHistory(root, found.Key);
-            var (isKnown, last) = await history.FindLastInForceAsync(cancellationToken);
-            var inForce = isKnown ? last : before ?? await history.FindNewestAsync(cancellationToken);
-            view.SetDocument(inForce, inForce is null ? publication : publication with
-            {
-                InForce = ProxyDocument.Read(inForce).ProtectedPaths,
-            });
+            view.SetDocument(publication.InForce, publication);
             view.RefuseDocument(new UnreadableDocument(found.Version?.Number ?? 0, found.Key.ToString(), reason));
             return;
         }

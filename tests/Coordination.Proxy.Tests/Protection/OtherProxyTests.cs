@@ -114,6 +114,25 @@ public sealed class OtherProxyTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
+    public async Task A_change_that_no_proxy_saw_before_a_rejected_version_binds_all_proxies()
+    {
+        var denyList = Document(""" "access": { "deny": "192.0.2.1" } """);
+        await using var site = await CreateAsync(store);
+        await site.Publish(denyList, "edge");
+        await site.Publish(denyList);
+        var stopped = await site.StartProxy();
+        await site.UntilMarked();
+        await stopped.Stop();
+        await site.Publish(Document(Local));
+        await site.Publish(Document(Local)[..^1]);
+
+        var edge = await site.StartProxy(options => options.ConfigurationName = "edge");
+
+        Assert.Equal(503, await edge.GetStatus("/app"));
+        Assert.Equal(200, await (await site.StartProxy()).GetStatus("/app"));
+    }
+
+    [Fact]
     public async Task A_lost_rule_outlasts_later_marks_until_one_declares_its_service()
     {
         await using var site = await CreateAsync(store);

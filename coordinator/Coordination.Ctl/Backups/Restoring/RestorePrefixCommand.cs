@@ -66,7 +66,7 @@ internal static class RestorePrefixCommand
         var bytes = 0;
         await foreach ((var saved, var current) in slice)
         {
-            var value = saved is null ? null : await documents.GetValueAsync(saved);
+            var value = saved is null ? null : await documents.GetValueAsync(saved, current);
 
             // A key with a lease belongs to a running process, such as a lock holder.
             if (value == current?.Value || saved is { Lease: not 0 } || current is { Lease: not 0 })

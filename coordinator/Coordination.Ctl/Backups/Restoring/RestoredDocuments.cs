@@ -18,8 +18,14 @@ internal sealed class RestoredDocuments(Connection connection, RestoredStore sto
     private const string State = "state";
 
     /// <summary>Returns the value to restore, which is the saved one for all other keys, and for a document that has not changed.</summary>
-    public async Task<ByteString> GetValueAsync(KeyValue saved)
+    public async Task<ByteString?> GetValueAsync(KeyValue saved, KeyValue? current)
     {
+        // An operator's reset of a protection mark has no revision. Written again, it would end the protection that came after it.
+        if (saved.Key.Span.IndexOf("/.protected-"u8) >= 0 && saved.Value.Span.IndexOf("\"revision\""u8) < 0)
+        {
+            return current?.Value;
+        }
+
         if (!saved.Key.Span.EndsWith("/state"u8) || FindState(saved.Value) is not { } state)
         {
             return saved.Value;
