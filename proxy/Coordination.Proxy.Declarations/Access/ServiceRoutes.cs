@@ -55,7 +55,8 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         // A public route beside a restricted one is only right if the other document has one too, or already had this restricted route.
         return owners.All(route => Guards(route, wanted))
             || ((wanted.Shared || wanted is { Pending: true, Hash: null })
-                && owners.Any(route => Guards(route, wanted) && (!wanted.Pending || route.Name == wanted.Route)));
+                && owners.Any(route => Guards(route, wanted)
+                    && (!wanted.Pending || (route.Name == wanted.Route && AreSame(route.InstancePath, wanted.Path)))));
     }
 
     /// <summary>Returns whether a route for exactly the path and port of an earlier version has a rule, or opens it to all.</summary>

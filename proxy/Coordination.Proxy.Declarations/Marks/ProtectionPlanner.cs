@@ -87,14 +87,15 @@ internal sealed class ProtectionPlanner
         foreach (var paths in ByService(own.Derived.Where(path => !IsOmitted(path) && !AddsNothing(path, own.Derived))))
         {
             var missing = paths.Where(path => !inForce[paths.Key].Contains(path.Hash)).ToList();
-            if (missing.Exists(static path => !path.Pending))
+            if (missing.Exists(static path => path is { Pending: false } and ({ Hash: not null } or { Lost: true } or { Omitted: true })))
             {
                 Close(
                     paths.Key, paths, own,
                     "its access rules were removed, or lost in a restore. Publish a new version with the rules. To open the service, "
                     + "give its routes \"access\": { \"public\": true }, or set \"expose\": true for it.");
             }
-            else if (missing.Count > 0 && (paths.All(static path => path.Pending) || FindUncovered(paths.Key, missing) is not null))
+            else if (missing.Count > 0 && (paths.All(static path => path.Pending) || missing.Exists(static path => !path.Pending)
+                || FindUncovered(paths.Key, missing) is not null))
             {
                 Close(paths.Key, paths, own, "a rejected version has new access rules for it. Correct the document and publish it.");
             }

@@ -34,8 +34,16 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
 
         var history = new DocumentHistory(root, found.Key);
         var (isKnown, last) = await history.FindLastInForceAsync(cancellationToken);
-        var inForce = isKnown ? last : before ?? await history.FindNewestAsync(cancellationToken);
-        return publication with { InForce = inForce, IsHistoryKnown = isKnown };
+        if (isKnown)
+        {
+            return publication with { InForce = last, IsHistoryKnown = true };
+        }
+
+        // A later version may have been in force, or was rolled back. So it does not apply, but protects like a rejected one.
+        var newest = await history.FindNewestAsync(cancellationToken);
+        var uncertain = newest is not null && newest.Version > before?.Version ? ProxyDocument.Read(newest).ProtectedPaths : [];
+        var document = publication.Document with { ProtectedPaths = [.. publication.Document.ProtectedPaths, .. uncertain] };
+        return publication with { InForce = before ?? newest, Document = document };
     }
 
     public static Publication Of(NamedVersion found)

@@ -52,6 +52,7 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
     [InlineData(""" "name": "main", "path": "/app", "access": { "networks": "10.0.0.1/8" } """, "]}")]
     [InlineData(""" "name": "new", "path": "/app", "hosts": "x.test", "access": { "networks": "10.0.0.0/8" } """, "], \"x\": 1 }")]
     [InlineData(""" "name": "new", "path": "/app/billing", "access": { "networks": "10.0.0.0/8" } """, "]")]
+    [InlineData(""" "name": "staff", "path": "/app/billing", "access": { "networks": "10.0.0.0/8" } """, "]}")]
     [InlineData(""" "name": "new", "path": "/app/billing", "access" { "networks": "10.0.0.0/8" } """, "]}")]
     [InlineData(""" "name": "new", "path": "/app/billing", "access": { /* office */ "networks": "10.0.0.0/8" } """, "]")]
     public async Task A_rejected_rule_for_an_open_path_closes_a_service_that_has_other_rules(string fields, string end)
@@ -156,6 +157,28 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         await site.Publish(Document(fields, more)[..^1], proxy);
 
         Assert.Equal(200, await proxy.GetStatus("/app"));
+    }
+
+    [Fact]
+    public async Task A_state_file_does_not_hide_a_later_rule_when_the_history_is_too_long()
+    {
+        await using var site = await CreateAsync(store);
+        var file = Path.GetTempFileName();
+        var stopped = await site.StartProxy();
+        await site.Publish(Document(Public), stopped);
+        new StateFile(file).Write(stopped.Plan.Snapshot);
+        await stopped.Stop();
+        await site.Publish(Document(Office));
+        for (var i = 0; i < 20; i++)
+        {
+            await site.Publish("""{ "routes": [""");
+        }
+
+        var restarted = await site.StartProxy(options => options.StateFile = file);
+
+        await Eventually.Equal(503, () => restarted.GetStatus("/app"));
+        await restarted.Stop();
+        File.Delete(file);
     }
 
     [Fact]
