@@ -22,18 +22,24 @@ internal sealed class InterruptCleanup : IDisposable
     /// <inheritdoc/>
     public void Dispose() => Array.ForEach(_registrations, static registration => registration.Dispose());
 
-    private void OnSignal(PosixSignalContext context)
+    /// <summary>Deletes the files now, because the process is about to end.</summary>
+    public void Delete()
     {
         try
         {
-            if (!context.Cancel && !ProcessSignals.HandlesNext)
-            {
-                _delete();
-            }
+            _delete();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // The files stay, as after a crash.
+        }
+    }
+
+    private void OnSignal(PosixSignalContext context)
+    {
+        if (!context.Cancel && !ProcessSignals.HandlesNext)
+        {
+            Delete();
         }
     }
 }

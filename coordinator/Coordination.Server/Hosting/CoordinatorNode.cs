@@ -254,9 +254,11 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
         }
         catch (IOException exception)
         {
+            var remedy = exception.Message.StartsWith("DNS", StringComparison.Ordinal)
+                ? "add --dns-listen=127.0.0.1:0 for a free one"
+                : "give another URL to listen on";
             throw new NodeStartException(
-                $"The node cannot listen: {exception.Message.TrimEnd('.')}. Stop what uses the port, or give another URL to listen on.",
-                exception);
+                $"The node cannot listen: {exception.Message.TrimEnd('.')}. Stop what uses the port, or {remedy}.", exception);
         }
     }
 

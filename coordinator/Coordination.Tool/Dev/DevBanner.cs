@@ -33,6 +33,6 @@ internal static class DevBanner
         Add --demo for live data. Or register a service (here the store itself), and call it through the proxy:
 
           curl -X PUT {{store}}v1/services/hello/instances/a -d '{"address":"{{store.DnsSafeHost}}","port":{{store.Port}},"ttl":"600s"}'
-          curl {{proxy}}hello/version
+          curl {{proxy}}hello/version --fail --silent --retry 5 --retry-all-errors
         """;
 }

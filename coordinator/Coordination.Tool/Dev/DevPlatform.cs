@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Coordination.Proxy;
 using Coordination.Server;
 using Coordination.Server.Hosting;
@@ -18,8 +19,17 @@ internal sealed class DevPlatform(WebApplication proxy) : IAsyncDisposable
     public static async Task<int> RunAsync(CommandLineResult<DevOptions>.Run run)
     {
         var options = run.Options;
+        if (!options.KeepsData && !Directory.Exists(Path.GetTempPath()))
+        {
+            await Console.Error.WriteLineAsync($"The folder for temporary files, {Path.GetTempPath()}, is missing. Add --data-dir=FOLDER.");
+            return 1;
+        }
+
         using var folder = options.KeepsData ? null : TemporaryFolder.Create();
         using var cleanup = new InterruptCleanup(() => folder?.Dispose());
+
+        // A closed terminal ends the process without a shutdown.
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, _ => cleanup.Delete());
         var store = options.Node with { DataDirectory = folder?.Path ?? options.Node.DataDirectory };
         return await NodeProcess.RunNodeAsync(
             new(store, run.Notices), async (node, stopping) => await StartAsync(node, options, stopping));
@@ -59,6 +69,10 @@ internal sealed class DevPlatform(WebApplication proxy) : IAsyncDisposable
         builder =>
         {
             builder.Services.AddSingleton<IHostLifetime, EmbeddedLifetime>();
+
+            // YARP registers it, and it would write a key into the user's home folder at the start.
+            builder.Services.Remove(
+                builder.Services.FirstOrDefault(static one => one.ImplementationType?.Name == "DataProtectionHostedService")!);
             builder.Logging.ClearProviders().AddProvider(new ApplicationLoggerProvider(node.Foundation.Loggers));
         });
 

@@ -34,6 +34,11 @@ internal static class ListenAddress
         {
             kestrel.ListenAnyIP(url.Port, Configure);
         }
+        else if (url is { Host: "localhost", Port: 0 })
+        {
+            // Kestrel cannot choose one free port for both loopback addresses.
+            kestrel.Listen(IPAddress.Loopback, 0, Configure);
+        }
         else if (url.Host == "localhost")
         {
             kestrel.ListenLocalhost(url.Port, Configure);
