@@ -18,6 +18,13 @@ internal static class EndpointAddress
     public static IEnumerable<Uri> Read(string text, bool hasTls, List<string> errors)
     {
         var parts = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (HasSplitPassword(parts))
+        {
+            errors.Add($"{nameof(CoordinationClientOptions.Endpoints)} has a password with ',', '/', '?' or '#'. "
+                + "Write them as %2C, %2F, %3F and %23.");
+            yield break;
+        }
+
         foreach (var part in parts.Length == 0 ? [text] : parts)
         {
             if (TryRead(part, hasTls, out var address) is { } reason)
@@ -65,6 +72,27 @@ internal static class EndpointAddress
 
     /// <summary>Returns the name of the server for metrics and traces: its host, or the file of its socket.</summary>
     public static string NameOf(Uri address) => FindSocketFile(address) ?? address.Host;
+
+    /// <summary>Returns whether a separator has ended an address within its password. No message may show those parts.</summary>
+    private static bool HasSplitPassword(string[] parts)
+    {
+        for (var i = 0; i < parts.Length; i++)
+        {
+            var (start, end) = (parts[i].IndexOf(SchemeEnd, StringComparison.Ordinal), parts[i].LastIndexOf('@'));
+            if (end <= start || parts[i].StartsWith("unix", StringComparison.OrdinalIgnoreCase))
+            {
+                continue;
+            }
+
+            var user = parts[i][(start < 0 ? 0 : start + SchemeEnd.Length)..end];
+            if (user.Contains(':', StringComparison.Ordinal) ? user.IndexOfAny(['/', '?', '#']) >= 0 : start < 0 && i > 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Returns the error of an invalid address, otherwise null.</summary>
     private static string? TryRead(string text, bool hasTls, out Uri? address)

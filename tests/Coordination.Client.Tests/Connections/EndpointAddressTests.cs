@@ -78,6 +78,20 @@ public sealed class EndpointAddressTests
         Assert.Equal(("bob", "other"), options.User);
     }
 
+    [Theory]
+    [InlineData("http://bob:sec,ret@a:1")]
+    [InlineData("http://bob:sec#ret@a:1")]
+    [InlineData("http://bob:12/ret@a:1")]
+    public void A_password_with_a_separator_is_refused_and_not_shown(string text)
+    {
+        List<string> errors = [];
+
+        Assert.Empty(EndpointAddress.Read(text, hasTls: false, errors));
+
+        Assert.Contains("%2C", Assert.Single(errors), StringComparison.Ordinal);
+        Assert.DoesNotMatch("bob|sec|ret", errors[0]);
+    }
+
     [Fact]
     public void An_error_does_not_show_the_password()
     {
