@@ -27,7 +27,14 @@ internal sealed partial class WebServerInstance(IServiceProvider services, strin
         ListenAddress[] addresses = [.. urls.Select(ListenAddress.Find).OfType<ListenAddress>()];
         if (!string.IsNullOrWhiteSpace(instance.Address))
         {
-            return instance.Port > 0 ? instance : CompletePort(instance, addresses);
+            if (HostAddress.Find(instance.Address) is null or "0.0.0.0" or "::")
+            {
+                LogUnusable(_logger, registration, instance.Address);
+            }
+
+            // Another port than the web server's belongs to something else, such as a load balancer.
+            var isOwnPort = addresses.Any(address => address.Port == instance.Port && address.Serves(instance.Address));
+            return instance.Port > 0 && !(isOwnPort && IsThisMachine(instance.Address)) ? instance : CompletePort(instance, addresses);
         }
 
         if (urls.Count == 0)
@@ -142,4 +149,10 @@ internal sealed partial class WebServerInstance(IServiceProvider services, strin
         8601, LogLevel.Warning,
         "Service registration '{Registration}' has the Address {Address} but no Port, so HTTP callers use port 80 or 443. Set the Port.")]
     private static partial void LogNoPort(ILogger logger, string registration, string address);
+
+    [LoggerMessage(
+        8602, LogLevel.Warning,
+        "Service registration '{Registration}' has the Address {Address}, which callers cannot use. Set one host name or IP address, "
+        + "without a scheme or port.")]
+    private static partial void LogUnusable(ILogger logger, string registration, string address);
 }

@@ -153,7 +153,10 @@ public sealed class WebServerRegistrationTests(SharedServers servers)
     [InlineData("balancer.test", "http://*:5080", "balancer.test:0", "but no Port")]
     [InlineData("", "http://*:5080", "127.0.0.1:5080", "cannot reach")]
     [InlineData("", "https://localhost:5443;http://localhost:5080", "localhost:5080[https, 5443]", null)]
-    public async Task An_address_gets_the_ports_of_the_web_server_or_a_warning(string address, string urls, string found, string? warning)
+    [InlineData("localhost", "https://localhost:5443;http://localhost:5080", "localhost:5080[https, 5443]", null, 5080)]
+    [InlineData("0.0.0.0", "http://*:5080", "0.0.0.0:5080", "cannot use", 5080)]
+    public async Task An_address_gets_the_ports_of_the_web_server_or_a_warning(
+        string address, string urls, string found, string? warning, int port = 0)
     {
         await using var client = servers.Connect(ServerKind.Coordinator);
         using var log = new ListLoggerProvider();
@@ -161,7 +164,7 @@ public sealed class WebServerRegistrationTests(SharedServers servers)
         builder.Logging.AddProvider(log);
         builder.Services.AddSingleton<IServer, MemoryServer>();
         builder.Configuration["urls"] = urls;
-        builder.Services.AddServiceRegistration("orders", Quickly).Configure(instance => instance.Address = address);
+        builder.Services.AddServiceRegistration("orders", Quickly).Configure(instance => (instance.Address, instance.Port) = (address, port));
         await using var application = builder.Build();
         await application.StartAsync(Cancelled);
 
