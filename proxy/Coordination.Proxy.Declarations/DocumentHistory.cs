@@ -47,11 +47,10 @@ internal sealed class DocumentHistory(CoordinationNamespace root, Key document)
         return (false, null);
     }
 
-    /// <summary>Returns the readable version with the highest number, or null.</summary>
+    /// <summary>Returns the readable versions that the store keeps, the one with the highest number first.</summary>
     /// <exception cref="UnavailableException">No server responded in time.</exception>
-    public async Task<StoredDocument?> FindNewestAsync(CancellationToken cancellationToken) =>
-        (await new ConfigurationDocument(root, document).GetHistoryAsync(cancellationToken))
-        .Select(Find).OfType<StoredDocument>().FirstOrDefault();
+    public async Task<IEnumerable<StoredDocument>> ListAsync(CancellationToken cancellationToken) =>
+        (await new ConfigurationDocument(root, document).GetHistoryAsync(cancellationToken)).Select(Find).OfType<StoredDocument>();
 
     /// <summary>
     /// Returns the version that a state put into force; null if it is unreadable. If the version was deleted later, an old revision is

@@ -96,8 +96,9 @@ internal static partial class AccessSyntax
         let paths = fields["strip"].Any(static strip => Is(strip, "false")) ? fields["path"] : []
         from path in paths.Concat(fields["grpc"].SelectMany(SplitList)).DefaultIfEmpty(string.Empty).Distinct()
         let ports = fields["grpc"].SelectMany(SplitList).Contains(path) ? fields["grpcPort"].Concat(fields["port"]) : fields["port"]
-        select new ProtectedPath(service, ports.FirstOrDefault(string.Empty), ToPrefix(path))
+        select new ProtectedPath(service, ports.FirstOrDefault(static port => port != "null", string.Empty), ToPrefix(path))
         {
+            Removed = path.Length == 0 && ToPrefix(fields["path"].FirstOrDefault(string.Empty)) is [_, ..] removed ? removed : null,
             Route = fields["name"].FirstOrDefault(),
         };
 

@@ -45,7 +45,10 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
     /// <param name="alias">Another name that the path's port is assumed to have; null for none.</param>
     public bool Covers(ProtectedPath wanted, string? alias = null)
     {
-        var relevant = routes.Where(route => AreSame(PortOf(route), wanted.Port) || AreSame(PortOf(route), alias ?? wanted.Port)).ToList();
+        // In a rejected version, a port that no route has can be a typo.
+        var relevant = wanted.Pending && !routes.Any(route => AreSame(PortOf(route), wanted.Port))
+            ? routes
+            : [.. routes.Where(route => AreSame(PortOf(route), wanted.Port) || AreSame(PortOf(route), alias ?? wanted.Port))];
         if (FindOwners(relevant, wanted) is not { } owners)
         {
             return _restricted.Length > 0 && relevant.All(route => !IsBelow(route.InstancePath, wanted.Path)
@@ -56,7 +59,7 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         return owners.All(route => Guards(route, wanted))
             || ((wanted.Shared || wanted is { Pending: true, Hash: null })
                 && owners.Any(route => Guards(route, wanted)
-                    && (!wanted.Pending || (route.Name == wanted.Route && AreSame(route.InstancePath, wanted.Path)))));
+                    && (!wanted.Pending || IsSameRoute(route, wanted))));
     }
 
     /// <summary>Returns whether a route for exactly the path and port of an earlier version has a rule, or opens it to all.</summary>
@@ -201,6 +204,10 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
         && (route.Methods.Count == 0 || (other.Methods.Count > 0 && !other.Methods.Except(route.Methods).Any()))
         && (route.Hosts.Count == 0
             || (other.Hosts.Count > 0 && other.Hosts.All(inner => route.Hosts.Any(outer => HostNames.Includes(outer, inner)))));
+
+    /// <summary>A rejected version can have a copy of a route, with the same name and another path.</summary>
+    private static bool IsSameRoute(RouteDeclaration route, ProtectedPath path) => route.Name == path.Route
+        && AreSame(route.InstancePath, path.Path) && AreSame(route.RemovedPrefix.TrimEnd('/'), path.Removed?.TrimEnd('/') ?? string.Empty);
 
     /// <summary>A public route for some methods or headers is an exception to a rule, and does not replace it.</summary>
     private static bool TakesAllRequests(RouteDeclaration route) => route is { Methods.Count: 0, Headers.Count: 0 };

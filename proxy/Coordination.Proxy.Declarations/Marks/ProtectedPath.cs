@@ -25,6 +25,9 @@ internal sealed record ProtectedPath(
     /// <summary>Gets the name of the route in a rejected version; null if it is accepted or has no name.</summary>
     public string? Route { get; init; }
 
+    /// <summary>Gets a value that indicates whether it is from a valid version that may have been in force before a rejected one.</summary>
+    public bool Uncertain { get; init; }
+
     /// <summary>Gets a value that indicates whether the store has lost its version. The next one must then also be in force.</summary>
     public bool Lost { get; init; }
 

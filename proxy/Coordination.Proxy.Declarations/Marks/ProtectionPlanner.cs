@@ -94,8 +94,8 @@ internal sealed class ProtectionPlanner
                     "its access rules were removed, or lost in a restore. Publish a new version with the rules. To open the service, "
                     + "give its routes \"access\": { \"public\": true }, or set \"expose\": true for it.");
             }
-            else if (missing.Count > 0 && (paths.All(static path => path.Pending) || missing.Exists(static path => !path.Pending)
-                || FindUncovered(paths.Key, missing) is not null))
+            else if (missing.Count > 0 && (paths.All(static path => path.Pending)
+                || missing.Exists(static path => !path.Pending || path.Uncertain) || FindUncovered(paths.Key, missing) is not null))
             {
                 Close(paths.Key, paths, own, "a rejected version has new access rules for it. Correct the document and publish it.");
             }

@@ -39,11 +39,17 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             return publication with { InForce = last, IsHistoryKnown = true };
         }
 
-        // A later version may have been in force, or was rolled back. So it does not apply, but protects like a rejected one.
-        var newest = await history.FindNewestAsync(cancellationToken);
-        var uncertain = newest is not null && newest.Version > before?.Version ? ProxyDocument.Read(newest).ProtectedPaths : [];
+        var versions = await history.ListAsync(cancellationToken);
+        if (before is null)
+        {
+            return publication with { InForce = versions.FirstOrDefault() };
+        }
+
+        // Each later version may have been in force. None applies, but a service is closed if its rules differ in one of them.
+        var uncertain = versions.TakeWhile(version => (version.Version, version.Text) != (before.Version, before.Text))
+            .SelectMany(static version => ProxyDocument.Read(version).ProtectedPaths).Select(static path => path with { Uncertain = true });
         var document = publication.Document with { ProtectedPaths = [.. publication.Document.ProtectedPaths, .. uncertain] };
-        return publication with { InForce = before ?? newest, Document = document };
+        return publication with { InForce = before, Document = document };
     }
 
     public static Publication Of(NamedVersion found)

@@ -8,7 +8,7 @@ namespace Coordination.Proxy;
 /// Selects the route with the most specific matching host. A fixed rank cannot express that: one route can have several hosts, and
 /// wildcards can have any depth. The depth counts only if a route of a protected service matches. Any thread.
 /// </summary>
-internal sealed class HostPrecedence : MatcherPolicy, IEndpointSelectorPolicy
+internal sealed class HostPrecedence(PublicScheme scheme) : MatcherPolicy, IEndpointSelectorPolicy
 {
     /// <summary>Gets the position after the policies for methods, hosts and headers.</summary>
     public override int Order => 1_000;
@@ -46,6 +46,12 @@ internal sealed class HostPrecedence : MatcherPolicy, IEndpointSelectorPolicy
             }
 
             var specificity = RouteRank.SpecificityOf(route.Match.Hosts, name, port);
+            if (host.Port is null && AccessCheck.IsRestricted(RoutePolicy.Of(route).Access) && scheme.IsHttps(httpContext))
+            {
+                // A load balancer may have ended TLS.
+                specificity = Math.Max(specificity, RouteRank.SpecificityOf(route.Match.Hosts, name, 443));
+            }
+
             candidates.SetValidity(i, specificity >= 0);
             if (specificity >= 0)
             {

@@ -164,7 +164,8 @@ public sealed class WebServerRegistrationTests(SharedServers servers)
         builder.Logging.AddProvider(log);
         builder.Services.AddSingleton<IServer, MemoryServer>();
         builder.Configuration["urls"] = urls;
-        builder.Services.AddServiceRegistration("orders", Quickly).Configure(instance => (instance.Address, instance.Port) = (address, port));
+        builder.Services.AddServiceRegistration("orders", Quickly)
+            .Configure(instance => (instance.Address, instance.Port) = (address, port));
         await using var application = builder.Build();
         await application.StartAsync(Cancelled);
 

@@ -52,6 +52,7 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
     [InlineData(""" "name": "main", "path": "/app", "access": { "networks": "10.0.0.1/8" } """, "]}")]
     [InlineData(""" "name": "new", "path": "/app", "hosts": "x.test", "access": { "networks": "10.0.0.0/8" } """, "], \"x\": 1 }")]
     [InlineData(""" "name": "new", "path": "/app/billing", "access": { "networks": "10.0.0.0/8" } """, "]")]
+    [InlineData(""" "name": "new", "path": "/app/billing", "port": "wbe", "access": { "networks": "10.0.0.0/8" } """, "]")]
     [InlineData(""" "name": "staff", "path": "/app/billing", "access": { "networks": "10.0.0.0/8" } """, "]}")]
     [InlineData(""" "name": "new", "path": "/app/billing", "access" { "networks": "10.0.0.0/8" } """, "]}")]
     [InlineData(""" "name": "new", "path": "/app/billing", "access": { /* office */ "networks": "10.0.0.0/8" } """, "]")]
@@ -159,13 +160,15 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         Assert.Equal(200, await proxy.GetStatus("/app"));
     }
 
-    [Fact]
-    public async Task A_state_file_does_not_hide_a_later_rule_when_the_history_is_too_long()
+    [Theory]
+    [InlineData(Public)]
+    [InlineData(Local)]
+    public async Task A_state_file_does_not_hide_a_later_rule_when_the_history_is_too_long(string earlier)
     {
         await using var site = await CreateAsync(store);
         var file = Path.GetTempFileName();
         var stopped = await site.StartProxy();
-        await site.Publish(Document(Public), stopped);
+        await site.Publish(Document(earlier), stopped);
         new StateFile(file).Write(stopped.Plan.Snapshot);
         await stopped.Stop();
         await site.Publish(Document(Office));
