@@ -137,6 +137,9 @@ public sealed class PartitionReplica
     /// </summary>
     public bool IsFitToLead(ulong member) => !IsDiskFull(member) && _health?.View.IsFitToLead(GetMembers(), member) != false;
 
+    /// <inheritdoc cref="HealthView.FindMostConnected"/>
+    public ulong[] FindMostConnected(IReadOnlyList<ulong> members) => (_health?.View ?? HealthView.Empty).FindMostConnected(members);
+
     /// <summary>Returns false if a member's disk is full or stalled, while a majority continues without it.</summary>
     public bool CanStore(ulong member) =>
         _disks?.IsLeftBehind(member, GetMembers().Voters) != true && _health?.View.HasStalledDisk(member) != true;

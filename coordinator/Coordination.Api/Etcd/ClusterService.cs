@@ -175,7 +175,10 @@ internal sealed class ClusterService(
         var index = partition.Replica.GetStatus().AppliedIndex;
         var works = await Task.WhenAll(connected.Select(async member =>
             member == removed || (up.Contains(member) && await AppliesAsync(member, index).ConfigureAwait(false)))).ConfigureAwait(false);
-        return [.. connected.Where((_, i) => works[i])];
+
+        // The removed member may be the one that connects the others.
+        var voters = connected.Where((member, i) => works[i] && member != removed && members.Find(member) is { IsVoter: true });
+        return [.. partition.Replica.FindMostConnected([.. voters])];
     }
 
     private async Task<bool> AppliesAsync(ulong member, ulong index)

@@ -64,6 +64,15 @@ internal sealed record HealthView(
         return running.Length == 1 || leaders.Except(running).Any() ? [.. leaders.Except(running)] : leaders;
     }
 
+    /// <summary>Returns the most of some members that one of them reaches. A link counts as working unless a report lacks it.</summary>
+    public ulong[] FindMostConnected(IReadOnlyList<ulong> members)
+    {
+        return members.Select(leader => members.Where(member => Hears(leader, member) && Hears(member, leader)).ToArray())
+            .MaxBy(static reached => reached.Length) ?? [];
+
+        bool Hears(ulong member, ulong other) => !Reports.ContainsKey(member) || !Reports.ContainsKey(other) || Reaches(member, other);
+    }
+
     /// <summary>Returns whether the others continue without a member, and its disk is still slow.</summary>
     public bool HasStalledDisk(ulong member) =>
         Reports.GetValueOrDefault(member) is { WasBypassed: true, DiskLatency.TotalSeconds: >= 1 };

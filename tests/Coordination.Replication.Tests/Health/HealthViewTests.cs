@@ -69,6 +69,16 @@ public sealed class HealthViewTests
     }
 
     [Fact]
+    public void Members_at_the_ends_of_a_cut_link_are_no_majority_without_the_third()
+    {
+        var view = ViewOf(Healthy, Healthy with { Peers = [1] }, Healthy with { Peers = [1] });
+
+        Assert.Equal([1UL, 2, 3], view.FindMostConnected([1, 2, 3]));
+        Assert.Single(view.FindMostConnected([2, 3]));
+        Assert.Equal([2UL, 3], HealthView.Empty.FindMostConnected([2, 3]));
+    }
+
+    [Fact]
     public void Report_keeps_its_format()
     {
         var bytes = Convert.FromHexString("05" + "E8030000" + "0100" + "0700000000000000");
