@@ -77,6 +77,8 @@ internal static partial class AccessSyntax
     /// <summary>Returns what a text that is not valid JSON was meant to protect: the paths of the routes with rules.</summary>
     public static IEnumerable<ProtectedPath> FindIntended(string text)
     {
+        // A script may have encoded the document twice.
+        text = text.Replace("\\\"", "\"", StringComparison.Ordinal).Replace("\\n", "\n", StringComparison.Ordinal);
         text = Comment().Replace(text.Replace('“', '"').Replace('”', '"'), string.Empty);
         var open = OpenRule().Matches(text).Where(static rule => !Is(rule.Groups[1].Value, "access"))
             .ToLookup(static rule => rule.Groups[1].Value, static rule => rule.Groups[2].Value);
@@ -142,7 +144,7 @@ internal static partial class AccessSyntax
     [GeneratedRegex(@"(?<=^|[\s,{}\[\]])(?://[^\n]*|/\*[^*]*\*/)")]
     private static partial Regex Comment();
 
-    [GeneratedRegex("""\}[\s,]*\{|,\s*\{(?=\s*"name")|"(?:routes|services|https|certificates|accessRules)"\s*:""")]
+    [GeneratedRegex("""\}[\s,]*\{|,\s*\{(?=\s*"\w+"\s*:)|"(?:routes|services|https|certificates|accessRules)"\s*:""")]
     private static partial Regex NextPart();
 
     [GeneratedRegex("""\b(forward|mirror)["']?\s*:\s*\{[^{}]*""", RegexOptions.IgnoreCase)]

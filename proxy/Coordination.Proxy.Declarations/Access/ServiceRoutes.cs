@@ -45,8 +45,8 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
     /// <param name="alias">Another name that the path's port is assumed to have; null for none.</param>
     public bool Covers(ProtectedPath wanted, string? alias = null)
     {
-        // In a rejected version, a port that no route has can be a typo.
-        var relevant = wanted.Pending && !routes.Any(route => AreSame(PortOf(route), wanted.Port))
+        // In a rejected version, the port or the name of its field can have a typo.
+        var relevant = wanted.Pending && (wanted.Hash is null || !routes.Any(route => AreSame(PortOf(route), wanted.Port)))
             ? routes
             : [.. routes.Where(route => AreSame(PortOf(route), wanted.Port) || AreSame(PortOf(route), alias ?? wanted.Port))];
         if (FindOwners(relevant, wanted) is not { } owners)

@@ -24,7 +24,7 @@ internal sealed record KnownMark(
     public IEnumerable<ProtectedPath> GetNewer() => Stored.Paths.Concat(Lost).Where(path => path.Revision > (DerivedRevision ?? -1));
 
     /// <summary>Returns whether the registry has what follows from the document.</summary>
-    public bool IsStored() => Derived.ToHashSet().SetEquals(Stored.Paths);
+    public bool IsStored() => Derived.Where(static path => !path.Uncertain).ToHashSet().SetEquals(Stored.Paths);
 
     public KnownMark With(Publication publication) => this with
     {

@@ -50,7 +50,10 @@ internal sealed record ProtectionMark(long? Revision, IReadOnlyList<ProtectedPat
             var found = await NamedConfiguration.FollowAsync(root, document, cancellationToken).FirstAsync(cancellationToken);
             var before = Read(stored).Paths;
             var publication = await Publication.ReadAsync(root, found, before: null, cancellationToken);
-            var mark = new ProtectionMark(found.Revision, publication.Apply(before.Concat(known)))
+
+            // What one reader only guesses must not close a service on the proxies that know better.
+            publication = publication.IsHistoryKnown ? publication : publication with { InForce = null };
+            var mark = new ProtectionMark(found.Revision, publication.Apply(before.Concat(known.Where(static path => !path.Uncertain))))
             {
                 Declared = publication.Accepted is null ? null : [.. publication.GetDeclared().Order(StringComparer.Ordinal)],
             };

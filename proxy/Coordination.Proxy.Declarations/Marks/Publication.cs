@@ -23,8 +23,10 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
     /// <param name="found">The state.</param>
     /// <param name="before">The version that the reader has used so far, in case the history is compacted.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
+    /// <param name="isFollowed">Whether the reader has seen all changes since <paramref name="before"/>.</param>
     public static async Task<Publication> ReadAsync(
-        CoordinationNamespace root, NamedVersion found, StoredDocument? before, CancellationToken cancellationToken)
+        CoordinationNamespace root, NamedVersion found, StoredDocument? before, CancellationToken cancellationToken,
+        bool isFollowed = false)
     {
         var publication = Of(found);
         if (publication.Document.Rejection is null)
@@ -39,14 +41,19 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             return publication with { InForce = last, IsHistoryKnown = true };
         }
 
+        if (before is not null && isFollowed)
+        {
+            return publication with { InForce = before };
+        }
+
         var versions = await history.ListAsync(cancellationToken);
         if (before is null)
         {
             return publication with { InForce = versions.FirstOrDefault() };
         }
 
-        // Each later version may have been in force. None applies, but a service is closed if its rules differ in one of them.
-        var uncertain = versions.TakeWhile(version => (version.Version, version.Text) != (before.Version, before.Text))
+        // Any other version may have been in force. None applies, but a service is closed if its rules differ in one of them.
+        var uncertain = versions.Where(version => (version.Version, version.Text) != (before.Version, before.Text))
             .SelectMany(static version => ProxyDocument.Read(version).ProtectedPaths).Select(static path => path with { Uncertain = true });
         var document = publication.Document with { ProtectedPaths = [.. publication.Document.ProtectedPaths, .. uncertain] };
         return publication with { InForce = before, Document = document };

@@ -46,7 +46,7 @@ internal sealed class HostPrecedence(PublicScheme scheme) : MatcherPolicy, IEndp
             }
 
             var specificity = RouteRank.SpecificityOf(route.Match.Hosts, name, port);
-            if (host.Port is null && AccessCheck.IsRestricted(RoutePolicy.Of(route).Access) && scheme.IsHttps(httpContext))
+            if (host.Port is null && RoutePolicy.Of(route).Protection is not null && scheme.IsHttps(httpContext))
             {
                 // A load balancer may have ended TLS.
                 specificity = Math.Max(specificity, RouteRank.SpecificityOf(route.Match.Hosts, name, 443));

@@ -35,7 +35,9 @@ internal sealed partial class DocumentFollower(
                 await registry.CheckStoreAsync(cancellationToken);
             }
 
-            Apply(await Publication.ReadAsync(root, found, view.Document, cancellationToken));
+            var known = view.Protection.Get(RegistryNames.First, name);
+            var isFollowed = known.DerivedRevision == found.Revision || found.Last == known.Publication?.Found.Last + 1;
+            Apply(await Publication.ReadAsync(root, found, view.Document, cancellationToken, isFollowed));
         }
     }
 

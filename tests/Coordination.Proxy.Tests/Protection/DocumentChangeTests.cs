@@ -120,6 +120,8 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
     [InlineData("{'routes':[{'name':'r','service':'app','mirror':{'service':'next'},RULE}]", "app")]
     [InlineData("{'routes':[{'name':'r','service':'app','requestHeaders':{'set':{'jwt':'x'}}}]", "")]
     [InlineData("{'routes':[{'name':'r','service':'app','access':{'jwt':{'claims':{'service':'other'}}}}]", "app")]
+    [InlineData("{'routes':[{'service':'app','path':'/a','strip':false,RULE, {'service':'app','hosts':'x.test',RULE}]}", "app/a app")]
+    [InlineData(@"'{\'routes\':[{\'service\':\'app\',\'access\':{\'networks\':\'::1\'}}]}'", "app")]
     public void A_broken_version_protects_what_it_was_meant_to(string text, string expected)
     {
         var version = new ConfigurationVersion(1, text.Replace('\'', '"').Replace("RULE", Office, StringComparison.Ordinal));
