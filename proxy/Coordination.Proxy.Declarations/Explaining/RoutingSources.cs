@@ -39,8 +39,7 @@ internal sealed record RoutingSources(
         };
 
         async Task<Publication> ReadDocumentAsync(string wanted) => await Publication.ReadAsync(
-            root, await NamedConfiguration.FollowAsync(root, wanted, cancellationToken).FirstAsync(cancellationToken), before: null,
-            cancellationToken);
+            root, await NamedConfiguration.FollowAsync(root, wanted, cancellationToken).FirstAsync(cancellationToken), cancellationToken);
 
         async Task<List<RolloutSplit>> ReadRolloutsAsync()
         {

@@ -49,7 +49,7 @@ internal sealed record ProtectionMark(long? Revision, IReadOnlyList<ProtectedPat
             var stored = (await root.KeyValues.GetAsync(key, cancellationToken: cancellationToken)).KeyValue;
             var found = await NamedConfiguration.FollowAsync(root, document, cancellationToken).FirstAsync(cancellationToken);
             var before = Read(stored).Paths;
-            var publication = await Publication.ReadAsync(root, found, before: null, cancellationToken);
+            var publication = await Publication.ReadAsync(root, found, cancellationToken);
 
             // What one reader only guesses must not close a service on the proxies that know better.
             publication = publication.IsHistoryKnown ? publication : publication with { InForce = null };

@@ -18,15 +18,18 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
     /// <summary>Gets a value that indicates whether the store's history confirms <see cref="InForce"/>.</summary>
     public bool IsHistoryKnown { get; init; }
 
+    /// <summary>Parses a state for a reader that knows no earlier version.</summary>
+    public static Task<Publication> ReadAsync(CoordinationNamespace root, NamedVersion found, CancellationToken cancellationToken) =>
+        ReadAsync(root, found, before: null, isFollowed: false, cancellationToken);
+
     /// <summary>Parses a state. For a rejected version, it finds the previous one, which the reader may have missed.</summary>
     /// <param name="root">The namespace of the document.</param>
     /// <param name="found">The state.</param>
     /// <param name="before">The version that the reader has used so far, in case the history is compacted.</param>
-    /// <param name="cancellationToken">Cancels the search.</param>
     /// <param name="isFollowed">Whether the reader has seen all changes since <paramref name="before"/>.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
     public static async Task<Publication> ReadAsync(
-        CoordinationNamespace root, NamedVersion found, StoredDocument? before, CancellationToken cancellationToken,
-        bool isFollowed = false)
+        CoordinationNamespace root, NamedVersion found, StoredDocument? before, bool isFollowed, CancellationToken cancellationToken)
     {
         var publication = Of(found);
         if (publication.Document.Rejection is null)

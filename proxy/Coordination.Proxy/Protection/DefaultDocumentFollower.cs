@@ -21,7 +21,7 @@ internal sealed class DefaultDocumentFollower(ServedRegistry registry, RegistryV
             await foreach (var found in NamedConfiguration.FollowAsync(registry.Root, ProxyDocument.NameDefault, cancellationToken))
             {
                 answered();
-                var publication = await Publication.ReadAsync(registry.Root, found, before: null, cancellationToken);
+                var publication = await Publication.ReadAsync(registry.Root, found, cancellationToken);
                 view.SetPublication(registry.Name, ProxyDocument.NameDefault, publication);
                 _settled.TrySetResult();
             }

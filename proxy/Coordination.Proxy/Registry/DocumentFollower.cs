@@ -37,7 +37,7 @@ internal sealed partial class DocumentFollower(
 
             var known = view.Protection.Get(RegistryNames.First, name);
             var isFollowed = known.DerivedRevision == found.Revision || found.Last == known.Publication?.Found.Last + 1;
-            Apply(await Publication.ReadAsync(root, found, view.Document, cancellationToken, isFollowed));
+            Apply(await Publication.ReadAsync(root, found, view.Document, isFollowed, cancellationToken));
         }
     }
 

@@ -71,7 +71,8 @@ public sealed class FullFollowerTests
 
         // A learner is accepted once all members have been connected for long enough.
         var learner = new MemberAddRequest { IsLearner = true, PeerURLs = { "http://127.0.0.1:1" } };
-        await Eventually.Holds(async () => await Record.ExceptionAsync(() => cluster.MemberAddAsync(learner).ResponseAsync) is null);
+        await Eventually.Holds(async () =>
+            await Record.ExceptionAsync(() => cluster.MemberAddAsync(learner, cancellationToken: Token).ResponseAsync) is null);
         var removal = cluster.MemberRemoveAsync(new() { ID = ids[0] }, cancellationToken: Token);
 
         Assert.Equal("etcdserver: unhealthy cluster", (await Assert.ThrowsAsync<RpcException>(() => removal.ResponseAsync)).Status.Detail);
