@@ -15,12 +15,17 @@ internal sealed class DocumentHistory(CoordinationNamespace root, Key document)
     private static readonly IReadOnlyDictionary<string, string> NoLabels = new Dictionary<string, string>();
 
     /// <summary>Returns the last readable version that was in force.</summary>
+    /// <param name="seenRevision">The revision of the last state that the caller has seen.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
-    /// <returns>Whether the store still has the information, and the version; null if there was no document before.</returns>
+    /// <returns>
+    /// Whether the store still has the information, and the version; null if there was no document before. Without the information, whether
+    /// only unreadable versions followed the state that the caller has seen.
+    /// </returns>
     /// <exception cref="UnavailableException">No server responded in time.</exception>
-    public async Task<(bool IsKnown, StoredDocument? Document)> FindLastInForceAsync(CancellationToken cancellationToken)
+    public async Task<(bool IsKnown, StoredDocument? Document, bool IsFollowed)> FindLastInForceAsync(
+        long? seenRevision, CancellationToken cancellationToken)
     {
-        var revision = 0L;
+        var (revision, isFollowed) = (0L, false);
         try
         {
             for (var i = 0; i < ChangesMax; i++)
@@ -28,14 +33,15 @@ internal sealed class DocumentHistory(CoordinationNamespace root, Key document)
                 var read = new ReadOptions { Revision = revision };
                 if ((await root.KeyValues.GetAsync(document.Append("/state"), read, cancellationToken)).KeyValue is not { } state)
                 {
-                    return (true, null);
+                    return (true, null, false);
                 }
 
                 if (await FindAsync(state, cancellationToken) is { } found)
                 {
-                    return (true, found);
+                    return (true, found, false);
                 }
 
+                isFollowed |= state.ModRevision == seenRevision;
                 revision = state.ModRevision - 1;
             }
         }
@@ -44,7 +50,7 @@ internal sealed class DocumentHistory(CoordinationNamespace root, Key document)
             // The store has compacted these revisions.
         }
 
-        return (false, null);
+        return (false, null, isFollowed);
     }
 
     /// <summary>Returns the readable versions that the store keeps, the one with the highest number first.</summary>

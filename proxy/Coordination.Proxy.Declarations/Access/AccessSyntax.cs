@@ -78,7 +78,7 @@ internal static partial class AccessSyntax
     public static IEnumerable<ProtectedPath> FindIntended(string text)
     {
         // A script may have encoded the document twice.
-        text = text.Replace("\\\"", "\"", StringComparison.Ordinal).Replace("\\n", "\n", StringComparison.Ordinal);
+        text = EscapedSpace().Replace(text.Replace("\\\"", "\"", StringComparison.Ordinal), "\n");
         text = Comment().Replace(text.Replace('“', '"').Replace('”', '"'), string.Empty);
         var open = OpenRule().Matches(text).Where(static rule => !Is(rule.Groups[1].Value, "access"))
             .ToLookup(static rule => rule.Groups[1].Value, static rule => rule.Groups[2].Value);
@@ -140,6 +140,9 @@ internal static partial class AccessSyntax
             return string.Empty;
         }
     }
+
+    [GeneratedRegex(@"\\[nrt]")]
+    private static partial Regex EscapedSpace();
 
     [GeneratedRegex(@"(?<=^|[\s,{}\[\]])(?://[^\n]*|/\*[^*]*\*/)")]
     private static partial Regex Comment();

@@ -20,16 +20,16 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
 
     /// <summary>Parses a state for a reader that knows no earlier version.</summary>
     public static Task<Publication> ReadAsync(CoordinationNamespace root, NamedVersion found, CancellationToken cancellationToken) =>
-        ReadAsync(root, found, before: null, isFollowed: false, cancellationToken);
+        ReadAsync(root, found, before: null, seenRevision: null, cancellationToken);
 
     /// <summary>Parses a state. For a rejected version, it finds the previous one, which the reader may have missed.</summary>
     /// <param name="root">The namespace of the document.</param>
     /// <param name="found">The state.</param>
     /// <param name="before">The version that the reader has used so far, in case the history is compacted.</param>
-    /// <param name="isFollowed">Whether the reader has seen all changes since <paramref name="before"/>.</param>
+    /// <param name="seenRevision">The revision of the last state that it has seen.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     public static async Task<Publication> ReadAsync(
-        CoordinationNamespace root, NamedVersion found, StoredDocument? before, bool isFollowed, CancellationToken cancellationToken)
+        CoordinationNamespace root, NamedVersion found, StoredDocument? before, long? seenRevision, CancellationToken cancellationToken)
     {
         var publication = Of(found);
         if (publication.Document.Rejection is null)
@@ -38,7 +38,7 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
         }
 
         var history = new DocumentHistory(root, found.Key);
-        var (isKnown, last) = await history.FindLastInForceAsync(cancellationToken);
+        var (isKnown, last, isFollowed) = await history.FindLastInForceAsync(seenRevision, cancellationToken);
         if (isKnown)
         {
             return publication with { InForce = last, IsHistoryKnown = true };
@@ -113,7 +113,8 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
         return
         [
             .. CatchUp(kept).Union(own)
-                .GroupBy(static path => (path.Service.ToUpperInvariant(), path.Pending ? $"{path.Port} {path.Path} {path.Route}" : null))
+                .GroupBy(static path =>
+                    (path.Service.ToUpperInvariant(), path.Uncertain, path.Pending ? $"{path.Port} {path.Path} {path.Route}" : null))
                 .SelectMany(static service => service.GroupBy(static path => path.Revision).MaxBy(static paths => paths.Key)!),
         ];
     }

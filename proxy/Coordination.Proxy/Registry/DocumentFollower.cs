@@ -35,9 +35,8 @@ internal sealed partial class DocumentFollower(
                 await registry.CheckStoreAsync(cancellationToken);
             }
 
-            var known = view.Protection.Get(RegistryNames.First, name);
-            var isFollowed = known.DerivedRevision == found.Revision || found.Last == known.Publication?.Found.Last + 1;
-            Apply(await Publication.ReadAsync(root, found, view.Document, isFollowed, cancellationToken));
+            var seenRevision = view.Protection.Get(RegistryNames.First, name).DerivedRevision;
+            Apply(await Publication.ReadAsync(root, found, view.Document, seenRevision, cancellationToken));
         }
     }
 

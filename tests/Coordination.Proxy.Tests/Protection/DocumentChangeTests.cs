@@ -182,6 +182,8 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         var restarted = await site.StartProxy(options => options.StateFile = file);
 
         await Eventually.Equal(503, () => restarted.GetStatus("/app"));
+        await site.Publish(Document(Office)[..^1], restarted);
+        Assert.Equal(503, await restarted.GetStatus("/app"));
         await restarted.Stop();
         File.Delete(file);
     }
