@@ -62,6 +62,7 @@ internal sealed class SnapshotService
     private readonly TimeSpan _requestTimeout;
     private readonly string _directory;
     private int _begun;
+    private int _running;
 
     /// <summary>Deletes the copies that a killed process left behind.</summary>
     public SnapshotService(
@@ -83,7 +84,21 @@ internal sealed class SnapshotService
 
     public async Task SnapshotAsync(IAsyncStreamWriter<SnapshotResponse> responses, CancellationToken cancellationToken)
     {
-        using var reserved = CallMemory.Current?.OpenWatch(CacheBytes);
+        try
+        {
+            // Buffers also grow with the largest value. A small member must still make one backup, so only further ones count that.
+            var bytes = Interlocked.Increment(ref _running) == 1 ? CacheBytes : 4 * CacheBytes;
+            using var reserved = CallMemory.Current?.OpenWatch(bytes);
+            await CopyAndSendAsync(responses, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _running);
+        }
+    }
+
+    private async Task CopyAndSendAsync(IAsyncStreamWriter<SnapshotResponse> responses, CancellationToken cancellationToken)
+    {
         var copy = Path.Combine(_directory, Interlocked.Increment(ref _begun).ToString(CultureInfo.InvariantCulture));
         RealFileSystem.Instance.CreateDirectory(_directory);
         using var others = new SnapshotKeys(copy + ".keys");

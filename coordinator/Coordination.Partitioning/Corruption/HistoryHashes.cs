@@ -12,6 +12,9 @@ internal sealed class HistoryHashes
     /// <summary>etcd's hash of an empty store, the CRC-32C of the name of its bucket. Clients would not see a hash of 0.</summary>
     private const uint EmptyHash = 1_084_519_789;
 
+    /// <summary>A hash takes a core, and several times the largest value as memory. So few run at once in a process.</summary>
+    private static readonly SemaphoreSlim Turns = new(2);
+
     private volatile ComputedHash? _last;
 
     /// <summary>
@@ -49,8 +52,7 @@ internal sealed class HistoryHashes
         var view = await partition.ReadAsync().ConfigureAwait(false);
         while (true)
         {
-            // On a thread of the pool that no caller waits on: it reads the whole store.
-            var (error, hash) = await Task.Run(() => (view.Hash(revision, out var value), value)).ConfigureAwait(false);
+            var (error, hash) = await HashInTurnAsync(view, revision).ConfigureAwait(false);
             if (error == ApplyError.None)
             {
                 return (view, hash == 0 ? EmptyHash : hash);
@@ -62,6 +64,20 @@ internal sealed class HistoryHashes
             }
 
             view = await partition.ReadNewerAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<(ApplyError Error, uint Hash)> HashInTurnAsync(StoreView view, long revision)
+    {
+        await Turns.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            // On a thread of the pool that no caller waits on: it reads the whole store.
+            return await Task.Run(() => (view.Hash(revision, out var value), value)).ConfigureAwait(false);
+        }
+        finally
+        {
+            Turns.Release();
         }
     }
 

@@ -63,7 +63,7 @@ internal readonly struct ComparisonEvaluator(StoreView view, ResultBudget? budge
         if (comparison.Target == CompareTarget.Value)
         {
             holds = false;
-            if (version is null)
+            if (version is null || budget?.TryCompare(version.ValueLength) == false)
             {
                 return ApplyError.None;
             }
@@ -73,8 +73,6 @@ internal readonly struct ComparisonEvaluator(StoreView view, ResultBudget? budge
             {
                 return ApplyError.Compacted;
             }
-
-            budget?.TrySpend(WriteCost.StepsToLoad(1, value.Value.Length));
         }
 
         holds = Holds(comparison, version, value);

@@ -16,12 +16,16 @@ public class ResultBudget
     private const int CopyBytes = 64;
 
     private long _steps;
+    private long _comparedBytes;
 
     /// <summary>Gets or sets the limit in bytes.</summary>
     public long BytesMax { get; set; } = long.MaxValue;
 
     /// <summary>Gets the limit for the work, in the unit of <see cref="WriteCost.Steps"/>.</summary>
     public long StepsMax { get; init; } = long.MaxValue;
+
+    /// <summary>Gets the limit for the values that comparisons load. Many readers would create garbage too fast.</summary>
+    public long ComparedBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>Gets how many times each key and value is in memory until the response is sent.</summary>
     public int Copies { get; init; } = 1;
@@ -32,8 +36,8 @@ public class ResultBudget
     /// <summary>Gets a value that indicates whether the request has asked for more than a limit. Its result is then incomplete.</summary>
     public bool IsExceeded => Bytes > BytesMax || IsOutOfSteps;
 
-    /// <summary>Gets a value that indicates whether the request needs more than <see cref="StepsMax"/>.</summary>
-    public bool IsOutOfSteps => _steps > StepsMax;
+    /// <summary>Gets a value that indicates whether the request needs more work than its limits allow.</summary>
+    public bool IsOutOfSteps => _steps > StepsMax || _comparedBytes > ComparedBytesMax;
 
     /// <summary>Estimates the bytes that a write loads, from the index alone. It leaves out sorted, filtered and past ranges.</summary>
     internal static long Estimate(KeyTreeSnapshot index, Operation operation) => operation switch
@@ -47,7 +51,7 @@ public class ResultBudget
     };
 
     /// <summary>Starts to count for the next write.</summary>
-    internal void Reset() => (Bytes, _steps) = (0, 0);
+    internal void Reset() => (Bytes, _steps, _comparedBytes) = (0, 0, 0);
 
     /// <summary>Counts a key that is loaded. Returns false if the limit is exceeded.</summary>
     internal bool TryTake(int keyBytes, int valueBytes) => TryTakeAll(1, (long)keyBytes + valueBytes);
@@ -68,6 +72,13 @@ public class ResultBudget
     {
         _steps += steps;
         return !IsExceeded;
+    }
+
+    /// <summary>Counts a value before it is loaded for a comparison. Returns false if a limit is exceeded.</summary>
+    internal bool TryCompare(int valueBytes)
+    {
+        _comparedBytes += valueBytes;
+        return TrySpend(WriteCost.StepsToLoad(1, valueBytes));
     }
 
     /// <summary>Called when <see cref="Bytes"/> has passed <see cref="BytesMax"/>. It can raise the limit.</summary>

@@ -48,6 +48,20 @@ public sealed class RequestCostTests
         Assert.True(_state.View.EstimateCost(txn).Steps > _state.View.WriteStepsMax);
     }
 
+    [Theory]
+    [InlineData(100_000, true)]
+    [InlineData(1_000_000, false)]
+    public void A_read_counts_the_values_that_it_compares(long bytesMax, bool isExceeded)
+    {
+        Apply(new PutOperation("large"u8.ToArray(), new byte[200_000]));
+        var comparison = new Comparison(KeyRange.OfPrefix("large"u8), CompareTarget.Value, CompareResult.Equal, 0, default);
+        var budget = new ResultBudget { ComparedBytesMax = bytesMax };
+
+        _state.View.Read(new TxnOperation([comparison], [], []), budget, out _);
+
+        Assert.Equal(isExceeded, budget.IsExceeded);
+    }
+
     [Fact]
     public void Sorting_a_few_large_values_counts_their_bytes()
     {

@@ -19,6 +19,9 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
     /// <summary>The work that a read can do on the thread pool: some milliseconds.</summary>
     private const long ShortStepsMax = 100_000;
 
+    /// <summary>The size of the values that it can compare there.</summary>
+    private const long ShortComparedBytesMax = 256 << 10;
+
     /// <summary>A read can take the work of this many writes, since it does not delay them.</summary>
     private const int WritesPerRead = 16;
 
@@ -35,7 +38,13 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
         while (true)
         {
             var steps = isLong ? WritesPerRead * view.WriteStepsMax : ShortStepsMax;
-            var budget = new ReadBudget(call) { BytesMax = reserved, StepsMax = steps, Copies = call.Copies };
+            var budget = new ReadBudget(call)
+            {
+                BytesMax = reserved,
+                StepsMax = steps,
+                ComparedBytesMax = isLong ? long.MaxValue : ShortComparedBytesMax,
+                Copies = call.Copies,
+            };
             var read = isLong ? await ReadLongAsync(view, operation, budget).ConfigureAwait(false) : Read(view, operation, budget);
             if (!budget.IsExceeded)
             {
