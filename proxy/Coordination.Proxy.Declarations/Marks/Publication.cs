@@ -55,9 +55,9 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             return publication with { InForce = versions.FirstOrDefault() };
         }
 
-        // Any other version may have been in force. None applies, but a service is closed if its rules differ in one of them.
-        var uncertain = versions.Where(version => (version.Version, version.Text) != (before.Version, before.Text))
-            .SelectMany(static version => ProxyDocument.Read(version).ProtectedPaths).Select(static path => path with { Uncertain = true });
+        // Any version may have been in force, or none. So every service that one of them protects is closed.
+        var uncertain = versions.Append(before).SelectMany(static version => ProxyDocument.Read(version).ProtectedPaths)
+            .Select(static path => path with { Uncertain = true, Hash = null }).Distinct();
         var document = publication.Document with { ProtectedPaths = [.. publication.Document.ProtectedPaths, .. uncertain] };
         return publication with { InForce = before, Document = document };
     }
