@@ -110,8 +110,11 @@ public sealed class SizeLimitTests(SizeLimitTests.UncompactedStore fixture) : IC
 
         Assert.InRange(count, 10, Limit / Content.Length);
         await Task.WhenAll(Enumerable.Range(0, count).Select(i => cache.RemoveAsync($"{i}", Token)));
-        await Eventually.Holds(async () => await CompactAndTrySet(cache, "new"));
-        Assert.InRange(await Fill(cache, static i => $"{i}"), 8, Limit / Content.Length);
+
+        // An earlier measurement can make room for one entry before the removal has counted.
+        var again = 0;
+        await Eventually.Holds(async () => (again += await CompactAndTrySet(cache, $"{again}") ? 1 : 0) >= 8);
+        Assert.InRange(again + await Fill(cache, i => $"{again + i}"), 8, Limit / Content.Length);
     }
 
     [Fact]
