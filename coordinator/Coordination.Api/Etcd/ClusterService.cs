@@ -176,7 +176,7 @@ internal sealed class ClusterService(
         var works = await Task.WhenAll(connected.Select(async member =>
             member == removed || (up.Contains(member) && await AppliesAsync(member, index).ConfigureAwait(false)))).ConfigureAwait(false);
 
-        // The removed member may be the one that connects the others.
+        // After a cut link, the remaining voters may reach each other only through the removed member.
         var voters = connected.Where((member, i) => works[i] && member != removed && members.Find(member) is { IsVoter: true });
         return [.. partition.Replica.FindMostConnected([.. voters])];
     }

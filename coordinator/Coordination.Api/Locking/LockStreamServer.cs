@@ -97,7 +97,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     {
         _steps.OnEnded(batch);
 
-        // One write without a permission or a lease must not fail the others.
+        // If the store refuses a batch, retry each write alone. Only one of them may lack its permission or lease.
         var splits = batch.Steps.Count > 1 && CallFailure.KindOf(new RpcException(status)) == FailureKind.Refused;
         foreach (var step in batch.Steps)
         {
@@ -331,7 +331,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
             return;
         }
 
-        // It stays blocked while these keys exist, whatever happens to the others.
+        // The waiter cannot get a permit until one of these keys is deleted, so it watches only them.
         acquisition.DeletionsNeeded = 1;
         for (var i = 0; i < permits; i++)
         {

@@ -29,7 +29,7 @@ internal sealed class LockStreamService(PartitionMaps maps, WatchService watches
                 new Status(StatusCode.FailedPrecondition, "coordination: a lock stream cannot pass a proxy; use transactions and watches"));
         }
 
-        // The limits of users and the audit log need each write as a request of its own.
+        // User limits and the audit log count requests, so writes are not merged while either is on.
         var server = new LockStreamServer(key => maps.Current.OwnerOf(key.Span).Id, merges: !limits.IsOn && !audit.IsOn);
         var origin = CopyOrigin(features);
         var owner = new WatchOwner(NeedsLeader: true)

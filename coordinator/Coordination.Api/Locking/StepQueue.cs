@@ -4,7 +4,7 @@ namespace Coordination.Api.Locking;
 
 /// <summary>
 /// The steps of a stream until they have ended. Writes wait while earlier ones run, and then share a transaction, and so a log entry. Each
-/// partition has its own limits, so that one without a leader does not delay the others. Not thread-safe.
+/// partition is limited separately, so a leaderless partition delays only its own writes. Not thread-safe.
 /// </summary>
 /// <param name="partitionOf">Returns the partition of a key.</param>
 /// <param name="merges">False to give each write its own transaction.</param>

@@ -33,7 +33,7 @@ internal sealed partial record Application(string Name, IReadOnlyList<KeyAccess>
         ? new RouteOwner([.. Grants.Where(static grant => grant.Verb == "register").Select(static grant => grant.Target)], routes)
         : null;
 
-    /// <summary>Without dots, no name can reach the keys beside another one, such as <c>NAME.holders/</c>.</summary>
+    /// <summary>Names have no dots, because <c>a.holders</c> would get the internal keys of the application <c>a</c>.</summary>
     public static bool IsName(string name) => name != "root" && ValidName().IsMatch(name);
 
     /// <summary>Returns whether the default grants of a name would include keys that are not the application's.</summary>

@@ -26,7 +26,7 @@ internal static class ContextSettings
                 ',', ConnectionSettings.ReadAddresses(parsed.Text("endpoints"), tls is not null).Select(static address => address.Name));
         }
 
-        // The password has a field of its own, so that the others can be shown.
+        // Store the password apart from the user name, so that listings can hide it.
         if (parsed.Text("user").Split(':', 2) is [var name, var password] && !context.ContainsKey("password"))
         {
             (context["user"], context["password"]) = (name, password);
