@@ -55,7 +55,7 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     {
         _streamed = store.LockStream.TryAcquire(queue.Describe(key, value, session.Id, canWait: true, retriedKey));
         if (_streamed is not null
-            && await _streamed.Entered.WaitAsync(session.LostToken).ConfigureAwait(false) is var outcome
+            && await store.LockStream.WaitForEntryWithoutTimeoutAsync(_streamed, session.LostToken).ConfigureAwait(false) is var outcome
             && (outcome != LockOutcome.Refused || _streamed.Token != 0))
         {
             return Accept(outcome);
@@ -92,7 +92,7 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
         if (_streamed is null || !store.LockStream.TryRelease(_streamed)
-            || await _streamed.Ended.WaitAsync(cancellationToken).ConfigureAwait(false) != LockOutcome.Released)
+            || await store.LockStream.WaitForReleaseAsync(_streamed, cancellationToken).ConfigureAwait(false) != LockOutcome.Released)
         {
             await queue.LeaveAsync(Waiter, cancellationToken).ConfigureAwait(false);
         }

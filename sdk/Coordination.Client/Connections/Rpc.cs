@@ -1,6 +1,6 @@
 namespace Coordination.Client;
 
-/// <summary>A unary method of the protocol.</summary>
+/// <summary>A unary method of the protocol, or an operation on the lock stream.</summary>
 /// <param name="Service">The full name of the service.</param>
 /// <param name="Method">The name of the method.</param>
 /// <param name="Class">How the client handles failed calls.</param>
@@ -10,6 +10,7 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
     private const string Leases = "etcdserverpb.Lease";
     private const string Cluster = "etcdserverpb.Cluster";
     private const string Partitions = "coordination.v1.Partitions";
+    private const string LockStreams = "coordination.v1.LockStreams";
 
     public static Rpc Range { get; } = new(KeyValues, "Range", OperationClass.Repeatable);
 
@@ -52,6 +53,10 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
     public static Rpc ListPartitions { get; } = new(Partitions, "ListPartitions", OperationClass.Repeatable);
 
     public static Rpc CreatePartition { get; } = new(Partitions, "CreatePartition", OperationClass.Write);
+
+    public static Rpc Acquire { get; } = new(LockStreams, "Acquire", OperationClass.Repeatable);
+
+    public static Rpc Release { get; } = new(LockStreams, "Release", OperationClass.Repeatable);
 
     /// <summary>Gets the service and method.</summary>
     public string Name { get; } = $"{Service}/{Method}";

@@ -32,6 +32,9 @@ internal sealed class LockStream : IAsyncDisposable
     private bool _isOff;
     private bool _isUsedSinceTick;
 
+    /// <summary>The member of the last stream that could carry operations.</summary>
+    private volatile Uri? _address;
+
     /// <summary>The number of members in a row that have declined the stream. Only the loop uses it.</summary>
     private int _declines;
 
@@ -80,19 +83,16 @@ internal sealed class LockStream : IAsyncDisposable
 
     /// <summary>Waits for the first outcome of a ticket, at most for the client's request timeout.</summary>
     /// <exception cref="UnavailableException">No server responded in time. The key may still be created.</exception>
-    public async Task<LockOutcome> WaitForEntryAsync(StreamedLock ticket, CancellationToken cancellationToken)
-    {
-        var options = _connections.Options;
-        try
-        {
-            return await ticket.Entered.WaitAsync(Durations.TimerDue(options.RequestTimeout), options.TimeProvider, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (TimeoutException late)
-        {
-            throw new UnavailableException($"No server could serve in time: {_connections.Endpoints.LastFailure ?? "no response"}", late);
-        }
-    }
+    public Task<LockOutcome> WaitForEntryAsync(StreamedLock ticket, CancellationToken cancellationToken) =>
+        TraceAsync(Rpc.Acquire, ticket, ticket.Entered, Durations.TimerDue(_connections.Options.RequestTimeout), cancellationToken);
+
+    /// <summary>Waits for the first outcome of a ticket, also through an outage.</summary>
+    public Task<LockOutcome> WaitForEntryWithoutTimeoutAsync(StreamedLock ticket, CancellationToken cancellationToken) =>
+        TraceAsync(Rpc.Acquire, ticket, ticket.Entered, Timeout.InfiniteTimeSpan, cancellationToken);
+
+    /// <summary>Waits for the outcome of a release that <see cref="TryRelease"/> has begun.</summary>
+    public Task<LockOutcome> WaitForReleaseAsync(StreamedLock ticket, CancellationToken cancellationToken) =>
+        TraceAsync(Rpc.Release, ticket, ticket.Ended, Timeout.InfiniteTimeSpan, cancellationToken);
 
     /// <inheritdoc cref="LockStreamClient.TryRelease"/>
     public bool TryRelease(StreamedLock ticket)
@@ -137,6 +137,44 @@ internal sealed class LockStream : IAsyncDisposable
         // The source has no timer. It is not disposed, because a client can be disposed twice.
         await _stop.CancelAsync().ConfigureAwait(false);
         await loop.ConfigureAwait(false);
+    }
+
+    /// <summary>Waits for the outcome of an operation, and records the operation like a unary call.</summary>
+    private async Task<LockOutcome> TraceAsync(
+        Rpc rpc, StreamedLock ticket, Task<LockOutcome> answer, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var trace = _connections.Telemetry.Begin(rpc);
+        try
+        {
+            var outcome = await answer.WaitAsync(timeout, _connections.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
+
+            // A server without the stream gets no operation, and is no error.
+            if (outcome == LockOutcome.Refused && ticket.Attempts > 0)
+            {
+                trace.Fail(nameof(LockOutcome.Refused), "The stream did not serve the operation; unary calls continue it.");
+            }
+
+            return outcome;
+        }
+        catch (TimeoutException late)
+        {
+            var reason = _connections.Endpoints.LastFailure ?? "no response";
+            var failure = new UnavailableException($"No server could serve in time: {reason}", late);
+            trace.Fail(failure);
+            throw failure;
+        }
+        catch (OperationCanceledException cancelled)
+        {
+            trace.Fail(cancelled);
+            throw;
+        }
+        finally
+        {
+            for (var attempts = ticket.Attempts; attempts > 0; attempts--)
+            {
+                trace.Attempt(_address!);
+            }
+        }
     }
 
     private async Task RunAsync(CancellationToken stopping)
@@ -236,6 +274,7 @@ internal sealed class LockStream : IAsyncDisposable
             await parts[0].WaitAsync(Durations.TimerDue(_connections.Options.AttemptTimeout), _connections.Options.TimeProvider, stopping)
                 .ConfigureAwait(false);
             _connections.Endpoints.ReportAnswer(endpoint);
+            _address = endpoint.Address;
             lock (_lock)
             {
                 _client.Connect();

@@ -53,7 +53,7 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
             return false;
         }
 
-        (ticket.Stage, ticket.ReleasedNumber, ticket.Ticks) = (LockStage.Releasing, ticket.Number, 0);
+        (ticket.Stage, ticket.ReleasedNumber, ticket.Ticks, ticket.Attempts) = (LockStage.Releasing, ticket.Number, 0, 0);
         Detach(ticket);
         Enqueue(ticket);
         return true;
@@ -189,6 +189,7 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
         var operation = new V1.LockOperation { Number = ticket.Number = ++_lastNumber };
         _sent.Add(ticket.Number, ticket);
         _unanswered.Add(ticket);
+        ticket.Attempts++;
         if (ticket.Stage == LockStage.Releasing)
         {
             operation.Release = new() { Acquisition = ticket.ReleasedNumber, Key = ticket.Acquisition.Key, FencingToken = ticket.Token };

@@ -50,6 +50,9 @@ internal class LockTicket(V1.AcquireOperation acquisition)
 
     public bool IsUnsent { get; set; }
 
+    /// <summary>Gets or sets how often its entry, and later its release, was sent.</summary>
+    public int Attempts { get; set; }
+
     /// <summary>Gets or sets the number of ticks for which the current stream has not answered it, or only with failures.</summary>
     public int Ticks { get; set; }
 }

@@ -36,10 +36,13 @@ internal sealed class OperationTrace : IDisposable
         _activity?.SetTag("server.address", EndpointAddress.NameOf(endpoint)).SetTag("server.port", endpoint.Port);
     }
 
-    public void Fail(Exception failure)
+    public void Fail(Exception failure) =>
+        Fail(failure is CoordinationException known ? known.Error.ToString() : failure.GetType().Name, failure.Message);
+
+    public void Fail(string type, string description)
     {
-        _error = failure is CoordinationException known ? known.Error.ToString() : failure.GetType().Name;
-        _activity?.SetTag("error.type", _error).SetStatus(ActivityStatusCode.Error, failure.Message);
+        _error = type;
+        _activity?.SetTag("error.type", _error).SetStatus(ActivityStatusCode.Error, description);
     }
 
     public void Dispose()

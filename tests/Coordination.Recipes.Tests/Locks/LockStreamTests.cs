@@ -1,3 +1,6 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using Coordination.Recipes.Tests.Servers;
 using Grpc.Core;
 
@@ -83,8 +86,90 @@ public sealed class LockStreamTests(SharedServers servers)
         await LineOf.AwaitLength(other.Root, "lock/", 0);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task An_acquisition_and_its_release_are_traced_and_measured_like_calls(bool hasSession)
+    {
+        using var road = new Road();
+        await using var other = servers.Connect(ServerKind.Coordinator);
+        await using var client = Connect(other, road);
+        await using var session = await client.Leases.OpenSessionAsync(Long.TimeToLive, Cancelled);
+        using var caller = new Activity("caller").Start();
+        using var calls = new RecordedCalls(caller);
+
+        var lost = road.LoseAcquisition();
+        var acquiring = hasSession ? Mutex(client).AcquireInSessionAsync(session, Cancelled) : Mutex(client).AcquireAsync(Cancelled);
+        await lost.WaitAsync(Cancelled);
+        road.BreakLockStreams();
+        await (await acquiring).DisposeAsync();
+        var retried = calls.Activities.First();
+        calls.Activities.Clear();
+        await (await Mutex(client).AcquireAsync(Cancelled)).DisposeAsync();
+
+        Assert.Equal(("coordination.v1.LockStreams/Acquire", ActivityStatusCode.Unset), (retried.OperationName, retried.Status));
+        Assert.Contains(retried.Events, static one => one.Name == "retry");
+        Assert.Equal(["Acquire", "Release"], calls.Activities.Select(static one => one.GetTagItem("rpc.method")));
+        Assert.All(calls.Activities, one => Assert.Contains(client.Endpoints, url => url.Port.Equals(one.GetTagItem("server.port"))));
+        Assert.Equal(["duration Acquire", "duration Release", "retries Acquire"], calls.Measurements.Distinct().Order());
+    }
+
     private static DistributedMutex Mutex(CoordinationClient client) => new(client.Root, "lock", Long);
 
     private CoordinationClient Connect(CoordinationClient other, Road road) => servers[ServerKind.Coordinator].ConnectWith(
         new CoordinationClientOptions { Namespace = other.Root.Prefix, CallInvokers = road.Open, CallInvokersServeExtensions = true });
+
+    /// <summary>Records the telemetry of one caller's operations on the stream. Other tests use the same source and meter.</summary>
+    private sealed class RecordedCalls : IDisposable
+    {
+        private const string Service = "coordination.v1.LockStreams";
+
+        private readonly MeterListener _meters = new();
+        private readonly ActivityListener _traces;
+
+        public RecordedCalls(Activity caller)
+        {
+            _traces = new ActivityListener
+            {
+                ShouldListenTo = static source => source.Name == ClientTelemetry.Name,
+                Sample = (ref options) => options.TraceId == caller.TraceId && options.Name.StartsWith(Service, StringComparison.Ordinal)
+                    ? ActivitySamplingResult.AllData
+                    : ActivitySamplingResult.None,
+                ActivityStopped = activity =>
+                {
+                    if (activity.TraceId == caller.TraceId && Service.Equals(activity.GetTagItem("rpc.service")))
+                    {
+                        Activities.Enqueue(activity);
+                    }
+                },
+            };
+            ActivitySource.AddActivityListener(_traces);
+            _meters.InstrumentPublished = static (instrument, listener) =>
+            {
+                if (instrument.Name.StartsWith("coordination.client.operation.", StringComparison.Ordinal))
+                {
+                    listener.EnableMeasurementEvents(instrument);
+                }
+            };
+            _meters.SetMeasurementEventCallback<double>((_, _, tags, _) => Add("duration", tags));
+            _meters.SetMeasurementEventCallback<long>((_, _, tags, _) => Add("retries", tags));
+            _meters.Start();
+
+            void Add(string instrument, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+            {
+                if (Activity.Current?.TraceId == caller.TraceId && tags is [{ Value: Service }, var method])
+                {
+                    Measurements.Enqueue($"{instrument} {method.Value}");
+                }
+            }
+        }
+
+        public ConcurrentQueue<Activity> Activities { get; } = new();
+
+        public ConcurrentQueue<string> Measurements { get; } = new();
+
+        public void Dispose()
+        {
+            _meters.Dispose();
+            _traces.Dispose();
+        }
+    }
 }
