@@ -19,17 +19,15 @@ internal sealed class LockCallers : IDisposable
     /// <summary>The command name for this role. Its arguments are the name of the store and its address.</summary>
     public const string Role = "lock-callers";
 
+    private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(2);
+
     private readonly Process _process;
 
-    /// <param name="store">The name of the store.</param>
-    /// <param name="address">Its address.</param>
-    /// <param name="isOneOfMany">True to compile each method only once. Eight tiered compilers would occupy two cores for a minute.</param>
-    public LockCallers(string store, string address, bool isOneOfMany = false)
+    /// <param name="start">The command from <see cref="LockServers.DescribeCallers"/>.</param>
+    public LockCallers(ProcessStartInfo start)
     {
-        var self = Path.ChangeExtension(typeof(LockCallers).Assembly.Location, null);
-        var start = new ProcessStartInfo(self, [Role, store, address]) { RedirectStandardInput = true, RedirectStandardOutput = true };
-        start.Environment["DOTNET_TieredCompilation"] = isOneOfMany ? "0" : "1";
-        _process = Process.Start(start) ?? throw new LoadException($"cannot start {self}");
+        (start.RedirectStandardInput, start.RedirectStandardOutput) = (true, true);
+        _process = Process.Start(start) ?? throw new LoadException($"cannot start {start.FileName}");
     }
 
     public int Id => _process.Id;
@@ -37,47 +35,53 @@ internal sealed class LockCallers : IDisposable
     /// <summary>Runs workloads until the input ends.</summary>
     public static async Task<int> ServeAsync(string store, string address)
     {
-        await using var client = store is LockServers.Redlock or LockServers.Postgres
-            ? null
-            : new CoordinationClient(ToOptions(address));
-        IDistributedLockProvider locks = store switch
+        var servers = address.Split(',');
+        CoordinationClient[] clients = store is LockServers.Redlock or LockServers.Postgres
+            ? []
+            : [.. servers.Select((_, first) => Connect([.. servers[first..], .. servers[..first]]))];
+        IDistributedLockProvider[] providers = store switch
         {
-            LockServers.Redlock => new RedisDistributedSynchronizationProvider(
-                address.Split(',').Select(static server => ConnectionMultiplexer.Connect(server).GetDatabase()).ToList()),
-            LockServers.Postgres => new PostgresDistributedSynchronizationProvider(address),
-            _ => new CoordinationDistributedSynchronizationProvider(client!.InNamespace("locks/")),
+            LockServers.Redlock =>
+            [
+                new RedisDistributedSynchronizationProvider(
+                    servers.Select(static server => ConnectionMultiplexer.Connect(server).GetDatabase()).ToList()),
+            ],
+            LockServers.Postgres => [new PostgresDistributedSynchronizationProvider(address)],
+            _ => [.. clients.Select(static client => new CoordinationDistributedSynchronizationProvider(client.InNamespace("locks/")))],
         };
         while (await Console.In.ReadLineAsync() is { } line)
         {
             var words = line.Split(' ');
-            var length = TimeSpan.FromMilliseconds(Parse(words[2]));
+            var (workload, length) = (Enum.Parse<LockWorkload>(words[0]), TimeSpan.FromMilliseconds(Parse(words[2])));
             var began = Stopwatch.GetTimestamp();
             var results = await Task.WhenAll(Enumerable.Range(0, (int)Parse(words[1])).Select(caller => Task.Run(
-                () => RepeatAsync(WorkOf(Enum.Parse<LockWorkload>(words[0]), $"{Environment.ProcessId}-{caller}"), began, length))));
+                () => RepeatAsync(WorkOf(workload, $"{Environment.ProcessId}-{caller}", Parse(words[3])), began, length))));
             Console.WriteLine($"{results.Sum(static result => result.Count)} {results.Max(static result => result.Longest).Ticks}");
         }
 
+        await Task.WhenAll(clients.Select(static client => client.DisposeAsync().AsTask()));
         return 0;
 
-        Func<Task> WorkOf(LockWorkload workload, string name)
+        Func<Task> WorkOf(LockWorkload workload, string name, long server)
         {
-            var named = locks.CreateLock(workload == LockWorkload.OneName ? "one" : name);
+            var named = providers[server].CreateLock(workload == LockWorkload.OneName ? "one" : name);
             return workload == LockWorkload.TwoPuts ? PutTwiceAsync : async () => await (await named.AcquireAsync()).DisposeAsync();
 
             async Task PutTwiceAsync()
             {
-                await client!.KeyValues.PutAsync(name, "acquired");
-                await client.KeyValues.PutAsync(name, "released");
+                await clients[server].KeyValues.PutAsync(name, "acquired");
+                await clients[server].KeyValues.PutAsync(name, "released");
             }
         }
     }
 
-    /// <summary>Runs a workload. Returns the repetitions that ended in time, and the duration of the slowest of all.</summary>
+    /// <summary>Runs a workload at a server. Returns the repetitions that ended in time, and the longest duration of all.</summary>
     public async Task<(long Count, TimeSpan Longest)> RunAsync(
-        LockWorkload workload, int callers, TimeSpan length, CancellationToken cancellation)
+        LockWorkload workload, int callers, TimeSpan length, int server, CancellationToken cancellation)
     {
-        await _process.StandardInput.WriteLineAsync($"{workload} {callers} {(long)length.TotalMilliseconds}");
-        return (await _process.StandardOutput.ReadLineAsync(cancellation))?.Split(' ') is [var count, var longest]
+        await _process.StandardInput.WriteLineAsync($"{workload} {callers} {(long)length.TotalMilliseconds} {server}");
+        return (await _process.StandardOutput.ReadLineAsync(cancellation).AsTask().WaitAsync(length + DelayMax, cancellation))
+            ?.Split(' ') is [var count, var longest]
             ? (Parse(count), TimeSpan.FromTicks(Parse(longest)))
             : throw new LoadException("a process of callers has failed");
     }
@@ -88,15 +92,15 @@ internal sealed class LockCallers : IDisposable
         _process.Dispose();
     }
 
-    private static CoordinationClientOptions ToOptions(string address)
+    private static CoordinationClient Connect(string[] members)
     {
-        var options = new CoordinationClientOptions { PreferLeader = true };
-        foreach (var member in address.Split(','))
+        var options = new CoordinationClientOptions();
+        foreach (var member in members)
         {
             options.Endpoints.Add(new Uri($"http://{member}"));
         }
 
-        return options;
+        return new CoordinationClient(options);
     }
 
     private static async Task<(long Count, TimeSpan Longest)> RepeatAsync(Func<Task> work, long began, TimeSpan length)

@@ -9,11 +9,13 @@ namespace Coordination.Benchmarks.Locks;
 internal readonly record struct LockFigure(
     long Count, double Seconds, double LongestMilliseconds, double ServerCpuSeconds, double CallerCpuSeconds)
 {
+    public double Rate => Count / Seconds;
+
     public static LockFigure operator +(LockFigure left, LockFigure right) => new(
         left.Count + right.Count, left.Seconds + right.Seconds, Math.Max(left.LongestMilliseconds, right.LongestMilliseconds),
         left.ServerCpuSeconds + right.ServerCpuSeconds, left.CallerCpuSeconds + right.CallerCpuSeconds);
 
-    public string FormatRate() => FormattableString.Invariant($"{Count / Seconds:N0} ({LongestMilliseconds:N0})");
+    public string FormatRate() => FormattableString.Invariant($"{Rate:N0} ({LongestMilliseconds:N0})");
 
     public string FormatCpu() => FormattableString.Invariant($"{ServerCpuSeconds * 1e6 / Count:N0} + {CallerCpuSeconds * 1e6 / Count:N0}");
 }

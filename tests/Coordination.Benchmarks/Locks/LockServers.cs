@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Coordination.Benchmarks.Load;
 using Coordination.Benchmarks.Load.Measuring;
 using Coordination.Benchmarks.Load.Servers;
@@ -7,11 +8,13 @@ using Coordination.Processes;
 namespace Coordination.Benchmarks.Locks;
 
 /// <summary>The running servers of one store of locks.</summary>
-internal sealed class LockServers : IAsyncDisposable
+/// <param name="store">The name of the store.</param>
+internal sealed class LockServers(string store) : IAsyncDisposable
 {
     public const string Coordinator = "coordinator";
     public const string Etcd = "etcd";
     public const string Redlock = "redlock";
+    public const string ZooKeeper = "zookeeper";
     public const string Postgres = "postgres";
 
     private const int Members = 3;
@@ -22,27 +25,42 @@ internal sealed class LockServers : IAsyncDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("locks-");
     private readonly List<ServerProcess> _processes = [];
     private LaunchedCluster? _cluster;
+    private string _address = "";
 
-    /// <summary>Gets the address for <see cref="LockCallers"/>.</summary>
-    public string Address { get; private set; } = "";
+    /// <summary>Gets the number of servers among which a client chooses. A client of Redlock uses all its servers.</summary>
+    public int Choices => store is Redlock or Postgres ? 1 : Members;
 
     /// <summary>Gets a value that indicates whether the store has etcd's API.</summary>
     public bool HasPuts => _cluster is not null;
 
-    public async Task StartAsync(string store, string coordinator, CancellationToken cancellation)
+    public async Task StartAsync(string coordinator, CancellationToken cancellation)
     {
         if (store is Coordinator or Etcd)
         {
             _cluster = LaunchedCluster.Launch(store, store == Etcd ? EtcdProgram.Locate(Etcd) : coordinator, Members, cancellation);
-            Address = string.Join(',', _cluster.Endpoints);
+            _address = string.Join(',', _cluster.Endpoints);
             return;
         }
 
-        Address = store == Redlock ? await StartRedisAsync(cancellation) : await StartPostgresAsync(cancellation);
+        _address = await (store switch
+        {
+            Redlock => StartRedisAsync(cancellation),
+            ZooKeeper => StartZooKeeperAsync(cancellation),
+            _ => StartPostgresAsync(cancellation),
+        });
     }
 
-    public double ReadCpuSeconds() =>
-        ProcessUsage.ReadCpuSeconds(_cluster?.Pids ?? _processes.SelectMany(static server => ProcessTree.Of(server.FindId()!.Value)));
+    /// <summary>Returns the command of a process for <see cref="LockCallers"/>.</summary>
+    /// <param name="isOneOfMany">True to compile each method only once. Eight tiered compilers would occupy two cores for a minute.</param>
+    public ProcessStartInfo DescribeCallers(bool isOneOfMany) => store == ZooKeeper
+        ? ZooKeeperPrograms.DescribeCallers(_folder, _address, isOneOfMany)
+        : new(Path.ChangeExtension(typeof(LockCallers).Assembly.Location, null), [LockCallers.Role, store, _address])
+        {
+            Environment = { ["DOTNET_TieredCompilation"] = isOneOfMany ? "0" : "1" },
+        };
+
+    public double ReadCpuSeconds() => ProcessUsage.ReadCpuSeconds(_cluster?.Pids ?? _processes.SelectMany(
+        static server => ProcessTree.Of(server.FindId() ?? throw new LoadException($"a server has ended: {server.Output}"))));
 
     public async ValueTask DisposeAsync()
     {
@@ -63,6 +81,20 @@ internal sealed class LockServers : IAsyncDisposable
         {
             string[] flags = ["--port", $"{port}", "--bind", "127.0.0.1", "--save", "", "--appendonly", "yes", "--appendfsync", "always"];
             await StartAsync(program, _folder.CreateSubdirectory($"{port}"), flags, cancellation);
+        }
+
+        return string.Join(',', ports.Select(static port => $"127.0.0.1:{port}"));
+    }
+
+    /// <summary>The callers wait until the servers have elected a leader.</summary>
+    private async Task<string> StartZooKeeperAsync(CancellationToken cancellation)
+    {
+        await ZooKeeperPrograms.PrepareAsync(_folder, cancellation);
+        int[] ports = [.. Enumerable.Range(0, Members).Select(static _ => ReservedPorts.Next())];
+        string[] peers = [.. ports.Select(static _ => $"127.0.0.1:{ReservedPorts.Next()}:{ReservedPorts.Next()}")];
+        foreach (var (index, port) in ports.Index())
+        {
+            _processes.Add(ZooKeeperPrograms.StartServer(_folder.CreateSubdirectory($"{port}"), index + 1, port, peers));
         }
 
         return string.Join(',', ports.Select(static port => $"127.0.0.1:{port}"));

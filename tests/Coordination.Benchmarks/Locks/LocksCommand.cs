@@ -4,7 +4,7 @@ using Coordination.Benchmarks.Load.Reporting;
 
 namespace Coordination.Benchmarks.Locks;
 
-/// <summary>The "locks" command: compares the locks of the coordinator, etcd, Redis and PostgreSQL.</summary>
+/// <summary>The "locks" command: compares the locks of the coordinator, etcd, Redis, ZooKeeper and PostgreSQL.</summary>
 internal static class LocksCommand
 {
     private const int SecondsDefault = 3;
@@ -12,7 +12,8 @@ internal static class LocksCommand
     private const int Names = 64;
     private const int Waiters = 32;
 
-    private static readonly string[] Stores = [LockServers.Coordinator, LockServers.Etcd, LockServers.Redlock, LockServers.Postgres];
+    private static readonly string[] Stores =
+        [LockServers.Coordinator, LockServers.Etcd, LockServers.Redlock, LockServers.ZooKeeper, LockServers.Postgres];
 
     private static readonly string[] Rows =
     [
@@ -39,40 +40,46 @@ internal static class LocksCommand
             foreach (var store in stores)
             {
                 await Console.Error.WriteLineAsync($"measuring {store}");
-                await using var servers = new LockServers();
-                await servers.StartAsync(store, Path.GetFullPath(arguments[0]), cancellation);
+                await using var servers = new LockServers(store);
+                await servers.StartAsync(Path.GetFullPath(arguments[0]), cancellation);
                 columns.Add(await MeasureAsync(store, servers, TimeSpan.FromSeconds(seconds), cancellation));
             }
 
             Console.WriteLine(MachineDescription.Read());
-            Write("Acquisitions/s (slowest in ms)", stores, columns, static figure => figure.FormatRate());
-            Write("CPU for each in µs, servers + callers", stores, columns, static figure => figure.FormatCpu());
+            Write("Acquisitions/s (slowest in ms)", stores, columns, static (figure, _) => figure.FormatRate());
+            Write("CPU for each in µs, servers + callers", stores, columns, static (figure, _) => figure.FormatCpu());
+            if (Array.IndexOf(stores, LockServers.Redlock) is >= 0 and var redlock)
+            {
+                Write("Ratio to Redlock", stores, columns, (figure, row) =>
+                    FormattableString.Invariant($"{figure.Rate / columns[redlock][row]?.Rate:F2}"));
+            }
         });
     }
 
     private static async Task<LockFigure?[]> MeasureAsync(
         string store, LockServers servers, TimeSpan length, CancellationToken cancellation)
     {
-        List<LockCallers> processes = [new(store, servers.Address)];
+        List<LockCallers> processes = [new(servers.DescribeCallers(isOneOfMany: false))];
         try
         {
-            // .NET compiles the hot code in this time, in the callers and in a coordinator that is not native.
-            await RunAsync(LockWorkload.OwnName, Names, length * (store == LockServers.Coordinator ? 5 : 2));
-            await RunAsync(LockWorkload.OneName, Waiters, length / 2);
+            // .NET and Java compile the hot code in this time, in the callers and in servers that are not native.
+            var warmUp = length * store switch { LockServers.ZooKeeper => 12, LockServers.Coordinator => 5, _ => 2 };
+            await RunAsync(LockWorkload.OwnName, Names, warmUp);
+            await RunAsync(LockWorkload.OneName, Waiters, warmUp / 3);
             await PutAsync(Names, length);
 
             // In turns, so that both see the same state of the machine.
             LockFigure? alone = default(LockFigure), puts = default(LockFigure);
-            for (var turn = 0; turn < 6; turn++)
+            for (var turn = 0; turn < 2; turn++)
             {
-                alone += await RunAsync(LockWorkload.OwnName, 1, length / 6);
-                puts += await PutAsync(1, length / 6);
+                alone += await RunAsync(LockWorkload.OwnName, 1, length / 2);
+                puts += await PutAsync(1, length / 2);
             }
 
             var names = await RunAsync(LockWorkload.OwnName, Names, length);
             var manyPuts = await PutAsync(Names, length);
             var waiters = await RunAsync(LockWorkload.OneName, Waiters, length);
-            processes.AddRange(Enumerable.Range(1, Processes - 1).Select(_ => new LockCallers(store, servers.Address, isOneOfMany: true)));
+            processes.AddRange(Enumerable.Range(1, Processes - 1).Select(_ => new LockCallers(servers.DescribeCallers(true))));
             await RunAsync(LockWorkload.OwnName, Names, length * 4);
             await RunAsync(LockWorkload.OneName, Waiters, length * 2);
             var spreadNames = await RunAsync(LockWorkload.OwnName, Names, length);
@@ -86,12 +93,24 @@ internal static class LocksCommand
         async Task<LockFigure?> PutAsync(int callers, TimeSpan time) =>
             servers.HasPuts ? await RunAsync(LockWorkload.TwoPuts, callers, time) : null;
 
+        // A client with default options stays at its first member, and the leader is faster than a follower. So each member gets a turn.
         async Task<LockFigure> RunAsync(LockWorkload workload, int callers, TimeSpan time)
+        {
+            var sum = default(LockFigure);
+            for (var turn = 0; turn < servers.Choices; turn++)
+            {
+                sum += await RunTurnAsync(workload, callers, time / servers.Choices, turn);
+            }
+
+            return sum;
+        }
+
+        async Task<LockFigure> RunTurnAsync(LockWorkload workload, int callers, TimeSpan time, int turn)
         {
             var ids = processes.Select(static process => process.Id);
             var (serverCpu, callerCpu) = (servers.ReadCpuSeconds(), ProcessUsage.ReadCpuSeconds(ids));
-            var results = await Task.WhenAll(
-                processes.Select(process => process.RunAsync(workload, callers / processes.Count, time, cancellation)));
+            var results = await Task.WhenAll(processes.Select((process, number) =>
+                process.RunAsync(workload, callers / processes.Count, time, (turn + number) % servers.Choices, cancellation)));
             return new LockFigure(
                 results.Sum(static result => result.Count), time.TotalSeconds,
                 results.Max(static result => result.Longest).TotalMilliseconds,
@@ -99,12 +118,13 @@ internal static class LocksCommand
         }
     }
 
-    private static void Write(string title, string[] stores, List<LockFigure?[]> columns, Func<LockFigure, string> format)
+    private static void Write(string title, string[] stores, List<LockFigure?[]> columns, Func<LockFigure, int, string> format)
     {
         Console.WriteLine($"\n| {title} | {string.Join(" | ", stores)} |\n|---|{string.Concat(stores.Select(static _ => "--:|"))}");
         foreach (var (row, name) in Rows.Index())
         {
-            Console.WriteLine($"| {name} | {string.Join(" | ", columns.Select(column => column[row] is { } cell ? format(cell) : ""))} |");
+            var cells = columns.Select(column => column[row] is { } cell ? format(cell, row) : "");
+            Console.WriteLine($"| {name} | {string.Join(" | ", cells)} |");
         }
     }
 }
