@@ -55,8 +55,11 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             return publication with { InForce = versions.FirstOrDefault() };
         }
 
-        // Any version may have been in force, or none. So every service that one of them protects is closed.
-        var uncertain = versions.Append(before).SelectMany(static version => ProxyDocument.Read(version).ProtectedPaths)
+        // Any version may have been in force, or none. So a service is closed if any version protects it, or newly hides it.
+        var (used, stored) = (ProxyDocument.Read(before), versions.Select(ProxyDocument.Read).ToList());
+        var hidden = stored.SelectMany(GetHidden).Except(GetHidden(used), StringComparer.OrdinalIgnoreCase);
+        var uncertain = stored.Append(used).SelectMany(static version => version.ProtectedPaths)
+            .Concat(hidden.Select(static service => new ProtectedPath(service, string.Empty, string.Empty)))
             .Select(static path => path with { Uncertain = true, Hash = null }).Distinct();
         var document = publication.Document with { ProtectedPaths = [.. publication.Document.ProtectedPaths, .. uncertain] };
         return publication with { InForce = before, Document = document };
@@ -154,6 +157,9 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             before.All(path => !path.Lost && path.Revision < Found.Revision && (path.Omitted || path.Hash is not null))
             && before.FirstOrDefault(static path => !path.Omitted)?.Hash != now.FirstOrDefault()?.Hash;
     }
+
+    private static IEnumerable<string> GetHidden(ProxyDocument document) =>
+        document.Services.Where(static service => service.Value.Expose == false).Select(static service => service.Key);
 
     private static ILookup<string, ProtectedPath> ByService(IEnumerable<ProtectedPath> paths) =>
         paths.ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);

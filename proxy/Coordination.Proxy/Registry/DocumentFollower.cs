@@ -35,7 +35,9 @@ internal sealed partial class DocumentFollower(
                 await registry.CheckStoreAsync(cancellationToken);
             }
 
-            var seenRevision = view.Protection.Get(RegistryNames.First, name).DerivedRevision;
+            // After a missed change, the document in use stays uncertain until a version is accepted.
+            var mark = view.Protection.Get(RegistryNames.First, name);
+            var seenRevision = mark.Derived.Any(static path => path.Uncertain) ? null : mark.DerivedRevision;
             Apply(await Publication.ReadAsync(root, found, view.Document, seenRevision, cancellationToken));
         }
     }

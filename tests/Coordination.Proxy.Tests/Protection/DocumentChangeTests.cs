@@ -163,9 +163,10 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
     }
 
     [Theory]
-    [InlineData(Public)]
-    [InlineData(Local)]
-    public async Task A_state_file_does_not_hide_a_later_rule_when_the_history_is_too_long(string earlier)
+    [InlineData(Public, false)]
+    [InlineData(Local, false)]
+    [InlineData(Public, true)]
+    public async Task A_state_file_does_not_hide_a_later_restriction_when_the_history_is_too_long(string earlier, bool isHidden)
     {
         await using var site = await CreateAsync(store);
         var file = Path.GetTempFileName();
@@ -173,7 +174,7 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         await site.Publish(Document(earlier), stopped);
         new StateFile(file).Write(stopped.Plan.Snapshot);
         await stopped.Stop();
-        await site.Publish(Document(Office));
+        await site.Publish(isHidden ? """{ "services": { "app": { "expose": false } } }""" : Document(Office));
         for (var i = 0; i < 20; i++)
         {
             await site.Publish("""{ "routes": [""");
@@ -182,7 +183,11 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         var restarted = await site.StartProxy(options => options.StateFile = file);
 
         await Eventually.Equal(503, () => restarted.GetStatus("/app"));
-        await site.Publish(Document(Office)[..^1], restarted);
+        await site.Publish("{", restarted);
+        Assert.Equal(503, await restarted.GetStatus("/app"));
+        var reset = await store.Client.KeyValues.PutAsync(
+            $"{site.Namespace}services/.protected-proxy", """{"paths":[]}""", cancellationToken: TestContext.Current.CancellationToken);
+        await Eventually.Holds(() => restarted.Plan.Snapshot.Protection.Get(string.Empty, "proxy").KeyRevision >= reset.Revision);
         Assert.Equal(503, await restarted.GetStatus("/app"));
         await restarted.Stop();
         File.Delete(file);
