@@ -28,25 +28,13 @@ mkdir -p "$results"
 
 . tests/short-runs.sh
 
-# Each line of the list has a package, and possibly a command that makes it unnecessary.
-install_packages() {
-    local missing=()
-    while read -r package command; do
-        if ! command -v "${command:-/}" > /dev/null && ! dpkg-query --show "$package" &> /dev/null; then missing+=("$package"); fi
-    done < tests/system-packages.txt
-    [ ${#missing[@]} -gt 0 ] || return 0
-    echo "Installing these Debian packages: ${missing[*]}"
-    { apt-get update && apt-get install --yes --no-install-recommends "${missing[@]}"; } &> "$results/packages.log" ||
-        { echo "warning: not all packages could be installed"; tail -n 3 "$results/packages.log"; }
-}
-
 install_modules() {
     (cd "artifacts/bin/Coordination.$1.Tests/release/$2" && npm ci --ignore-scripts --no-audit --no-fund) &> "$results/modules.log" ||
         tail -n 3 "$results/modules.log"
 }
 
 # Tests install what they miss, so that they also run alone. But a browser takes minutes, and the test would be stopped as hung.
-install_packages &
+tests/install-packages.sh &
 installer=$!
 
 # The compiler's garbage collector for servers takes a quarter of its time.
