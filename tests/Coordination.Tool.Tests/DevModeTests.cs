@@ -15,7 +15,7 @@ public sealed class DevModeTests : IDisposable
     [Fact]
     public async Task Everything_in_the_banner_works_and_Ctrl_C_leaves_no_files()
     {
-        await using var dev = new DevProgram("--log-level=info");
+        await using var dev = new DevProgram("--log-level=info", "--dev=true");
 
         using var instance = new StringContent(await dev.ReadAsync("-d '(.*)'"));
         using var registered = await _http.PutAsync(await dev.ReadAsync(@"curl -X PUT (\S+)"), instance, Token);

@@ -49,5 +49,6 @@ internal static class CommandLine
             : Reader.Read(arguments, environment, readFile);
 
     /// <summary>Returns whether an argument selects the dev mode of the .NET tool.</summary>
-    public static bool IsDevSwitch(string argument) => argument is "--dev" or "-dev" or "--demo" or "-demo";
+    public static bool IsDevSwitch(string argument) =>
+        argument.StartsWith('-') && argument.TrimStart('-') is "dev" or "dev=true" or "demo" or "demo=true";
 }

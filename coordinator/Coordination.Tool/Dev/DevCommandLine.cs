@@ -10,20 +10,21 @@ internal static class DevCommandLine
     private const string ProxyUrl = "http://127.0.0.1:8080";
     private const string DnsAddress = "127.0.0.1:8600";
 
+    private static readonly Setting<bool> IsDev = SettingSection.Common.Part("dev", SettingForms.Boolean, false, "Run in dev mode.");
+
     private static readonly Setting<bool> RunsDemo = SettingSection.Common.Part(
         "demo", SettingForms.Boolean, false, "Also run two instances of a service that share a lock and elect a leader.");
 
     private static readonly Setting<IReadOnlyList<Uri>> ProxyListen = SettingSection.Common.Part(
         "proxy-listen", UrlForms.Listened, [new Uri(ProxyUrl)], $"URL of the proxy; {ProxyUrl} by default.");
 
-    private static readonly SettingTable Table = new("ETCD_", [.. CommandLine.Table.All, RunsDemo, ProxyListen]);
+    private static readonly SettingTable Table = new("ETCD_", [.. CommandLine.Table.All, IsDev, RunsDemo, ProxyListen]);
 
     private static readonly CommandLineReader<DevOptions> Reader = new(Table, Create) { Help = Help, Version = HelpText.Version };
 
     /// <summary>Reads the arguments. Environment variables are ignored, because they may configure a real member.</summary>
-    public static CommandLineResult<DevOptions> Read(IEnumerable<string> arguments) => Reader.Read(
-        [.. arguments.Where(static argument => argument is not ("--dev" or "-dev"))], ReadOnlyDictionary<string, string>.Empty,
-        File.ReadAllText);
+    public static CommandLineResult<DevOptions> Read(IReadOnlyList<string> arguments) =>
+        Reader.Read(arguments, ReadOnlyDictionary<string, string>.Empty, File.ReadAllText);
 
     private static string Help() => $"""
         Usage: coordinator --dev [--demo] [--flag=value ...]
