@@ -8,9 +8,13 @@ internal sealed class EntryBuffer
 {
     private const int InitialCapacity = 64;
 
+    /// <summary>The size of removed entries that may stay in memory, in addition to an eighth of the remaining ones.</summary>
+    private const int RemovedBytesMax = 16 << 10;
+
     private Entry[] _slots = new Entry[InitialCapacity];
     private int _head;
     private int _count;
+    private long _removedBytes;
 
     /// <summary>Gets the number of entries.</summary>
     public int Count => _count;
@@ -57,15 +61,16 @@ internal sealed class EntryBuffer
         for (var i = 0; i < count; i++)
         {
             Bytes -= _slots[_head + i].SizeBytes;
+            _removedBytes += _slots[_head + i].SizeBytes;
         }
 
         _head += count;
         _count -= count;
 
-        // Slots before the head keep removed entries in memory, so use a new array when they are the larger part. Its size is the number of
+        // Slots before the head keep removed entries in memory, so use a new array when they are many or large. Its size is the number of
         // slots used so far, which will probably be needed again before the next compaction. A smaller array would have to grow several
         // times.
-        if (_head > InitialCapacity && _head > _count * 2)
+        if ((_head > InitialCapacity && _head > _count * 2) || _removedBytes > RemovedBytesMax + (Bytes / 8))
         {
             Move(_head + _count);
         }
@@ -94,6 +99,6 @@ internal sealed class EntryBuffer
         var slots = new Entry[capacity];
         _slots.AsSpan(_head, _count).CopyTo(slots);
         _slots = slots;
-        _head = 0;
+        (_head, _removedBytes) = (0, 0);
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Coordination.Raft.Log;
 using CsCheck;
 
@@ -37,6 +38,27 @@ public sealed class EntryBufferTests
         Assert.Throws<InvariantViolationException>(() => buffer.Slice(0, 2));
         Assert.Throws<InvariantViolationException>(() => buffer.RemoveFirst(2));
         Assert.Throws<InvariantViolationException>(() => buffer.KeepFirst(2));
+    }
+
+    [Fact]
+    public void A_few_large_entries_leave_the_memory_when_they_are_removed()
+    {
+        var buffer = new EntryBuffer();
+        var removed = AddLarge(buffer);
+        AddLarge(buffer);
+
+        buffer.RemoveFirst(1);
+
+        GC.Collect();
+        Assert.Equal((false, 1), (removed.IsAlive, buffer.Count));
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference AddLarge(EntryBuffer buffer)
+    {
+        var data = new byte[1 << 20];
+        buffer.Add(new Entry(Given.In(1), Given.At(buffer.Count + 1), EntryKind.Command, data));
+        return new WeakReference(data);
     }
 
     private static void Perform(EntryBuffer buffer, List<Entry> naive, int step, int number)
