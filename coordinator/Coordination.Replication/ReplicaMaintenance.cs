@@ -165,7 +165,11 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     {
         var status = node.GetStatus();
         var durable = new LogIndex(_durableIndex);
-        var target = options.IsWitness ? LogIndex.Min(durable, node.Released) : Retention.Limit(status, durable);
+
+        // If the oldest entries of a witness are not released, a member has been down for long. They would keep all later segments.
+        var target = !options.IsWitness ? Retention.Limit(status, durable)
+            : node.Released > status.SnapshotIndex ? LogIndex.Min(durable, node.Released)
+            : durable;
         if (target > status.SnapshotIndex)
         {
             Cut(node, target);
