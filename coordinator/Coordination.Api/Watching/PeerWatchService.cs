@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.IO.Pipelines;
 using Coordination.Api.Calls;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
@@ -43,7 +42,7 @@ internal sealed class PeerWatchService(PeerWatches watches, TimeProvider time)
         var looking = AwaitLossOfLeaderAsync(replica, ending);
         try
         {
-            await SendAsync(replica, stream, context.GetHttpContext().Response.BodyWriter, ending.Token).ConfigureAwait(false);
+            await SendAsync(replica, stream, context, ending.Token).ConfigureAwait(false);
         }
         finally
         {
@@ -97,10 +96,15 @@ internal sealed class PeerWatchService(PeerWatches watches, TimeProvider time)
         return count;
     }
 
-    private static async Task SendAsync(PartitionReplica replica, WatchStream stream, PipeWriter output, CancellationToken ending)
+    private static async Task SendAsync(PartitionReplica replica, WatchStream stream, ServerCallContext context, CancellationToken ending)
     {
         // The other member replaces the identity.
-        var writer = new WatchResponseWriter(0, replica.Id) { PartBytes = WatchResponseWriter.BytesPerFlush };
+        var writer = new WatchResponseWriter(0, replica.Id)
+        {
+            PartBytes = WatchResponseWriter.BytesPerFlush,
+            AnnouncesSizes = context.RequestHeaders.Get(PeerWatches.SizesKey) is not null,
+        };
+        var output = context.GetHttpContext().Response.BodyWriter;
         while (await stream.TakeAsync().ConfigureAwait(false) is { IsEmpty: false } deliveries)
         {
             var term = replica.Term;

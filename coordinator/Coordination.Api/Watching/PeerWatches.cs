@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Coordination.Partitioning.Members;
+using Coordination.Partitioning.Memory;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
@@ -17,6 +18,9 @@ internal sealed class PeerWatches(PeerNetwork network, ClusterMembers members, T
 {
     /// <summary>The metadata key with the partition of a call.</summary>
     public const string PartitionKey = "coordination-partition";
+
+    /// <summary>The metadata key with which a member asks for <see cref="WatchResponseWriter.AnnouncesSizes"/>.</summary>
+    public const string SizesKey = "coordination-sizes";
 
     private readonly ConcurrentDictionary<Uri, Lazy<GrpcChannel>> _channels = [];
     private volatile PartitionHost? _host;
@@ -50,7 +54,8 @@ internal sealed class PeerWatches(PeerNetwork network, ClusterMembers members, T
             network).Value;
         var headers = network.Greet(new MemberId(member));
         headers.Add(PartitionKey, partition.ToString(CultureInfo.InvariantCulture));
-        return new RemoteWatchFeed(new Watch.WatchClient(channel), headers, time);
+        headers.Add(SizesKey, "true");
+        return new RemoteWatchFeed(new Watch.WatchClient(channel), headers, CallMemory.Current, time);
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,6 @@
 using Coordination.Client;
+using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication.Watching;
 using Grpc.Core;
@@ -17,16 +19,22 @@ internal sealed class RemoteWatchFeed : IWatchFeed
     /// </summary>
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
 
+    /// <summary>A response is in memory as received bytes, as a message and as a notice, and the connection reads ahead.</summary>
+    private const int Copies = 4;
+
     private readonly AsyncDuplexStreamingCall<WatchRequest, WatchResponse> _call;
     private readonly CancellationTokenSource _closing = new();
     private readonly SemaphoreSlim _requests = new(1);
     private readonly ITimer _progress;
     private readonly List<WatchDelivery> _fragments = [];
+    private readonly ClientMemory? _memory;
+    private readonly Reservation? _reserved;
     private ulong _term;
 
-    /// <summary>Starts the call.</summary>
-    public RemoteWatchFeed(Watch.WatchClient member, Metadata headers, TimeProvider time)
+    /// <summary>Starts the call. Large batches count for the memory of the client, unless they are for the member's own work.</summary>
+    public RemoteWatchFeed(Watch.WatchClient member, Metadata headers, CallMemory? client, TimeProvider time)
     {
+        (_memory, _reserved) = client is null ? default : (client.Memory, new Reservation(client.Memory, MemoryUse.Result, client));
         _call = member.Watch(headers, cancellationToken: _closing.Token);
         _progress = time.CreateTimer(
             static feed => _ = ((RemoteWatchFeed)feed!).AskProgressAsync(), this, ProgressInterval, ProgressInterval);
@@ -51,13 +59,23 @@ internal sealed class RemoteWatchFeed : IWatchFeed
     public async ValueTask<ReadOnlyMemory<WatchDelivery>> TakeAsync()
     {
         _fragments.Clear();
+        _reserved?.Clear();
         try
         {
             while (await _call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false))
             {
                 var response = _call.ResponseStream.Current;
+                if (WatchTranslation.FindAnnouncedSize(response) is { } bytes)
+                {
+                    await ReserveAsync(bytes).ConfigureAwait(false);
+                    continue;
+                }
+
                 Volatile.Write(ref _term, response.Header.RaftTerm);
                 _fragments.Add(WatchTranslation.ToDelivery(response));
+
+                // The call keeps its last message, also while it is idle.
+                response.Events.Clear();
                 if (!response.Fragment)
                 {
                     return _fragments.ToArray();
@@ -67,6 +85,10 @@ internal sealed class RemoteWatchFeed : IWatchFeed
         catch (Exception broken) when (CallFailure.IsBrokenStream(broken))
         {
             // The member has stopped, is unreachable, or has no replica.
+        }
+        catch (RefusedException)
+        {
+            // Other clients have the memory. The next feed requests the same events again.
         }
 
         return default;
@@ -78,7 +100,13 @@ internal sealed class RemoteWatchFeed : IWatchFeed
         _closing.Cancel();
         _progress.Dispose();
         _call.Dispose();
+        _reserved?.Dispose();
     }
+
+    /// <summary>Adds memory for the next response. Until the feed reads it, flow control keeps it at the other member.</summary>
+    private Task ReserveAsync(long bytes) => _reserved is null || _reserved.TryResize(_reserved.Bytes + (Copies * bytes))
+        ? Task.CompletedTask
+        : _memory!.WaitAsync(_reserved, _reserved.Bytes + (Copies * bytes), _reserved.Bytes);
 
     private async Task AskProgressAsync() => await RequestProgressAsync(_closing.Token).ConfigureAwait(false);
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coordination.Partitioning.Memory;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication.Watching;
 using Google.Protobuf;
@@ -40,6 +41,9 @@ internal sealed class WatchResponseWriter(ulong clusterId, ulong memberId)
     /// <summary>Gets or sets the size of the parts in which large responses are written. By default they are written whole.</summary>
     public int PartBytes { get; set; } = int.MaxValue;
 
+    /// <summary>Gets a value that indicates whether a large response is announced, so that another member can reserve memory.</summary>
+    public bool AnnouncesSizes { get; init; }
+
     /// <summary>Gets the size of these responses in bytes.</summary>
     public long Bytes { get; private set; }
 
@@ -59,9 +63,15 @@ internal sealed class WatchResponseWriter(ulong clusterId, ulong memberId)
         {
             var together = deliveries.Slice(written, CountTogether(deliveries[written..], out var eventBytes));
             written += together.Length;
-            if (room.Length - used < OverheadBytesMax)
+            var isAnnounced = AnnouncesSizes && eventBytes >= ClientMemory.LargeBytesMin;
+            if (isAnnounced || room.Length - used < OverheadBytesMax)
             {
                 output.Advance(used);
+                if (isAnnounced)
+                {
+                    Write(output, WatchTranslation.AnnounceSize(eventBytes));
+                }
+
                 room = output.GetSpan(OverheadBytesMax);
                 used = 0;
             }

@@ -14,6 +14,9 @@ internal static class WatchTranslation
     /// <summary>The reason in responses between members when watched keys have moved to another partition.</summary>
     private const string MovedReason = "coordination: moved";
 
+    /// <summary>The reason in a response between members that only announces the size of the next one.</summary>
+    private const string SizeReason = "coordination: size";
+
     public static WatchCreation ToCreation(WatchCreateRequest request)
     {
         // An empty key is the smallest possible key.
@@ -75,6 +78,12 @@ internal static class WatchTranslation
 
         return response;
     }
+
+    /// <summary>Returns the response that announces a large one. The compact revision contains the size in bytes.</summary>
+    public static WatchResponse AnnounceSize(long bytes) => new() { CancelReason = SizeReason, CompactRevision = bytes };
+
+    /// <summary>Returns the size that a response announces; null for any other response.</summary>
+    public static long? FindAnnouncedSize(WatchResponse response) => response.CancelReason == SizeReason ? response.CompactRevision : null;
 
     /// <summary>Converts a response of another member.</summary>
     public static WatchDelivery ToDelivery(WatchResponse response) => new(response.WatchId, ToNotice(response));

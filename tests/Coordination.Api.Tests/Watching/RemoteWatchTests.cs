@@ -1,8 +1,10 @@
 using System.Globalization;
 using Coordination.EmbeddedNodes;
+using Coordination.Partitioning.Memory;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Api.Tests.Watching;
 
@@ -39,6 +41,32 @@ public sealed class RemoteWatchTests
         await spanning.CancelAsync(0);
         Assert.Equal("5 canceled", await caller.SayAsync());
         Assert.Equal("0 canceled", await spanning.SayAsync());
+    }
+
+    [Fact]
+    public async Task A_large_event_from_another_member_holds_memory_until_it_is_sent()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await HandMadePartition.HoldAsync(cluster.Nodes);
+        var moved = await new HandMadePartition(1, "b/", 0, cluster["n2"], cluster["n3"]).CreateAsync();
+        using var caller = new WatchCaller(cluster.Channel("n1"));
+        await caller.CreateAsync("b/", "b0");
+        var memory = cluster["n1"].Services.GetRequiredService<ClientMemory>();
+        const int Bytes = 1 << 20;
+
+        // The client does not read, and these events are more than its connection buffers.
+        for (var i = 0; i < 8; i++)
+        {
+            await PutAsync(cluster, "b/1", new string('x', Bytes), through: "n2");
+        }
+
+        await Eventually.Holds(() => memory.UsedBytes > 4 * Bytes);
+        for (var i = 1; i <= 8; i++)
+        {
+            Assert.Equal(moved + i, Assert.Single((await caller.NextAsync()).Events).Kv.ModRevision);
+        }
+
+        await Eventually.Holds(() => memory.UsedBytes < Bytes);
     }
 
     [Fact]
@@ -98,13 +126,13 @@ public sealed class RemoteWatchTests
     }
 
     /// <summary>Puts a key, and retries while the cluster has no leader, like clients do.</summary>
-    private static async Task PutAsync(EmbeddedCluster cluster, string key, string value)
+    private static async Task PutAsync(EmbeddedCluster cluster, string key, string value, string through = "n1")
     {
         while (true)
         {
             try
             {
-                await new KV.KVClient(cluster.Channel("n1")).PutAsync(
+                await new KV.KVClient(cluster.Channel(through)).PutAsync(
                     new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(value) },
                     cancellationToken: Token);
                 return;
