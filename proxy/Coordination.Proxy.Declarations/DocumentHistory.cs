@@ -5,9 +5,12 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// Finds the version of the configuration document that was in force before an unreadable one. The store keeps old revisions of the
-/// document's state until they are compacted.
+/// document's keys until they are compacted.
 /// </summary>
-internal sealed class DocumentHistory(CoordinationNamespace root, Key document)
+/// <param name="root">The namespace of the document.</param>
+/// <param name="document">The place of the newest version.</param>
+/// <param name="other">The other place, from which the document may have moved; null for none.</param>
+internal sealed class DocumentHistory(CoordinationNamespace root, Key document, Key? other)
 {
     /// <summary>The number of changes to examine. So many unreadable versions in a row are not a typing mistake.</summary>
     private const int ChangesMax = 20;
@@ -30,19 +33,22 @@ internal sealed class DocumentHistory(CoordinationNamespace root, Key document)
         {
             for (var i = 0; i < ChangesMax; i++)
             {
-                var read = new ReadOptions { Revision = revision };
-                if ((await root.KeyValues.GetAsync(document.Append("/state"), read, cancellationToken)).KeyValue is not { } state)
+                if (await FindStateAsync(revision, cancellationToken) is not var (place, state))
                 {
                     return (true, null, false);
                 }
 
-                if (await FindAsync(state, cancellationToken) is { } found)
+                var number = FindNumber(state);
+                var version = number is null ? null : await FindVersionAsync(place, state, number.Value, revision, cancellationToken);
+                if (version is not null && Find(place, new ConfigurationVersion(number!.Value, version.Value)) is { } found)
                 {
                     return (true, found, false);
                 }
 
-                isFollowed |= state.ModRevision == seenRevision;
-                revision = state.ModRevision - 1;
+                // A tool can overwrite a version, so its earlier text is examined, too.
+                var changed = Math.Max(state.ModRevision, version?.ModRevision ?? 0);
+                isFollowed |= changed == seenRevision;
+                revision = changed - 1;
             }
         }
         catch (CompactedException)
@@ -53,27 +59,51 @@ internal sealed class DocumentHistory(CoordinationNamespace root, Key document)
         return (false, null, isFollowed);
     }
 
-    /// <summary>Returns the readable versions that the store keeps, the one with the highest number first.</summary>
+    /// <summary>Returns the readable versions that the store keeps, those of the newest place first, and by descending number.</summary>
     /// <exception cref="UnavailableException">No server responded in time.</exception>
-    public async Task<IEnumerable<StoredDocument>> ListAsync(CancellationToken cancellationToken) =>
-        (await new ConfigurationDocument(root, document).GetHistoryAsync(cancellationToken)).Select(Find).OfType<StoredDocument>();
-
-    /// <summary>
-    /// Returns the version that a state put into force; null if it is unreadable. If the version was deleted later, an old revision is
-    /// read.
-    /// </summary>
-    private async Task<StoredDocument?> FindAsync(KeyValue state, CancellationToken cancellationToken)
+    public async Task<IEnumerable<StoredDocument>> ListAsync(CancellationToken cancellationToken)
     {
-        if (FindNumber(state) is not { } number)
+        List<StoredDocument?> all = [];
+        foreach (var place in new[] { document, other }.OfType<Key>())
         {
-            return null;
+            var versions = await new ConfigurationDocument(root, place).GetHistoryAsync(cancellationToken);
+            all.AddRange(versions.Select(version => Find(place, version)));
         }
 
-        var key = document.Append(string.Create(CultureInfo.InvariantCulture, $"/versions/{number:d20}"));
-        var version = (await root.KeyValues.GetAsync(key, cancellationToken: cancellationToken)).KeyValue
-            ?? (await root.KeyValues.GetAsync(key, new ReadOptions { Revision = state.ModRevision }, cancellationToken)).KeyValue;
-        return version is null ? null : Find(new ConfigurationVersion(number, version.Value));
+        return all.OfType<StoredDocument>();
     }
+
+    /// <summary>Returns the state that was newest at a revision, and its place; null if there was no document.</summary>
+    private async Task<(Key Place, KeyValue State)?> FindStateAsync(long revision, CancellationToken cancellationToken)
+    {
+        var state = await GetAsync(document.Append("/state"), revision, cancellationToken);
+        try
+        {
+            if (other is { } place && await GetAsync(place.Append("/state"), revision, cancellationToken) is { } moved
+                && moved.ModRevision > (state?.ModRevision ?? 0))
+            {
+                return (place, moved);
+            }
+        }
+        catch (Exception failure)
+            when (failure is CompactedException or RequestRefusedException { Error: CoordinationError.FutureRevision })
+        {
+            // The other place is in another partition, which has its own revisions. The document cannot exist in both.
+        }
+
+        return state is null ? null : (document, state);
+    }
+
+    /// <summary>Reads the version of a state at a revision. If the version was deleted by then, the state's revision is read.</summary>
+    private async Task<KeyValue?> FindVersionAsync(
+        Key place, KeyValue state, long number, long revision, CancellationToken cancellationToken)
+    {
+        var key = place.Append(string.Create(CultureInfo.InvariantCulture, $"/versions/{number:d20}"));
+        return await GetAsync(key, revision, cancellationToken) ?? await GetAsync(key, state.ModRevision, cancellationToken);
+    }
+
+    private async Task<KeyValue?> GetAsync(Key key, long revision, CancellationToken cancellationToken) =>
+        (await root.KeyValues.GetAsync(key, new ReadOptions { Revision = revision }, cancellationToken)).KeyValue;
 
     private static long? FindNumber(KeyValue state)
     {
@@ -87,5 +117,6 @@ internal sealed class DocumentHistory(CoordinationNamespace root, Key document)
         }
     }
 
-    private StoredDocument? Find(ConfigurationVersion version) => Publication.Of(new NamedVersion(document, version)).Accepted;
+    private static StoredDocument? Find(Key place, ConfigurationVersion version) =>
+        Publication.Of(new NamedVersion(place, version)).Accepted;
 }

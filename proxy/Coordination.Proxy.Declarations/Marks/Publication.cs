@@ -37,7 +37,7 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             return publication;
         }
 
-        var history = new DocumentHistory(root, found.Key);
+        var history = new DocumentHistory(root, found.Key, found.OtherKey);
         var (isKnown, last, isFollowed) = await history.FindLastInForceAsync(seenRevision, cancellationToken);
         if (isKnown)
         {

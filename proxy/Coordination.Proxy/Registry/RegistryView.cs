@@ -135,7 +135,9 @@ internal sealed class RegistryView
 
         lock (_lock)
         {
-            _snapshot = _snapshot with { Document = _snapshot.Document ?? snapshot.Document, IsDocumentKnown = true };
+            // Without a document's name, nothing would ever update the stored document.
+            var document = _documentName.Length == 0 ? null : snapshot.Document;
+            _snapshot = _snapshot with { Document = _snapshot.Document ?? document, IsDocumentKnown = true };
             _snapshot = _snapshot.WithRollouts(snapshot.Rollouts.Values);
             _snapshot = _snapshot with { Protection = new([.. snapshot.Protection.Marks.Where(one => _copies.ContainsKey(one.Registry))]) };
             UpdateSplitsLocked();

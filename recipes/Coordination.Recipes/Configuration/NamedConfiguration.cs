@@ -10,6 +10,9 @@ namespace Coordination.Recipes;
 /// <param name="Problem">The reason why the document cannot be read, and what to do; otherwise null.</param>
 internal sealed record NamedVersion(Key Key, ConfigurationVersion? Version, string? Problem = null)
 {
+    /// <summary>Gets the other place that the document can have; see <see cref="NamedConfiguration"/>.</summary>
+    public Key? OtherKey { get; init; }
+
     /// <summary>Gets the revision of the document's last change; 0 if it does not exist.</summary>
     public long Revision { get; init; }
 
@@ -56,6 +59,7 @@ internal static class NamedConfiguration
         {
             var newest = Array.IndexOf(states, states.MaxBy(RevisionOf));
             var (found, missing) = await FindAsync(store, documents[newest], states[newest], cancellationToken).ConfigureAwait(false);
+            found = found with { OtherKey = documents[1 - newest] };
             if (found != shown)
             {
                 shown = found;

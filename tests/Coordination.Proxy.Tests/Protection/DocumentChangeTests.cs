@@ -193,6 +193,45 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         File.Delete(file);
     }
 
+    [Theory]
+    [InlineData("config/proxy")]
+    [InlineData("proxy")]
+    public async Task A_typo_under_the_same_number_or_in_the_other_place_keeps_the_last_accepted_version(string place)
+    {
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await Write("config/proxy", 1, Document(Local));
+        await Write(place, 2, Document(Office));
+        await Eventually.Equal(403, () => proxy.GetStatus("/app"));
+
+        await Write("config/proxy", 2, "{");
+
+        await proxy.Until(static config => ProxyConfigSource.FindPlan(config)?.Snapshot.UnreadableDocument is not null);
+        Assert.Equal((403, 403), (await proxy.GetStatus("/app"), await (await site.StartProxy()).GetStatus("/app")));
+
+        async Task Write(string document, int number, string text)
+        {
+            await site.Put($"{document}/versions/{number:d20}", text);
+            await site.Put($"{document}/state", $$"""{"last":{{number}},"current":{{number}}}""");
+        }
+    }
+
+    [Fact]
+    public async Task A_proxy_without_a_document_ignores_the_one_in_its_state_file()
+    {
+        await using var site = await CreateAsync(store);
+        var file = Path.GetTempFileName();
+        var stopped = await site.StartProxy();
+        await site.Publish(Document(Local), stopped);
+        new StateFile(file).Write(stopped.Plan.Snapshot);
+
+        var restarted = await site.StartProxy(options => (options.StateFile, options.ConfigurationName) = (file, string.Empty));
+
+        Assert.Equal(404, await restarted.GetStatus("/app"));
+        await restarted.Stop();
+        File.Delete(file);
+    }
+
     [Fact]
     public void A_deny_list_is_no_alternative_to_a_rule()
     {
