@@ -98,14 +98,17 @@ internal sealed partial class LeaderBalance : IAsyncDisposable
     {
         var group = replica.GetMembers();
         _presence.Note(hosts.All, [.. group.Progress.Where(static peer => peer.IsRecentlyActive).Select(static peer => peer.Member)]);
-        var missing = hosts.All.Any(hosts.Zones.IsInLeaderZone) ? null : hosts.Zones.LeaderZone;
+        var steady = _presence.PresentFor(LedAtLeast);
+
+        // A member publishes its zone after its first start.
+        var areZonesKnown = _missingZone is not null || hosts.All.All(id => id == replica.Id || steady.Contains(id));
+        var missing = !areZonesKnown || hosts.All.Any(hosts.Zones.IsInLeaderZone) ? null : hosts.Zones.LeaderZone;
         if (missing is not null && missing != _missingZone)
         {
             LogMissingZone(missing);
         }
 
         _missingZone = missing;
-        var steady = _presence.PresentFor(LedAtLeast);
         return LeaderPlan.ChooseForDefault(replica.Id, group.Voters.Where(id => steady.Contains(id) && replica.IsFitToLead(id)), hosts);
     }
 
