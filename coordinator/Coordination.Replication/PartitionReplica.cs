@@ -232,7 +232,9 @@ public sealed class PartitionReplica
     public Task<ProposalEnd> ChangeMembersAsync(MembersChange change, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(change);
-        return _loop.Members.ChangeAsync(change).WaitAsync(cancellationToken);
+        return IsLeader && change.Promote.Intersect(GetMembers().Learners).Any(learner => !CanStore(learner))
+            ? Task.FromResult(ProposalEnd.NotCaughtUp)
+            : _loop.Members.ChangeAsync(change).WaitAsync(cancellationToken);
     }
 
     /// <summary>Gets the members of the partition, as known by this replica at the last tick.</summary>

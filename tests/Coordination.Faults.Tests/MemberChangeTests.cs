@@ -1,5 +1,6 @@
 using Coordination.Faults.Tests.Members;
 using Coordination.Faults.Tests.Rounds;
+using Grpc.Core;
 
 namespace Coordination.Faults.Tests;
 
@@ -26,6 +27,30 @@ public sealed class MemberChangeTests
     [Fact]
     public Task Cluster_with_a_partition_shrinks_from_three_members_to_one() => Play(
         members: 3, founders: 3, scene => new MemberTour(scene, withKills: false).ShrinkTo(1), hasPartition: true);
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task A_member_behind_a_cut_link_does_not_remove_a_voter_that_the_majority_needs()
+    {
+        await using var cluster = await FaultyCluster.Start(new ClusterSettings { Members = 5 });
+        var leader = await cluster.FindLeader();
+        var followers = cluster.Members.Where(member => member != leader).ToArray();
+        var (asked, needed) = (followers[0], followers[1]);
+        var id = (await asked.Calls.ListMembers()).Single(member => member.Name == needed.Name).ID;
+        await Task.WhenAll(followers[2].Kill(), followers[3].Kill());
+        cluster.Links[asked.Number, needed.Number].Cut();
+        cluster.Links[needed.Number, asked.Number].Cut();
+
+        // The first attempts can fail for other reasons, while the members notice the faults.
+        for (var refusals = 0; refusals < 3;)
+        {
+            var failure = await Assert.ThrowsAsync<RpcException>(() => asked.Calls.RemoveMember(id));
+            refusals += failure.Status.Detail == "etcdserver: unhealthy cluster" ? 1 : 0;
+            Assert.True(needed.IsRunning, cluster.DescribeOutput());
+        }
+
+        await cluster.AwaitServing([leader, asked]);
+    }
 
     /// <summary>Takes minutes.</summary>
     [Theory(Explicit = true), InlineData(false), InlineData(true)]

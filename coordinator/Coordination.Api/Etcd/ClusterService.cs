@@ -61,6 +61,11 @@ internal sealed class ClusterService(
     public async ValueTask<MemberRemoveResponse> RemoveAsync(MemberRemoveRequest request)
     {
         var up = await responding.FindAsync().ConfigureAwait(false);
+        if (options.StrictMemberChecks && !up.Contains(request.ID))
+        {
+            await CheckMajorityWithoutAsync(request.ID, up).ConfigureAwait(false);
+        }
+
         var working = await FindWorkingAsync(request.ID, up).ConfigureAwait(false);
         var needing = await editor.RemoveAsync(
             request.ID, current => _rules.CheckRemoval(current, request.ID, working, up.Contains(request.ID)), up)
@@ -171,14 +176,29 @@ internal sealed class ClusterService(
             return [.. connected];
         }
 
+        // After a cut link, the remaining voters may reach each other only through the removed member.
+        var voters = connected.Where(member => up.Contains(member) && member != removed && members.Find(member) is { IsVoter: true });
+        return [.. partition.Replica.FindMostConnected(await FindApplyingAsync([.. voters]).ConfigureAwait(false))];
+    }
+
+    /// <summary>A voter that does not respond to this member can be behind a cut link, and still be needed by the leader.</summary>
+    private async Task CheckMajorityWithoutAsync(ulong removed, IReadOnlySet<ulong> up)
+    {
+        var voters = partition.Replica.GetMembers().Voters;
+        if (voters.Contains(removed)
+            && 2 * (await FindApplyingAsync([.. voters.Where(up.Contains)]).ConfigureAwait(false)).Length <= voters.Count - 1)
+        {
+            throw new RefusedException(MemberRefusals.Unhealthy);
+        }
+    }
+
+    /// <summary>Commits an empty entry, and returns the members that apply it soon.</summary>
+    private async Task<ulong[]> FindApplyingAsync(ulong[] candidates)
+    {
         await partition.ApplyAsync(new LeaseCheckpointCommand([])).ConfigureAwait(false);
         var index = partition.Replica.GetStatus().AppliedIndex;
-        var works = await Task.WhenAll(connected.Select(async member =>
-            member == removed || (up.Contains(member) && await AppliesAsync(member, index).ConfigureAwait(false)))).ConfigureAwait(false);
-
-        // After a cut link, the remaining voters may reach each other only through the removed member.
-        var voters = connected.Where((member, i) => works[i] && member != removed && members.Find(member) is { IsVoter: true });
-        return [.. partition.Replica.FindMostConnected([.. voters])];
+        var applies = await Task.WhenAll(candidates.Select(member => AppliesAsync(member, index))).ConfigureAwait(false);
+        return [.. candidates.Where((_, i) => applies[i])];
     }
 
     private async Task<bool> AppliesAsync(ulong member, ulong index)
@@ -209,7 +229,8 @@ internal sealed class ClusterService(
         try
         {
             var report = await replicas.GetReportAsync(new ReplicaAddress(0, learner)).ConfigureAwait(false);
-            return report.AppliedIndex >= ReadyPart * partition.Replica.GetStatus().CommittedIndex;
+            return report.AppliedIndex >= ReadyPart * partition.Replica.GetStatus().CommittedIndex && partition.Replica.CanStore(learner)
+                && await FindApplyingAsync([learner]).ConfigureAwait(false) is [_];
         }
         catch (MemberUnreachableException)
         {

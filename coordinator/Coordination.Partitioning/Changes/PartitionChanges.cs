@@ -35,7 +35,7 @@ internal sealed class PartitionChanges(
         var began = time.GetTimestamp();
         Check(prefix);
         await _memory.CheckCreationAsync(prefix, maps.Current).ConfigureAwait(false);
-        var responding = await members.FindAsync().ConfigureAwait(false);
+        var responding = (await members.FindAsync().ConfigureAwait(false)).Where(host.Default.CanStore).ToHashSet();
         var current = await editor.ReadAsync().ConfigureAwait(false);
         await _disks.CheckAsync(prefix, current.OwnerOf(prefix), Place(prefix, replicaCount, current, responding).Replicas)
             .ConfigureAwait(false);

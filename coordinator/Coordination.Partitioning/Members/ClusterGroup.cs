@@ -21,6 +21,9 @@ internal sealed partial class ClusterGroup : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly BackgroundTask _task;
 
+    /// <summary>The learner whose promotion has just failed. It is skipped once, so that it does not block the other steps.</summary>
+    private ulong _lagging;
+
     public ClusterGroup(PartitionHost host, ClusterMembers members, TimeProvider time, ILogger<ClusterGroup> logger)
     {
         _host = host;
@@ -58,7 +61,14 @@ internal sealed partial class ClusterGroup : IAsyncDisposable
     private async Task ChangeAsync(PartitionReplica replica, CancellationToken stopping)
     {
         var read = await replica.Metadata.ReadAsync().WaitAsync(stopping).ConfigureAwait(false);
-        if (!read.IsConfirmed || WantedOf(_members.Read(read.Snapshot)).FindStep(replica.GetMembers()) is not { } step)
+        var group = replica.GetMembers();
+        MemberProgress[] progress =
+        [
+            .. group.Progress.Select(
+                one => one with { IsRecentlyActive = one.IsRecentlyActive && one.Member != _lagging && replica.CanStore(one.Member) }),
+        ];
+        _lagging = 0;
+        if (!read.IsConfirmed || WantedOf(_members.Read(read.Snapshot)).FindStep(group with { Progress = progress }) is not { } step)
         {
             return;
         }
@@ -71,6 +81,12 @@ internal sealed partial class ClusterGroup : IAsyncDisposable
         }
 
         var end = await replica.ChangeMembersAsync(step, stopping).ConfigureAwait(false);
+        if (end == ProposalEnd.NotCaughtUp)
+        {
+            _lagging = step.Promote[0];
+            return;
+        }
+
         LogChanged(Names(step.AddLearners), Names(step.Promote), Names(step.Demote), Names(step.Remove), end);
     }
 

@@ -71,7 +71,8 @@ internal sealed partial class MemberReplacement : IAsyncDisposable
         var known = members.Select(static member => member.Id).ToHashSet();
         HashSet<ulong> silent = [.. _presence.SilentFor(_patience ?? TimeSpan.MaxValue).Where(known.Contains)];
         Volatile.Write(ref _unreachable, silent.Count);
-        var plan = ReplacementPlan.Find(members, group, _maps.Current, silent, _presence.PresentFor(TimeSpan.Zero));
+        HashSet<ulong> working = [.. _presence.PresentFor(TimeSpan.Zero).Where(_host.Default.CanStore)];
+        var plan = ReplacementPlan.Find(members, group, _maps.Current, silent, working);
         if (plan is null)
         {
             Report(members, silent);
@@ -101,7 +102,8 @@ internal sealed partial class MemberReplacement : IAsyncDisposable
 
     [LoggerMessage(
         3055, LogLevel.Warning,
-        "member {Lost:x} ('{LostName}') is unreachable for too long and cannot be replaced now: that needs a learner with the data in a "
-        + "suitable zone, a majority of the voters, and a majority of the replicas of each partition; replace a witness manually")]
+        "member {Lost:x} ('{LostName}') is unreachable for too long and cannot be replaced now: that needs a learner with the data and a "
+        + "working disk in a suitable zone, a majority of the voters, and a majority of the replicas of each partition; replace a witness "
+        + "manually")]
     private partial void LogBlocked(ulong lost, string lostName);
 }

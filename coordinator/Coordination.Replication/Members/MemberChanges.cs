@@ -14,6 +14,7 @@ namespace Coordination.Replication.Members;
 internal sealed class MemberChanges(RaftNode node, PartitionReplicaOptions options)
 {
     private readonly List<Change> _waiting = [];
+    private readonly List<Promotion> _promotions = [];
     private readonly int _timeoutTicks = (int)Math.Max(1, options.RequestTimeout / options.TickInterval);
     private long _tick;
     private bool _isStopped;
@@ -25,7 +26,7 @@ internal sealed class MemberChanges(RaftNode node, PartitionReplicaOptions optio
     public MembersView View { get; } = new(node, options.ElectionTimeoutTicks);
 
     /// <summary>Gets the number of pending changes.</summary>
-    public int Waiting => _waiting.Count;
+    public int Waiting => _waiting.Count + _promotions.Count;
 
     /// <summary>
     /// Proposes a change, if this replica is the leader, and waits until it is committed and a joint membership has ended.
@@ -33,7 +34,7 @@ internal sealed class MemberChanges(RaftNode node, PartitionReplicaOptions optio
     public Task<ProposalEnd> ChangeAsync(MembersChange wanted)
     {
         var end = new TaskCompletionSource<ProposalEnd>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Call(() => Propose(wanted, end));
+        Call(() => Propose(wanted, end, node.Committed, _tick + options.ElectionTimeoutTicks));
         return end.Task;
     }
 
@@ -42,6 +43,11 @@ internal sealed class MemberChanges(RaftNode node, PartitionReplicaOptions optio
     {
         _tick = tick;
         _waiting.RemoveAll(change => change.DeadlineTick <= tick && change.End.TrySetResult(ProposalEnd.TimedOut));
+        if (_promotions.Count > 0)
+        {
+            RetryPromotions();
+        }
+
         View.OnTick(tick);
     }
 
@@ -69,7 +75,21 @@ internal sealed class MemberChanges(RaftNode node, PartitionReplicaOptions optio
         EndAll(ProposalEnd.Stopped);
     }
 
-    private void Propose(MembersChange wanted, TaskCompletionSource<ProposalEnd> end)
+    private void RetryPromotions()
+    {
+        for (var left = _promotions.Count; left > 0; left--)
+        {
+            var (wanted, end, required, deadlineTick) = _promotions[0];
+            Propose(wanted, end, required, deadlineTick);
+            _promotions.RemoveAt(0);
+        }
+    }
+
+    /// <param name="wanted">The change.</param>
+    /// <param name="end">Receives the result.</param>
+    /// <param name="required">The commit index at the time of the request. A learner needs this entry to get a vote.</param>
+    /// <param name="deadlineTick">The end of the wait for that entry.</param>
+    private void Propose(MembersChange wanted, TaskCompletionSource<ProposalEnd> end, LogIndex required, long deadlineTick)
     {
         if (_isStopped)
         {
@@ -89,9 +109,23 @@ internal sealed class MemberChanges(RaftNode node, PartitionReplicaOptions optio
             return;
         }
 
-        if (FindObjection(wanted) is { } objection)
+        if (IsContradictory(wanted))
         {
-            end.TrySetResult(objection);
+            end.TrySetResult(ProposalEnd.Refused);
+            return;
+        }
+
+        if (!HaveCaughtUp(wanted.Promote, required))
+        {
+            if (_tick < deadlineTick)
+            {
+                _promotions.Add(new Promotion(wanted, end, required, deadlineTick));
+            }
+            else
+            {
+                end.TrySetResult(ProposalEnd.NotCaughtUp);
+            }
+
             return;
         }
 
@@ -111,36 +145,25 @@ internal sealed class MemberChanges(RaftNode node, PartitionReplicaOptions optio
         }
     }
 
-    /// <summary>
-    /// Finds the reason why a change is rejected, or null. A learner has caught up when it has two entries. One is that of the current
-    /// membership, which an earlier replica of its member cannot have acknowledged. The other is one of this leader's term: otherwise a
-    /// replica that votes only for logs beyond its floor (<see cref="RestoredState.Joining(Term)"/>) would become a voter that votes for no
-    /// one.
-    /// </summary>
-    private ProposalEnd? FindObjection(MembersChange wanted)
+    private bool IsContradictory(MembersChange wanted)
     {
         ulong[] named = [.. wanted.AddLearners, .. wanted.Promote, .. wanted.Demote, .. wanted.Remove];
-        if (named.Distinct().Count() < named.Length || wanted.AddLearners.Any(id => node.Membership.IsVoter(new ReplicaId(id))))
-        {
-            return ProposalEnd.Refused;
-        }
+        return named.Distinct().Count() < named.Length || wanted.AddLearners.Any(id => node.Membership.IsVoter(new ReplicaId(id)))
+            || wanted.Promote.Any(id => !node.Membership.IsMember(new ReplicaId(id)));
+    }
 
+    /// <summary>
+    /// Returns whether the learners among some members have three entries:
+    /// 1. The entry of the current membership, which an earlier replica of the same member cannot have acknowledged.
+    /// 2. An entry of this leader's term. Otherwise a joining replica (<see cref="RestoredState.Joining(Term)"/>) would vote for no one.
+    /// 3. The required entry. The new majority may need the learner, so its slow link or hung disk would stop all writes.
+    /// </summary>
+    private bool HaveCaughtUp(IReadOnlyList<ulong> promoted, LogIndex required)
+    {
         var status = node.GetStatus();
-        var enough = LogIndex.Max(status.TermStart, node.MembershipIndex);
-        foreach (var id in wanted.Promote.Select(static id => new ReplicaId(id)).Where(id => !node.Membership.IsVoter(id)))
-        {
-            if (!node.Membership.IsLearner(id))
-            {
-                return ProposalEnd.Refused;
-            }
-
-            if (status.Peers.First(peer => peer.Id == id).Match < enough)
-            {
-                return ProposalEnd.NotCaughtUp;
-            }
-        }
-
-        return null;
+        var enough = LogIndex.Max(required, LogIndex.Max(status.TermStart, node.MembershipIndex));
+        return status.Peers.Where(peer => promoted.Contains(peer.Id.Value) && !node.Membership.IsVoter(peer.Id))
+            .All(peer => peer.Match >= enough);
     }
 
     /// <summary>Returns the steps from the current membership to the requested one.</summary>
@@ -184,8 +207,12 @@ internal sealed class MemberChanges(RaftNode node, PartitionReplicaOptions optio
             change.End.TrySetResult(end);
         }
 
+        _promotions.ForEach(promotion => promotion.End.TrySetResult(end));
         _waiting.Clear();
+        _promotions.Clear();
     }
+
+    private sealed record Promotion(MembersChange Wanted, TaskCompletionSource<ProposalEnd> End, LogIndex Required, long DeadlineTick);
 
     private sealed record Change(LogIndex Index, Term Term, long DeadlineTick, TaskCompletionSource<ProposalEnd> End);
 }

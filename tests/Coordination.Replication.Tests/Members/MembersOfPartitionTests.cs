@@ -139,6 +139,21 @@ public sealed class MembersOfPartitionTests
     }
 
     [Fact]
+    public async Task A_learner_that_lacks_the_last_entry_is_not_promoted()
+    {
+        await using var partition = await PartitionFixture.StartAsync();
+        await partition.JoinAsync(4);
+        await partition.ChangeAsync(new MembersChange { AddLearners = [4] }, 1, 2, 3);
+        var leader = await partition.LeaderAsync(1, 2, 3);
+        await Eventually.Holds(() => ProgressOf(partition, 4).MatchIndex == partition[leader].GetMembers().CommitIndex);
+
+        await partition.Cluster.CloseAsync(4);
+        await partition.PutAsync(leader, "key", "1");
+
+        Assert.Equal(ProposalEnd.NotCaughtUp, await partition[leader].ChangeMembersAsync(new MembersChange { Promote = [4] }, Token));
+    }
+
+    [Fact]
     public async Task A_partition_with_a_learner_sleeps_and_wakes()
     {
         await using var partition = await PartitionFixture.StartAsync(new PartitionReplicaOptions { QuiesceAfterTicks = 5 });
