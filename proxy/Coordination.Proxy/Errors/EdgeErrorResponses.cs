@@ -5,40 +5,62 @@ using Yarp.ReverseProxy.Model;
 namespace Coordination.Proxy;
 
 /// <summary>Responds to requests that match no route or exceed a size limit, and logs and counts them. Any thread.</summary>
-internal sealed class EdgeErrorResponses(ProxySettings settings, AccessLog log, ProxyMetrics metrics)
+internal sealed class EdgeErrorResponses(ProxySettings settings, AccessLog log, ProxyMetrics metrics, RegistryReadiness readiness)
 {
     /// <summary>The length of the separators in a header line: colon, space and line end.</summary>
     private const int HeaderOverhead = 4;
 
-    /// <summary>The outermost middleware.</summary>
-    public async Task InvokeAsync(HttpContext context, RequestDelegate next)
-    {
-        var begin = settings.AccessLog ? Stopwatch.GetTimestamp() : 0;
-        if ((FindExcess(context) ?? FindInvalidHost(context)) is { } refusal)
-        {
-            context.Response.StatusCode = refusal.Status;
-            await ErrorResponses.WriteAsync(context, refusal);
-            ReportUnrouted(context, refusal.Status, begin);
-            return;
-        }
+    /// <summary>The middleware before routing.</summary>
+    public Task CheckAsync(HttpContext context, RequestDelegate next) =>
+        (FindExcess(context) ?? FindInvalidHost(context)) is { } refusal ? RefuseAsync(context, refusal)
+        : readiness.IsReady ? next(context)
+        : CompleteDuringStartAsync(context, next);
 
+    /// <summary>The middleware after routing. It leaves the requests for services to <see cref="RequestObserver"/>.</summary>
+    public Task InvokeAsync(HttpContext context, RequestDelegate next) =>
+        FindRoute(context)?.Cluster is not null || context.Features.Get<RegistryReadiness>() is not null
+            ? next(context)
+            : CompleteAsync(context, next);
+
+    /// <summary>Returns the response for an error status that no step has explained; null for any other response.</summary>
+    public static ErrorResponse? FindMissing(HttpContext context) =>
+        context.Response is { StatusCode: >= StatusCodes.Status400BadRequest and var status, HasStarted: false, ContentType: null }
+        && InstanceResponse.Find(context) is null && !context.RequestAborted.IsCancellationRequested
+            ? Of(status)
+            : null;
+
+    private async Task RefuseAsync(HttpContext context, ErrorResponse refusal)
+    {
+        var begin = Stopwatch.GetTimestamp();
+        context.Response.StatusCode = refusal.Status;
+        await ErrorResponses.WriteAsync(context, refusal);
+        ReportUnrouted(context, refusal.Status, begin);
+    }
+
+    /// <summary>The readiness is checked before routing, and changes the status before this class writes a body.</summary>
+    private Task CompleteDuringStartAsync(HttpContext context, RequestDelegate next)
+    {
+        context.Features.Set(readiness);
+        return CompleteAsync(context, same => readiness.InvokeAsync(same, next));
+    }
+
+    private async Task CompleteAsync(HttpContext context, RequestDelegate next)
+    {
+        var begin = Stopwatch.GetTimestamp();
         await next(context);
         var status = context.Response.StatusCode;
-        if (status < StatusCodes.Status400BadRequest)
+        if (FindMissing(context) is { } missing)
         {
-            return;
+            await ErrorResponses.WriteAsync(context, missing);
         }
 
-        if (!context.Response.HasStarted && InstanceResponse.Find(context) is null && context.Response.ContentType is null)
-        {
-            await ErrorResponses.WriteAsync(context, Of(status));
-        }
-
-        if (context.GetEndpoint()?.Metadata.GetMetadata<RouteModel>() is null)
+        if (status >= StatusCodes.Status400BadRequest && FindRoute(context) is null)
         {
             ReportUnrouted(context, status, begin);
         }
     }
+
+    private static RouteModel? FindRoute(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<RouteModel>();
 
     private void ReportUnrouted(HttpContext context, int status, long begin)
     {

@@ -16,7 +16,7 @@ internal static class ErrorResponses
 
     private const string Grpc = "application/grpc";
 
-    /// <summary>The middleware around everything that can reject a request.</summary>
+    /// <summary>The middleware of fixed redirects. For other routes, <see cref="RequestObserver"/> writes the response.</summary>
     public static async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         await next(context);

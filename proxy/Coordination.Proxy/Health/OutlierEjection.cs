@@ -20,7 +20,7 @@ internal sealed class OutlierEjection(IDestinationHealthUpdater health, Received
     /// <summary>Counts a response or a failure. If other proxies report the instance, one failure is enough.</summary>
     public void Count(ClusterState cluster, DestinationState destination, bool isFailed)
     {
-        var limit = ClusterPolicy.Of(cluster.Model.Config).EjectAfter ?? FailuresDefault;
+        var limit = isFailed ? ClusterPolicy.Of(cluster.Model.Config).EjectAfter ?? FailuresDefault : 0;
         var isReported = isFailed && reports.Of(cluster.ClusterId, destination.DestinationId).Count > 0;
         if (_streaks.GetOrCreateValue(destination).Count(isFailed, limit, isReported, time) is { } length)
         {

@@ -35,6 +35,7 @@ internal static class ProxyApplication
         builder.Services.AddHostedService(services => services.GetRequiredService<AdminServer>());
         builder.Services.AddTransient<IOptionsFactory<CoordinationProxyOptions>, ProxyOptionsFactory>();
         builder.Services.AddCoordinationProxy(static _ => { });
+        builder.Services.AddSingleton<EdgeErrorResponses>();
         AcmeService.AddTo(builder.Services, settings);
 
         // YARP registers authorization, and ASP.NET Core would then add its middleware. No route of the program has a policy.
@@ -67,9 +68,10 @@ internal static class ProxyApplication
         }
 
         AcmeService.UseChallenges(application);
-        application.Use(ActivatorUtilities.CreateInstance<EdgeErrorResponses>(application.Services).InvokeAsync);
-        application.Use(application.Services.GetRequiredService<RegistryReadiness>().InvokeAsync);
+        var edge = application.Services.GetRequiredService<EdgeErrorResponses>();
+        application.Use(edge.CheckAsync);
         application.UseRouting();
+        application.Use(edge.InvokeAsync);
         application.MapCoordinationProxy();
         return application;
     }

@@ -1,70 +1,66 @@
 using System.Net;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Options;
+using Yarp.ReverseProxy.Configuration;
+using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
-/// <summary>Builds the middleware between routing and forwarding, in the order in which it runs.</summary>
-internal static class ProxyPipeline
+/// <summary>
+/// Runs the steps between routing and YARP's forwarder. The first request of a route compiles the route to only the steps that it uses.
+/// The steps of the route come first, then the <see cref="ServiceSteps"/>. Any thread.
+/// </summary>
+internal sealed class ProxyPipeline(
+    ServiceSteps serviceSteps, RouteMiddleware routeSteps, RequestObserver observer, AccessLog log,
+    IOptions<CoordinationProxyOptions> options)
 {
-    public static void Build(IReverseProxyApplicationBuilder proxy)
+    private readonly IPNetwork[] _trusted = [.. options.Value.TrustedProxies];
+    private readonly ConditionalWeakTable<RouteModel, RequestDelegate> _compiled = [];
+
+    public static void Build(IReverseProxyApplicationBuilder proxy) => proxy.Use(forward =>
     {
-        IPNetwork[] trusted = [.. proxy.ApplicationServices.GetRequiredService<IOptions<CoordinationProxyOptions>>().Value.TrustedProxies];
-        if (trusted.Length > 0)
+        var serviceSteps = ActivatorUtilities.CreateInstance<ServiceSteps>(proxy.ApplicationServices, forward);
+        return ActivatorUtilities.CreateInstance<ProxyPipeline>(proxy.ApplicationServices, serviceSteps).InvokeAsync;
+    });
+
+    private Task InvokeAsync(HttpContext context) =>
+        _compiled.GetOrAdd(context.GetReverseProxyFeature().Route, static (route, self) => self.Compile(route), this)(context);
+
+    /// <summary>Builds the steps from the end, so the last step here is the first one to get a request.</summary>
+    private RequestDelegate Compile(RouteModel route)
+    {
+        var routed = routeSteps.Wrap(RoutePolicy.Of(route.Config), CompileService(route));
+        var observed = observer.Wrap(route.Cluster!, context => PathTraversalCheck.InvokeAsync(context, routed));
+        return context =>
         {
-            proxy.Use((context, next) =>
+            if (_trusted.Length > 0)
             {
-                ClientAddress.Record(context, trusted);
-                return next(context);
-            });
-        }
+                ClientAddress.Record(context, _trusted);
+            }
 
-        proxy.Use(proxy.ApplicationServices.GetRequiredService<AccessLog>().InvokeAsync);
-        proxy.Use(proxy.ApplicationServices.GetRequiredService<RequestObserver>().InvokeAsync);
-        proxy.Use(PathTraversalCheck.InvokeAsync);
-        proxy.Use(proxy.ApplicationServices.GetRequiredService<RouteMiddleware>().Wrap);
-        proxy.UseWhen(IsLimitedOrCopied, limited =>
-        {
-            limited.Use(limited.ApplicationServices.GetRequiredService<RateLimits>().InvokeAsync);
-            limited.Use(limited.ApplicationServices.GetRequiredService<ConcurrencyLimits>().InvokeAsync);
-            limited.Use(limited.ApplicationServices.GetRequiredService<Mirroring>().InvokeAsync);
-        });
-        proxy.UseSessionAffinity();
-        proxy.Use(new SignInAffinity().InvokeAsync);
-        proxy.Use(proxy.ApplicationServices.GetRequiredService<RoleMiddleware>().InvokeAsync);
-
-        // Everything below runs once for each attempt.
-        proxy.Use(proxy.ApplicationServices.GetRequiredService<RetryMiddleware>().InvokeAsync);
-        if (proxy.ApplicationServices.GetRequiredService<RegistryNames>().Sites.Count > 0)
-        {
-            proxy.Use(proxy.ApplicationServices.GetRequiredService<ServiceBalancer>().SelectSiteAsync);
-        }
-
-        var guard = proxy.ApplicationServices.GetRequiredService<InstanceGuard>();
-        proxy.UseWhen(IsSelective, selective =>
-        {
-            selective.Use(selective.ApplicationServices.GetRequiredService<RolloutCounters>().InvokeAsync);
-            selective.Use(selective.ApplicationServices.GetRequiredService<TrafficSplit>().InvokeAsync);
-            selective.Use(guard.SelectOpenAsync);
-            selective.Use(selective.ApplicationServices.GetRequiredService<HedgeSelection>().InvokeAsync);
-        });
-        proxy.UseLoadBalancing();
-        proxy.Use(guard.EnterAsync);
+            return log.InvokeAsync(context, observed);
+        };
     }
 
     /// <summary>
-    /// Returns whether the request may be limited or mirrored. Most services configure neither, so one check skips three middlewares.
+    /// YARP changes a service before it replaces the service's routes. So each request checks that the steps are those for its settings.
     /// </summary>
-    private static bool IsLimitedOrCopied(HttpContext context)
+    private RequestDelegate CompileService(RouteModel route)
     {
-        var proxied = context.GetReverseProxyFeature();
-        return proxied.Route.Config.Metadata is not null
-            || ClusterPolicy.Of(proxied.Cluster.Config) is not { Rate: null, Concurrency: null, Mirror: null };
+        CompiledService? last = null;
+        return context =>
+        {
+            var config = context.GetReverseProxyFeature().Cluster.Config;
+            var compiled = Volatile.Read(ref last);
+            if (!ReferenceEquals(compiled?.Config, config))
+            {
+                compiled = new CompiledService(config, serviceSteps.Compile(route, config));
+                Volatile.Write(ref last, compiled);
+            }
+
+            return compiled!.Steps(context);
+        };
     }
 
-    /// <summary>Returns whether something other than load balancing selects instances. Most services need only this check.</summary>
-    private static bool IsSelective(HttpContext context)
-    {
-        var policy = ClusterPolicy.Of(context.GetReverseProxyFeature().Cluster.Config);
-        return policy is not { Split: null, Hedge: null } || InstanceGuard.IsGuarded(policy);
-    }
+    private sealed record CompiledService(ClusterConfig Config, RequestDelegate Steps);
 }

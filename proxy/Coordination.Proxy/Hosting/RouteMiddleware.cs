@@ -1,12 +1,9 @@
-using System.Runtime.CompilerServices;
-using Yarp.ReverseProxy.Configuration;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Runs the middleware for redirects, access rules and browsers. Each route gets a pipeline with only the parts that it configures, which
-/// is built for its first request. Any thread.
+/// Builds the middleware for redirects, access rules and browsers. Each route gets only the parts that it configures. Any thread.
 /// </summary>
 internal sealed class RouteMiddleware(
     HttpsRedirect https, RouteAccess access, AccessLog log, IServiceProvider services, ILoggerFactory loggers)
@@ -33,7 +30,8 @@ internal sealed class RouteMiddleware(
         {
             // YARP's pipeline requires a cluster, and this route has none.
             RequestDelegate respond = new FixedRedirect(route, redirect).InvokeAsync;
-            endpoint.RequestDelegate = context => log.InvokeAsync(context, same => https.InvokeAsync(same, respond));
+            RequestDelegate secured = context => ErrorResponses.InvokeAsync(context, same => https.InvokeAsync(same, respond));
+            endpoint.RequestDelegate = context => log.InvokeAsync(context, secured);
         }
 
         HostPrecedence.Configure(endpoint, rules.Protection is not null);
@@ -44,20 +42,8 @@ internal sealed class RouteMiddleware(
         }
     }
 
-    /// <summary>Returns the middleware in front of the rest of the pipeline.</summary>
-    public RequestDelegate Wrap(RequestDelegate next)
-    {
-        ConditionalWeakTable<RouteConfig, RequestDelegate> pipelines = [];
-        ConditionalWeakTable<RouteConfig, RequestDelegate>.CreateValueCallback build = route => Build(RoutePolicy.Of(route), next);
-        return context =>
-        {
-            var route = context.GetReverseProxyFeature().Route.Config;
-            return https.InvokeAsync(context, route.Metadata is null ? next : pipelines.GetValue(route, build));
-        };
-    }
-
     /// <summary>Builds the pipeline from its end, so the last part here is the first one to get a request.</summary>
-    private RequestDelegate Build(RouteRules rules, RequestDelegate next)
+    public RequestDelegate Wrap(RouteRules rules, RequestDelegate next)
     {
         next = rules.Compress == true ? Compression.Wrap(services, next) : next;
         next = rules.SlashPath is { } path ? new SlashRedirect(path, next).InvokeAsync : next;
@@ -66,6 +52,7 @@ internal sealed class RouteMiddleware(
         next = rules.Cookies is { } cookies ? new CookieAttributes(cookies, next).InvokeAsync : next;
 
         // Preflight requests have no credentials, and scripts can only read a refusal that has CORS headers.
-        return rules.Cors is { } cors ? new RouteCors(cors, loggers, next).InvokeAsync : next;
+        next = rules.Cors is { } cors ? new RouteCors(cors, loggers, next).InvokeAsync : next;
+        return context => https.InvokeAsync(context, next);
     }
 }

@@ -12,9 +12,9 @@ internal sealed partial class AccessLog(ILoggerFactory loggers)
 
     private readonly ILogger _log = loggers.CreateLogger(ProxyNames.AccessLog);
 
-    /// <summary>The middleware of routes. It includes <see cref="ErrorResponses"/>, whose body and reason belong in the line.</summary>
+    /// <summary>The middleware of routes. It runs around the error responses, whose body and reason belong in the line.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next) =>
-        _log.IsEnabled(LogLevel.Information) ? LogAsync(context, next) : ErrorResponses.InvokeAsync(context, next);
+        _log.IsEnabled(LogLevel.Information) ? LogAsync(context, next) : next(context);
 
     /// <summary>Logs a request that has reached no route.</summary>
     public void WriteUnrouted(HttpContext context, TimeSpan elapsed)
@@ -34,7 +34,7 @@ internal sealed partial class AccessLog(ILoggerFactory loggers)
         context.Features.Set<IHttpResponseBodyFeature>(logged);
         try
         {
-            await ErrorResponses.InvokeAsync(context, next);
+            await next(context);
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Coordination.Metrics;
 using Yarp.ReverseProxy.Model;
 
@@ -14,9 +15,9 @@ internal sealed class ProxyMetrics : IClusterChangeListener
     /// <summary>All status codes as labels, to avoid an allocation for each request.</summary>
     private static readonly object[] Codes = [.. Enumerable.Range(0, 600).Select(static code => (object)code)];
 
+    private readonly ConditionalWeakTable<ClusterState, PendingRequests> _pending = [];
     private readonly Counter<long> _requests;
     private readonly Counter<long> _unrouted;
-    private readonly UpDownCounter<long> _underWay;
     private readonly Histogram<double> _durations;
     private readonly Counter<long> _retries;
     private readonly Counter<long> _ejections;
@@ -37,7 +38,7 @@ internal sealed class ProxyMetrics : IClusterChangeListener
             null, "Healthy instances that are kept although their registry lost them.");
         _requests = meter.CreateCounter<long>("coordination_proxy_requests_total", null, "Completed requests.");
         _unrouted = meter.CreateCounter<long>("coordination_proxy_unrouted_total", null, "Requests that reached no route.");
-        _underWay = meter.CreateUpDownCounter<long>("coordination_proxy_requests_under_way", null, "Pending requests.");
+        meter.CreateObservableUpDownCounter("coordination_proxy_requests_under_way", ObservePending, null, "Pending requests.");
         _durations = meter.CreateHistogram(
             "coordination_proxy_request_duration_seconds", null, "Duration of requests with all attempts, to the last byte.", null,
             new InstrumentAdvice<double> { HistogramBucketBoundaries = MetricBuckets.Seconds });
@@ -71,16 +72,14 @@ internal sealed class ProxyMetrics : IClusterChangeListener
     }
 
     /// <inheritdoc/>
-    public void OnClusterRemoved(ClusterState cluster)
-    {
-    }
+    public void OnClusterRemoved(ClusterState cluster) => GetPending(cluster).IsServiceRemoved = true;
 
-    public void OnBegun(string service) => _underWay.Add(1, new KeyValuePair<string, object?>(Service, service));
+    /// <summary>Returns the counter that a route keeps. An instrument would look up its series twice for each request.</summary>
+    public PendingRequests GetPending(ClusterState cluster) => _pending.GetOrCreateValue(cluster);
 
     public void OnEnded(string service, int status, TimeSpan elapsed)
     {
         var label = new KeyValuePair<string, object?>(Service, service);
-        _underWay.Add(-1, label);
         _requests.Add(1, label, new KeyValuePair<string, object?>(Code, status < Codes.Length ? Codes[status] : status));
         _durations.Record(elapsed.TotalSeconds, label);
     }
@@ -100,6 +99,13 @@ internal sealed class ProxyMetrics : IClusterChangeListener
         1, new KeyValuePair<string, object?>(Service, service), new KeyValuePair<string, object?>("outcome", NameOf(outcome)));
 
     public void OnEjected(string service) => _ejections.Add(1, new KeyValuePair<string, object?>(Service, service));
+
+    /// <summary>A service that was removed and added again can have pending requests in two clusters.</summary>
+    private IEnumerable<Measurement<long>> ObservePending() =>
+        from entry in _pending
+        where !entry.Value.IsServiceRemoved || entry.Value.Count > 0
+        group entry.Value.Count by entry.Key.Model.Config.ClusterId into service
+        select new Measurement<long>(service.Sum(), new KeyValuePair<string, object?>(Service, service.Key));
 
     private static string NameOf(RefusalCause cause) => cause switch
     {

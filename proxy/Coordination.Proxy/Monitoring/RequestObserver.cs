@@ -1,29 +1,50 @@
 using System.Diagnostics;
+using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
-/// <summary>Counts the requests of services. Any thread.</summary>
-internal sealed class RequestObserver(ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ServiceFailures failures)
+/// <summary>
+/// Counts the requests of services, and then writes the proxy's error response. Both are one step, because each asynchronous step costs a
+/// request an allocation. Only the program has <c>edge</c>. Any thread.
+/// </summary>
+internal sealed class RequestObserver(
+    ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ServiceFailures failures, EdgeErrorResponses? edge = null)
 {
-    /// <summary>The middleware around all others.</summary>
-    public async Task InvokeAsync(HttpContext context, RequestDelegate next)
+    /// <summary>Returns the middleware around all other steps of a route.</summary>
+    public RequestDelegate Wrap(ClusterState cluster, RequestDelegate next)
+    {
+        var pending = metrics.GetPending(cluster);
+        return context => InvokeAsync(context, next, pending);
+    }
+
+    private async Task InvokeAsync(HttpContext context, RequestDelegate next, PendingRequests pending)
     {
         var begin = Stopwatch.GetTimestamp();
-        var proxied = context.GetReverseProxyFeature();
-        var service = proxied.Cluster.Config.ClusterId;
-        metrics.OnBegun(service);
+        pending.Add();
         try
         {
             await next(context);
         }
         finally
         {
-            var elapsed = Stopwatch.GetElapsedTime(begin);
-            metrics.OnEnded(service, context.Response.StatusCode, elapsed);
-            requests.Count(service, proxied.ProxiedDestination?.DestinationId, context.Response.StatusCode, elapsed);
-            history.Count(context.Response.StatusCode);
-            failures.Count(service, context);
-            ProxyTraces.Describe(context, proxied);
+            pending.Remove();
+            Count(context, Stopwatch.GetElapsedTime(begin));
         }
+
+        if ((ErrorResponse.Find(context) ?? (edge is null ? null : EdgeErrorResponses.FindMissing(context))) is { } answer)
+        {
+            await ErrorResponses.WriteAsync(context, answer);
+        }
+    }
+
+    private void Count(HttpContext context, TimeSpan elapsed)
+    {
+        var proxied = context.GetReverseProxyFeature();
+        var (service, status) = (proxied.Cluster.Config.ClusterId, context.Response.StatusCode);
+        metrics.OnEnded(service, status, elapsed);
+        requests.Count(service, proxied.ProxiedDestination?.DestinationId, status, elapsed);
+        history.Count(status);
+        failures.Count(service, context);
+        ProxyTraces.Describe(context, proxied);
     }
 }

@@ -11,6 +11,8 @@ internal sealed class RegistryReadiness(AppliedConfig applied) : IStartupFilter
     private static readonly ErrorResponse Answer = new(
         StatusCodes.Status503ServiceUnavailable, ProxyError.DestinationUnavailable, "The service registry is not loaded yet.");
 
+    public bool IsReady => applied.Complete.IsCompleted;
+
     /// <inheritdoc/>
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
     {
@@ -19,8 +21,7 @@ internal sealed class RegistryReadiness(AppliedConfig applied) : IStartupFilter
     };
 
     /// <summary>The middleware around everything that can respond.</summary>
-    public Task InvokeAsync(HttpContext context, RequestDelegate next) =>
-        applied.Complete.IsCompleted ? next(context) : AnswerAsync(context, next);
+    public Task InvokeAsync(HttpContext context, RequestDelegate next) => IsReady ? next(context) : AnswerAsync(context, next);
 
     private static async Task AnswerAsync(HttpContext context, RequestDelegate next)
     {

@@ -19,12 +19,16 @@ internal sealed class RetryMiddleware(
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(800);
 
-    /// <summary>The middleware.</summary>
-    public async Task InvokeAsync(HttpContext context, RequestDelegate next)
+    /// <summary>Returns the middleware for a service.</summary>
+    public RequestDelegate Wrap(ClusterState cluster, ServicePolicy policy, RequestDelegate next)
+    {
+        var budget = budgets.Of(cluster);
+        return context => InvokeAsync(context, next, policy, budget);
+    }
+
+    private async Task InvokeAsync(HttpContext context, RequestDelegate next, ServicePolicy policy, RetryBudget budget)
     {
         var proxied = context.GetReverseProxyFeature();
-        var policy = ClusterPolicy.Of(proxied.Cluster.Config);
-        var budget = budgets.Of(proxied.Route.Cluster!);
         budget.Deposit();
         InitialHeaders.Note(context);
         var body = Observe(context);

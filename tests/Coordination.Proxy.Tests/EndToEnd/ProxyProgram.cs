@@ -16,8 +16,7 @@ internal sealed class ProxyProgram : IAsyncDisposable
         // On a busy machine, the default wait could end before the routes are known.
         _arguments =
         [
-            "--coordinators", string.Join(',', coordinators), "--listen", Url.ToString(), "--admin", _ports.PeerUrl.ToString(),
-            "--startup-wait", "60s", .. flags,
+            "--coordinators", string.Join(',', coordinators), "--admin", _ports.PeerUrl.ToString(), "--startup-wait", "60s", .. flags,
         ];
     }
 
@@ -30,6 +29,9 @@ internal sealed class ProxyProgram : IAsyncDisposable
 
     /// <summary>Gets what starts the program. See <see cref="ServerCommand.Runner"/>.</summary>
     public IReadOnlyList<string> Runner { get; init; } = [];
+
+    /// <summary>Gets an additional URL to listen on; null for none.</summary>
+    public string? OtherUrl { get; init; }
 
     public Uri Url => _ports.ClientUrl;
 
@@ -50,7 +52,8 @@ internal sealed class ProxyProgram : IAsyncDisposable
             await _process.DisposeAsync();
         }
 
-        _process = ServerProcess.Start(Command with { Runner = ["env", .. Variables, .. Runner] }, _folder, _arguments);
+        string[] arguments = ["--listen", OtherUrl is null ? $"{Url}" : $"{OtherUrl},{Url}", .. _arguments];
+        _process = ServerProcess.Start(Command with { Runner = ["env", .. Variables, .. Runner] }, _folder, arguments);
         using var client = new HttpClient { BaseAddress = Url };
         await Eventually.Succeeds(
             async () =>
