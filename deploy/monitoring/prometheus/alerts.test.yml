@@ -149,6 +149,21 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="ProxyRequestsFail",alertstate="firing",job="p",service="shop",severity="critical"}', value: 1 }
 
+  # A tenth of the gRPC calls of one service fails, and all TCP connections of a second one. A third one loses 1 % of its connections.
+  - interval: 1m
+    input_series:
+      - { series: 'coordination_proxy_requests_total{job="p",instance="a",service="shop",code="200"}', values: 0+100x20 }
+      - { series: 'coordination_proxy_other_failures_total{job="p",instance="a",service="shop",kind="grpc"}', values: 0+10x20 }
+      - { series: 'coordination_proxy_other_failures_total{job="p",instance="a",service="mail",kind="tcp"}', values: 0+10x20 }
+      - { series: 'coordination_proxy_other_failures_total{job="p",instance="a",service="cache",kind="tcp"}', values: 0+1x20 }
+      - { series: 'coordination_proxy_tcp_connections_total{job="p",instance="a",service="cache"}', values: 0+99x20 }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - { labels: 'ALERTS{alertname="ProxyRequestsFail",alertstate="firing",job="p",service="shop",severity="critical"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ProxyRequestsFail",alertstate="firing",job="p",service="mail",severity="critical"}', value: 1 }
+
   # Services, a job, a route, an issuer and a site fail for ten minutes. Requests fail only at a proxy with little traffic.
   - interval: 1m
     input_series:

@@ -192,8 +192,11 @@ groups:
       - alert: ProxyRequestsFail
         expr: |
           max by (job, service) (
-            sum by (job, instance, service) (rate(coordination_proxy_requests_total{code=~"5.."}[5m]))
-              / sum by (job, instance, service) (rate(coordination_proxy_requests_total[5m]))) > 0.05
+            sum by (job, instance, service) (
+              rate(coordination_proxy_requests_total{code=~"5.."}[5m]) or rate(coordination_proxy_other_failures_total[5m]))
+            / sum by (job, instance, service) (
+              rate(coordination_proxy_requests_total[5m]) or rate(coordination_proxy_tcp_connections_total[5m])
+                or rate(coordination_proxy_other_failures_total{kind="tcp"}[5m]))) > 0.05
         for: 5m
         labels: { severity: critical }
         annotations:

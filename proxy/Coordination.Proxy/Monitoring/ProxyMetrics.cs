@@ -17,6 +17,7 @@ internal sealed class ProxyMetrics : IClusterChangeListener
 
     private readonly ConditionalWeakTable<ClusterState, PendingRequests> _pending = [];
     private readonly Counter<long> _requests;
+    private readonly Counter<long> _hiddenFailures;
     private readonly Counter<long> _unrouted;
     private readonly Histogram<double> _durations;
     private readonly Counter<long> _retries;
@@ -37,6 +38,9 @@ internal sealed class ProxyMetrics : IClusterChangeListener
                 status.Kept.Count, new KeyValuePair<string, object?>("registry", status.Name))),
             null, "Healthy instances that are kept although their registry lost them.");
         _requests = meter.CreateCounter<long>("coordination_proxy_requests_total", null, "Completed requests.");
+        _hiddenFailures = meter.CreateCounter<long>(
+            "coordination_proxy_other_failures_total", null,
+            "Failures without a 5xx status: gRPC server errors, aborted responses, and TCP connections that reached no instance.");
         _unrouted = meter.CreateCounter<long>("coordination_proxy_unrouted_total", null, "Requests that reached no route.");
         meter.CreateObservableUpDownCounter("coordination_proxy_requests_under_way", ObservePending, null, "Pending requests.");
         _durations = meter.CreateHistogram(
@@ -83,6 +87,9 @@ internal sealed class ProxyMetrics : IClusterChangeListener
         _requests.Add(1, label, new KeyValuePair<string, object?>(Code, status < Codes.Length ? Codes[status] : status));
         _durations.Record(elapsed.TotalSeconds, label);
     }
+
+    public void OnHiddenFailure(string service, HiddenFailure failure) => _hiddenFailures.Add(
+        1, new KeyValuePair<string, object?>(Service, service), new KeyValuePair<string, object?>("kind", failure.Kind));
 
     public void OnUnrouted(int status) => _unrouted.Add(1, new KeyValuePair<string, object?>(Code, status));
 

@@ -27,8 +27,8 @@ internal sealed class RequestObserver(
         }
         finally
         {
-            pending.Remove();
             Count(context, Stopwatch.GetElapsedTime(begin));
+            pending.Remove();
         }
 
         if ((ErrorResponse.Find(context) ?? (edge is null ? null : EdgeErrorResponses.FindMissing(context))) is { } answer)
@@ -42,9 +42,20 @@ internal sealed class RequestObserver(
         var proxied = context.GetReverseProxyFeature();
         var (service, status) = (proxied.Cluster.Config.ClusterId, context.Response.StatusCode);
         metrics.OnEnded(service, status, elapsed);
+        if (HiddenFailure.Find(context) is { } hidden)
+        {
+            // The console's figures must show the same errors as the verdict.
+            status = StatusCodes.Status500InternalServerError;
+            metrics.OnHiddenFailure(service, hidden);
+            failures.CountError(service, hidden.Cause);
+        }
+        else
+        {
+            failures.Count(service, context);
+        }
+
         requests.Count(service, proxied.ProxiedDestination?.DestinationId, status, elapsed);
         history.Count(status);
-        failures.Count(service, context);
         ProxyTraces.Describe(context, proxied);
     }
 }

@@ -54,10 +54,13 @@ internal sealed partial class ProblemReporter(
     private async Task MeasureAsync(CancellationToken stoppingToken)
     {
         var log = new FailureLog(logger, time);
+
+        // A TCP port stays open, and its connections fail, after its service has lost the last registration.
+        var ofPorts = options.Value.TcpRoutes.Select(static route => TcpSelection.Find(route.Service)!.Service).ToHashSet();
         while (true)
         {
             await Task.Delay(Interval, time, stoppingToken);
-            _failing = failures.Read(service => state.TryGetCluster(service, out _));
+            _failing = failures.Read(service => state.TryGetCluster(service, out _) || ofPorts.Contains(service));
             log.Write(_failing);
             _measured.Raise();
         }

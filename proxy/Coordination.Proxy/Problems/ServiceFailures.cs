@@ -5,23 +5,36 @@ using Yarp.ReverseProxy.Model;
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Finds the services whose requests fail. A service is counted only from its first error on, so while nothing fails, a request costs one
-/// read of a field. Any thread counts; one caller reads.
+/// Finds the services whose requests or TCP connections fail. A service is counted only from its first error on, so while nothing fails, a
+/// request costs one read of a field. Any thread counts; one caller reads.
 /// </summary>
 internal sealed class ServiceFailures
 {
     private readonly ConcurrentDictionary<string, ErrorWindow> _windows = new(StringComparer.Ordinal);
     private volatile bool _isCounting;
 
-    /// <summary>Counts a completed request.</summary>
+    /// <summary>Counts a completed request by its status.</summary>
     public void Count(string service, HttpContext context)
     {
         if (context.Response.StatusCode >= StatusCodes.Status500InternalServerError)
         {
-            _windows.GetOrAdd(service, static _ => new ErrorWindow()).CountError(CauseOf(context));
-            _isCounting = true;
+            CountError(service, CauseOf(context));
         }
-        else if (_isCounting && _windows.TryGetValue(service, out var window))
+        else
+        {
+            CountSuccess(service);
+        }
+    }
+
+    public void CountError(string service, string cause)
+    {
+        _windows.GetOrAdd(service, static _ => new ErrorWindow()).CountError(cause);
+        _isCounting = true;
+    }
+
+    public void CountSuccess(string service)
+    {
+        if (_isCounting && _windows.TryGetValue(service, out var window))
         {
             window.CountSuccess();
         }

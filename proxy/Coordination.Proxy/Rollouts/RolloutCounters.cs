@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Microsoft.AspNetCore.Http.Features;
 using Yarp.ReverseProxy.Forwarder;
 using Yarp.ReverseProxy.Model;
 
@@ -11,8 +10,6 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class RolloutCounters(TimeProvider time)
 {
-    private const string GrpcStatus = "grpc-status";
-
     private volatile ImmutableDictionary<string, StepCounter> _steps =
         ImmutableDictionary.Create<string, StepCounter>(StringComparer.OrdinalIgnoreCase);
 
@@ -55,11 +52,9 @@ internal sealed class RolloutCounters(TimeProvider time)
             return AttemptOutcome.IsFailed(context) is true ? AttemptResult.Failed : AttemptResult.Succeeded;
         }
 
-        // The gRPC codes are UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE and DATA_LOSS, which correspond to 5xx.
-        var grpc = (string?)context.Response.Headers[GrpcStatus]
-            ?? context.Features.Get<IHttpResponseTrailersFeature>()?.Trailers?[GrpcStatus];
+        var grpc = HiddenFailure.FindGrpcStatus(context);
         var isBroken = context.Features.Get<IForwarderErrorFeature>() is { Error: ForwarderError.ResponseBodyDestination };
-        return isBroken || grpc is "2" or "4" or "12" or "13" or "14" or "15" ? AttemptResult.Failed
+        return isBroken || HiddenFailure.FindServerError(grpc) is not null ? AttemptResult.Failed
             : response.Status == StatusCodes.Status200OK && grpc is not (null or "0" or "1") ? AttemptResult.ClientError
             : ResultOf(response.Status);
     }

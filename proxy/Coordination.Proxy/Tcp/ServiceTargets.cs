@@ -15,7 +15,9 @@ internal sealed class ServiceTargets(
     OutlierEjection outliers,
     ServiceLeaders leaders,
     ConnectionCloser closer,
-    ConnectionCounts connections) : ITargetSource
+    ConnectionCounts connections,
+    ServiceFailures failures,
+    ProxyMetrics metrics) : ITargetSource
 {
     /// <inheritdoc/>
     public async ValueTask<IRelayTarget?> ChooseAsync(
@@ -47,6 +49,20 @@ internal sealed class ServiceTargets(
         var available = Without(InstanceSelection.Select(cluster, selection.Role ?? policy.Role, leaderId, selection.Port), tried);
         var key = policy is { Balancing: BalancingAlgorithm.Hash, Hash: not null } ? TextOf(client) : null;
         return picker.Pick(cluster, policy, available, key) is { } destination ? FindTarget(cluster, policy, destination, null) : null;
+    }
+
+    /// <inheritdoc/>
+    public void Report(RelayOutcome outcome)
+    {
+        if (outcome == RelayOutcome.Connected)
+        {
+            failures.CountSuccess(selection.Service);
+            return;
+        }
+
+        var failure = outcome == RelayOutcome.NoTarget ? HiddenFailure.NoTcpTarget : HiddenFailure.TcpLimit;
+        failures.CountError(selection.Service, failure.Cause);
+        metrics.OnHiddenFailure(selection.Service, failure);
     }
 
     private InstanceTarget? FindTarget(ClusterState cluster, ServicePolicy policy, DestinationState destination, LeaderSearch? search) =>

@@ -13,4 +13,9 @@ internal interface ITargetSource
     /// <summary>Like <see cref="Choose"/>, but can wait for a target.</summary>
     ValueTask<IRelayTarget?> ChooseAsync(IPAddress client, IReadOnlyList<IRelayTarget> tried, CancellationToken cancellationToken) =>
         new(Choose(client, tried));
+
+    /// <summary>Records the result of a client's connection, after all attempts.</summary>
+    void Report(RelayOutcome outcome)
+    {
+    }
 }

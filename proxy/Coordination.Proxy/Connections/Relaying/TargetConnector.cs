@@ -38,6 +38,7 @@ internal sealed partial class TargetConnector(RelayListener listener, ITargetSou
 
             if (socket is not null)
             {
+                targets.Report(RelayOutcome.Connected);
                 return (target, socket);
             }
 
@@ -47,6 +48,11 @@ internal sealed partial class TargetConnector(RelayListener listener, ITargetSou
                 var reason = ReasonOf(failure!);
                 Log.NotConnected(logger, listener.Purpose, target.Name, reason);
             }
+        }
+
+        if (!cancellationToken.IsCancellationRequested)
+        {
+            targets.Report(RelayOutcome.NoTarget);
         }
 
         if (_throttle.Allows())

@@ -117,6 +117,7 @@ internal sealed partial class TcpRelay(
                 if (!ConnectionPlaces.TryEnterPair())
                 {
                     metrics.OnRefused(_label);
+                    targets.Report(RelayOutcome.LimitReached);
                     RelayedConnection.Reset(client);
                     _places.Release();
                     continue;
