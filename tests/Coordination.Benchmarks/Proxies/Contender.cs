@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net;
 using System.Net.Security;
 using Coordination.Benchmarks.Load;
@@ -10,6 +11,8 @@ namespace Coordination.Benchmarks.Proxies;
 /// <summary>A running proxy or other HTTP server that is part of a comparison. Disposal stops the process.</summary>
 internal sealed class Contender : IAsyncDisposable
 {
+    public const string AllocatedMetric = "dotnet_gc_heap_total_allocated_total";
+
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(5);
 
@@ -27,6 +30,9 @@ internal sealed class Contender : IAsyncDisposable
     /// <summary>Gets or sets what its clients trust, if it has TLS.</summary>
     public SslClientAuthenticationOptions? Tls { get; set; }
 
+    /// <summary>Gets or sets the port whose <c>/metrics</c> has <see cref="AllocatedMetric"/>; null if it is no .NET program.</summary>
+    public Uri? Admin { get; set; }
+
     /// <summary>Starts a program in its own folder.</summary>
     /// <param name="name">The name in the result tables.</param>
     /// <param name="url">The URL at which the program will serve requests.</param>
@@ -42,6 +48,17 @@ internal sealed class Contender : IAsyncDisposable
     /// <summary>Returns the resource usage so far, including that of child processes.</summary>
     public ProcessUsage ReadUsage() => ProcessUsage.Read(ProcessTree.Of(_process.FindId()
         ?? throw new LoadException($"{Name} has ended; its last words:{Environment.NewLine}{_process.Output}")));
+
+    /// <summary>Returns the bytes that the program has allocated so far; NaN if it does not report them.</summary>
+    public async Task<double> ReadAllocatedAsync(CancellationToken cancellation)
+    {
+        using var client = new HttpClient();
+        var metrics = Admin is null ? "" : await client.GetStringAsync(new Uri(Admin, "/metrics"), cancellation);
+        var lines = metrics.Split('\n').Select(static line => line.Split(' '));
+        return lines.FirstOrDefault(static line => line[0] == AllocatedMetric) is { } found
+            ? double.Parse(found[1], CultureInfo.InvariantCulture)
+            : double.NaN;
+    }
 
     /// <summary>Waits until a request for the path returns status 200. Returns the time that this took.</summary>
     public async Task<TimeSpan> UntilAnsweredAsync(string path, CancellationToken cancellation)

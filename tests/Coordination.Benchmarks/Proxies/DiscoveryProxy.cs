@@ -55,15 +55,20 @@ internal sealed class DiscoveryProxy : IAsyncDisposable
         await _coordinator.DisposeAsync();
     }
 
-    public static Contender StartProxy(string program, Contender store, ProxyPort port)
+    /// <summary>Starts a second proxy with the same registry. The caller stops it first.</summary>
+    public Contender StartJitBuild(string program, ProxyPort port) => StartProxy(program, _coordinator, port, "coordination-proxy-jit");
+
+    public static Contender StartProxy(string program, Contender store, ProxyPort port, string name = "coordination-proxy")
     {
         string[] listen = port.IsGrpc ? ["--listen=", $"--listen-http2={port.Url}"] : [$"--listen={port.Url}"];
         string[] tls = port.Certificate is { } files ? ["--tls-cert", files.CertificateFile, "--tls-key", files.KeyFile] : [];
-        return Contender.Start("coordination-proxy", port.Url, new ServerCommand(program), folder =>
+        var proxy = Contender.Start(name, port.Url, new ServerCommand(program), folder =>
         [
             "--coordinators", store.Url.ToString(), .. listen, .. tls, "--admin", port.AdminUrl,
             "--state-file", Path.Combine(folder.FullName, "state"),
         ]);
+        proxy.Admin = new Uri(port.AdminUrl);
+        return proxy;
     }
 
     public static Contender StartCoordinator(string program)

@@ -26,15 +26,21 @@ internal static class PlainYarp
     {
         var self = Environment.ProcessPath ?? throw new LoadException("this process is of no file.");
         var program = new ServerCommand(self) { Runner = ["env", "DOTNET_gcServer=1"] };
-        return Contender.Start("yarp", port.Url, program, folder =>
+        var proxy = Contender.Start("yarp", port.Url, program, folder =>
         {
             var file = Path.Combine(folder.FullName, "services");
             File.WriteAllLines(file, services.Select(static service => $"{service.Name} {string.Join(' ', service.Instances)}"));
             string[] tls = port.Certificate is { } certificate
                 ? [$"{Port}:Certificate:Path={certificate.CertificateFile}", $"{Port}:Certificate:KeyPath={certificate.KeyFile}"]
                 : [];
-            return [Role, file, $"{Port}:Url={port.Url}", $"{Port}:Protocols={(port.IsGrpc ? "Http2" : "Http1")}", .. tls];
+            return
+            [
+                Role, file, $"{Port}:Url={port.Url}", $"{Port}:Protocols={(port.IsGrpc ? "Http2" : "Http1")}", .. tls,
+                $"Kestrel:Endpoints:Admin:Url={port.AdminUrl}",
+            ];
         });
+        proxy.Admin = new Uri(port.AdminUrl);
+        return proxy;
     }
 
     public static async Task<int> RunAsync(string file, string[] settings)
@@ -48,6 +54,7 @@ internal static class PlainYarp
             [.. services.Select(RouteOf)], [.. services.Select(service => ClusterOf(service, version))]);
         await using var application = builder.Build();
         application.MapReverseProxy();
+        application.MapGet("/metrics", static () => $"{Contender.AllocatedMetric} {GC.GetTotalAllocatedBytes()}");
         await application.RunAsync();
         return 0;
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using Coordination.Benchmarks.Load.Reporting;
 
@@ -10,33 +9,25 @@ namespace Coordination.Benchmarks.Proxies;
 /// </summary>
 internal static class ProxiesCommand
 {
-    private const int SecondsDefault = 8;
-    private const int RoundsDefault = 5;
-
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
     {
-        var seconds = SecondsDefault;
-        var rounds = RoundsDefault;
-        var begin = arguments.ElementAtOrDefault(4) ?? "";
-        ProxyWorkload[] workloads = [.. ProxyWorkload.All.Where(each => each.Name.StartsWith(begin, StringComparison.OrdinalIgnoreCase))];
-        if (arguments.Count is < 2 or > 5 || workloads.Length == 0
-            || (arguments.Count > 2 && (!int.TryParse(arguments[2], CultureInfo.InvariantCulture, out seconds) || seconds < 1))
-            || (arguments.Count > 3 && (!int.TryParse(arguments[3], CultureInfo.InvariantCulture, out rounds) || rounds < 1)))
+        if (ProxiesOptions.Find(arguments) is not { } options)
         {
-            await Console.Error.WriteLineAsync(
-                "usage: proxies PROXY COORDINATOR [SECONDS [ROUNDS [WORKLOAD]]]\n"
-                + "The published programs; 8 seconds and 5 rounds unless given. WORKLOAD is the beginning of a name, such as gRPC.\n"
-                + "Traefik and Caddy take part if they are on the PATH.");
+            await Console.Error.WriteLineAsync(ProxiesOptions.Usage);
             return 2;
         }
 
         return await Interruption.RunAsync(async cancellation =>
         {
-            var programs = await ProxyPrograms.FindAsync(arguments[0], arguments[1], cancellation);
+            var programs = await ProxyPrograms.FindAsync(options, cancellation);
+
+            // A machine's configuration can make wrk and all proxies but those in Go use a slow key exchange, such as P-384.
+            Environment.SetEnvironmentVariable("OPENSSL_CONF", "/dev/null");
             Console.WriteLine(MachineDescription.Read());
-            foreach (var workload in workloads)
+            Console.WriteLine($"Runs for each median: {options.Rounds}, of {options.Time}. OpenSSL has its built-in settings.");
+            foreach (var workload in options.Workloads)
             {
-                await new ProxyComparison(programs, workload, TimeSpan.FromSeconds(seconds), rounds).RunAsync(cancellation);
+                await new ProxyComparison(programs, workload, options).RunAsync(cancellation);
             }
         });
     }

@@ -9,12 +9,15 @@ namespace Coordination.Benchmarks.Proxies;
 /// Runs one workload through every proxy in turn, several times, and writes a table of the medians. All proxies run during the whole
 /// comparison; an idle proxy uses no noticeable processor time.
 /// </summary>
-internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload workload, TimeSpan time, int rounds)
+internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload workload, ProxiesOptions options)
 {
     private const int Changes = 20;
 
     /// <summary>The time after which .NET has compiled the hot code.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(15);
+
+    /// <summary>The time in which a compiled proxy opens its connections to the instances.</summary>
+    private static readonly TimeSpan ShortWarmUp = TimeSpan.FromSeconds(3);
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -28,13 +31,14 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
         using var authority = new TestCertificateAuthority();
         var certificate = workload.HasTls ? authority.IssueServer() : null;
         ProxyPort Port() => new(certificate, workload.IsGrpc);
-        await using var nginx = Nginx.StartProxy(programs.Nginx, Port(), services);
-        await using var haproxy = Haproxy.StartProxy(programs.Haproxy, Port(), services);
+        await using var nginx = options.Wants("nginx") ? Nginx.StartProxy(programs.Nginx, Port(), services) : null;
+        await using var haproxy = programs.Haproxy is null ? null : Haproxy.StartProxy(programs.Haproxy, Port(), services);
         await using var traefik = programs.Traefik is null ? null : Traefik.StartProxy(programs.Traefik, Port(), services);
         await using var caddy = programs.Caddy is null ? null : Caddy.StartProxy(programs.Caddy, Port(), services);
-        await using var yarp = PlainYarp.StartProxy(Port(), services);
+        await using var yarp = options.Wants("yarp") ? PlainYarp.StartProxy(Port(), services) : null;
         await using var discovery = await DiscoveryProxy.StartAsync(programs.Proxy, programs.Coordinator, Port(), services, cancellation);
-        Contender[] proxies = [nginx, haproxy, .. new[] { traefik, caddy }.OfType<Contender>(), yarp, discovery.Contender];
+        await using var jit = programs.JitProxy is null ? null : discovery.StartJitBuild(programs.JitProxy, Port());
+        Contender[] proxies = [.. new[] { nginx, haproxy, traefik, caddy, yarp, discovery.Contender, jit }.OfType<Contender>()];
         string[] paths = [.. services.Select(service => $"/{service.Name}{workload.Path}")];
         foreach (var proxy in proxies)
         {
@@ -47,15 +51,16 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
         {
             await Console.Error.WriteLineAsync($"{workload.Name}: {proxy.Name}");
             figures.Add(new ProxyFigures(proxy.Name, await proxy.RestartAsync(paths[^1], cancellation), proxy.ReadUsage().PrivateBytes));
-            await LoadAsync(proxy, paths, proxy == yarp || proxy == discovery.Contender ? WarmUp : time, cancellation);
+            await LoadAsync(proxy, paths, proxy == yarp || proxy == (jit ?? discovery.Contender) ? WarmUp : ShortWarmUp, cancellation);
         }
 
-        for (var round = 0; round < rounds; round++)
+        for (var round = 0; round < options.Rounds; round++)
         {
             foreach (var (proxy, own) in proxies.Zip(figures))
             {
-                var before = proxy.ReadUsage();
-                own.Add(await LoadAsync(proxy, paths, time, cancellation), before, proxy.ReadUsage());
+                var (allocated, before) = (await proxy.ReadAllocatedAsync(cancellation), proxy.ReadUsage());
+                var run = await LoadAsync(proxy, paths, options.Time, cancellation);
+                own.Add(run, before, proxy.ReadUsage(), await proxy.ReadAllocatedAsync(cancellation) - allocated);
             }
         }
 

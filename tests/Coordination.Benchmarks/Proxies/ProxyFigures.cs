@@ -11,26 +11,33 @@ internal sealed class ProxyFigures(string name, TimeSpan start, double bytesAtRe
 {
     private const double MiB = 1 << 20;
 
-    private readonly List<(LoadRun Load, double Microseconds, double Bytes)> _runs = [];
+    private readonly List<(LoadRun Load, double Microseconds, double Bytes, double Allocated)> _runs = [];
+
+    private string Name => name;
 
     private double PerSecond => Median(_runs.Select(static run => run.Load.PerSecond));
 
-    private double Percentile99 => Median(_runs.Select(static run => run.Load.Percentile99));
-
-    /// <summary>Writes a table of the medians. The first proxy is the reference.</summary>
+    /// <summary>Writes a table of the medians, with the ratios to the proxies that the targets name.</summary>
     public static void Write(string title, IReadOnlyList<ProxyFigures> proxies)
     {
+        double PerSecondOf(string peer) => proxies.FirstOrDefault(proxy => proxy.Name == peer)?.PerSecond ?? double.NaN;
+
         Console.WriteLine($"\n**{title}**\n");
-        Console.WriteLine("| Proxy | Requests/s | ratio | p50 | p99 | ratio | Processor time a request | Memory at rest, loaded | Start |");
-        Console.WriteLine("|---|--:|--:|--:|--:|--:|--:|--:|--:|");
+        Console.WriteLine(
+            "| Proxy | Requests/s | to Traefik | to YARP | p50 | p99 | CPU per request | Allocated per request, B "
+            + "| Memory at rest, loaded | Start |");
+        Console.WriteLine("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
         foreach (var proxy in proxies)
         {
-            Console.WriteLine(proxy.Format(proxies[0]));
+            Console.WriteLine(proxy.Format(PerSecondOf("traefik"), PerSecondOf("yarp")));
         }
     }
 
-    public void Add(LoadRun run, ProcessUsage before, ProcessUsage after) =>
-        _runs.Add((run, (after.CpuSeconds - before.CpuSeconds) * 1_000_000 / run.Requests, after.PrivateBytes));
+    public void Add(LoadRun run, ProcessUsage before, ProcessUsage after, double allocatedBytes) => _runs.Add(
+        (run, (after.CpuSeconds - before.CpuSeconds) * 1_000_000 / run.Requests, after.PrivateBytes, allocatedBytes / run.Requests));
+
+    private static string IfKnown(double figure, string format) =>
+        double.IsNaN(figure) ? "" : figure.ToString(format, CultureInfo.InvariantCulture);
 
     private static double Median(IEnumerable<double> figures)
     {
@@ -38,11 +45,12 @@ internal sealed class ProxyFigures(string name, TimeSpan start, double bytesAtRe
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }
 
-    private string Format(ProxyFigures reference) => string.Create(
+    private string Format(double ofTraefik, double ofYarp) => string.Create(
         CultureInfo.InvariantCulture,
-        $"| {name} | {PerSecond:#,0} | {PerSecond / reference.PerSecond:0.00} "
+        $"| {name} | {PerSecond:#,0} | {IfKnown(PerSecond / ofTraefik, "0.00")} | {IfKnown(PerSecond / ofYarp, "0.00")} "
         + $"| {Median(_runs.Select(static run => run.Load.Median)):#,0} µs "
-        + $"| {Percentile99:#,0} µs | {Percentile99 / reference.Percentile99:0.00} "
+        + $"| {Median(_runs.Select(static run => run.Load.Percentile99)):#,0} µs "
         + $"| {Median(_runs.Select(static run => run.Microseconds)):0.0} µs "
+        + $"| {IfKnown(Median(_runs.Select(static run => run.Allocated)), "#,0")} "
         + $"| {bytesAtRest / MiB:0}, {Median(_runs.Select(static run => run.Bytes)) / MiB:0} MiB | {start.TotalSeconds:0.00} s |");
 }

@@ -10,7 +10,7 @@ internal sealed record ProxyPort(TestCertificate? Certificate, bool IsGrpc)
 {
     public IPEndPoint Address { get; } = new(IPAddress.Loopback, ReservedPorts.Next());
 
-    /// <summary>Gets the URL of the admin port, which only the discovery proxy opens.</summary>
+    /// <summary>Gets the URL of the admin port, which only the discovery proxy and YARP open.</summary>
     public string AdminUrl { get; } = $"http://127.0.0.1:{ReservedPorts.Next()}";
 
     public Uri Url => new($"{(Certificate is null ? "http" : "https")}://{Address}");
