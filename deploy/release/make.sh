@@ -12,6 +12,7 @@ Parts (all by default):
   packages             NuGet packages, .NET tools and templates
   programs             coordinator, coordctl and the proxy, compiled natively for Linux, as archives and Debian packages; needs
                        dpkg-deb, and gcc for each architecture
+  jit-proxy            the JIT build of the proxy for Linux, with .NET in it, as archives; faster under load than the native one
   windows              coordinator, coordctl and the proxy for Windows on x64, with .NET in them, as an archive
   images               container images of the coordinator, coordctl and the proxy, as files for `docker load`
   sbom                 a software bill of materials for each program, in CycloneDX's format
@@ -86,6 +87,17 @@ make_programs() {
     done
 }
 
+make_jit_proxy() {
+    for architecture in "${architectures[@]}"; do
+        local name=coordination-proxy-jit-$version-linux-$architecture
+        dotnet publish proxy/Coordination.Proxy "${build[@]}" --runtime "linux-$architecture" --self-contained \
+            --property:PublishSingleFile=false --output "$work/$name"
+        cp LICENSE "$work/$name"
+        install deploy/packaging/debian/proxy/reload "$work/$name"
+        archive "$name" jit-proxy
+    done
+}
+
 # Native programs for Windows can be compiled only there. Each program is a folder, because Wine 8 cannot start .NET's single files.
 make_windows() {
     local name=coordination-$version-win-x64
@@ -134,14 +146,14 @@ while [ $# -gt 0 ]; do
             architectures=("$2") && shift
             ;;
         --no-build) is_built=true ;;
-        packages | programs | windows | images | sbom) parts+=("$1") ;;
+        packages | programs | jit-proxy | windows | images | sbom) parts+=("$1") ;;
         --help | -h) usage && exit ;;
         *) usage >&2 && exit 2 ;;
     esac
     shift
 done
 
-[ ${#parts[@]} -gt 0 ] || parts=(packages programs windows images sbom)
+[ ${#parts[@]} -gt 0 ] || parts=(packages programs jit-proxy windows images sbom)
 if $is_built && [ "${parts[*]}" != packages ]; then fail "--no-build works only with the part 'packages'."; fi
 for architecture in "${architectures[@]}"; do
     if [[ ${parts[*]} == *programs* ]] && is_foreign "$architecture" && ! command -v "$(tools_of "$architecture")-gcc" > /dev/null; then
@@ -176,11 +188,11 @@ fi
 
 for part in "${parts[@]}"; do
     mkdir -p "$output/$part"
-    "make_$part"
+    "make_${part//-/_}"
 done
 
 cp CHANGELOG.md "$output"
 cd "$output"
 shopt -s nullglob
-sha256sum CHANGELOG.md {images,packages,programs,sbom,windows}/* > SHA256SUMS
+sha256sum CHANGELOG.md {images,jit-proxy,packages,programs,sbom,windows}/* > SHA256SUMS
 echo "Release $version is in $output."
