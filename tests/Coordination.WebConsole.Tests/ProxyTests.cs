@@ -44,7 +44,7 @@ public sealed class ProxyTests(ConsoleServer server)
     }
 
     [Fact]
-    public async Task Rollout_is_started_aborted_and_cleared()
+    public async Task Rollout_is_started_aborted_promoted_and_cleared()
     {
         await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);
         await using var client = new CoordinationClient(node.ClientUrl.ToString());
@@ -65,10 +65,47 @@ public sealed class ProxyTests(ConsoleServer server)
         await page.WaitUntilAsync("document.querySelector('#canaries') === null");
 
         await page.ClickAsync("#rollouts a");
+        await page.PressAsync("Promote");
+        await page.PressAsync("Promote now");
+        await page.WaitForTextAsync("#rollout", "An operator sent all requests to version 2.");
+        await page.WaitForTextAsync("#rollout", "Version 2 gets 100 %");
+
         await page.PressAsync("Clear");
         await page.PressAsync("Clear now");
         await page.WaitForMessageAsync("The rollout was removed.");
         Assert.Null((await client.KeyValues.GetAsync("services-rollouts/shop", cancellationToken: Cancelled)).KeyValue);
+    }
+
+    [Fact]
+    public async Task Request_is_explained_without_a_proxy_and_with_an_unpublished_document()
+    {
+        await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);
+        await using var client = new CoordinationClient(node.ClientUrl.ToString());
+        await client.KeyValues.PutAsync("services/shop/a", """{"address":"a.test","port":80}""", cancellationToken: Cancelled);
+        await using var page = await server.OpenAsync("proxy", node.ClientUrl);
+
+        await page.FillAsync("#explain [name=url]", "https://example.test/shop/cart?item=7");
+        await page.PressAsync("Explain");
+        await page.WaitForTextAsync("#explain", "to the service shop as /cart?item=7");
+        await page.WaitForTextAsync("#explain", "100 % a http://a.test:80/");
+        await page.FillAsync("#explain [name=headers]", "blue");
+        await page.PressAsync("Explain");
+        await page.WaitForTextAsync("#explain", "'blue' is not a header");
+
+        await page.FollowAsync("config/proxy");
+        await page.FillAsync(
+            "textarea[aria-label=Content]",
+            """
+            { "routes": [ { "name": "office", "service": "shop", "path": "/buy", "access": { "networks": ["10.0.0.0/8"] } },
+              { "name": "blue", "service": "next", "path": "/buy", "headers": { "X-Env": "blue" } } ] }
+            """);
+        await page.WaitForTextAsync("#explain", "with the unpublished text");
+        await page.FillAsync("#explain [name=url]", "/buy/cart");
+        await page.PressAsync("Explain");
+        await page.WaitForTextAsync("#explain", "needs an address in 10.0.0.0/8");
+        await page.WaitForTextAsync("#explain", "document/blue: it needs the header X-Env: blue");
+        await page.PressAsync("Discard");
+        await page.WaitUntilAsync("document.querySelector('.explanation') === null");
     }
 
     private static async Task<string> ReadAsync(ProxiedShop shop) =>

@@ -36,6 +36,15 @@ internal sealed class DocumentMethods(ServicePerUser<DocumentService> services, 
         methods.Unary(
             "ClearGrayRelease", ClearGrayReleaseRequest.Parser, ClearGrayReleaseResponse.Parser,
             (request, caller) => services.For(caller).ClearGrayReleaseAsync(request), HttpRoute.Delete(Gray));
+        methods.Unary(
+            "ExplainRoute", ExplainRouteRequest.Parser, ExplainRouteResponse.Parser,
+            (request, caller) =>
+            {
+                // The work grows faster than the document, so an ordinary user could exhaust the member with it.
+                caller.CheckRoot();
+                return services.For(caller).ExplainRouteAsync(request);
+            },
+            HttpRoute.Post(Document + "/explain"));
         methods.ServerStream(
             "WatchDocument", GetDocumentRequest.Parser, DocumentVersion.Parser,
             (request, responses, caller, left) => services.For(caller).WatchAsync(request, responses, left),

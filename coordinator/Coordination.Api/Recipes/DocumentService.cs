@@ -109,6 +109,9 @@ internal sealed class DocumentService(CoordinationClient client)
         return new ClearGrayReleaseResponse { Version = version };
     }
 
+    public ValueTask<ExplainRouteResponse> ExplainRouteAsync(ExplainRouteRequest request) =>
+        new(RecipeErrors.RunAsync(() => RouteExplainer.ExplainAsync(client.Root, request)));
+
     /// <summary>Streams the version that an instance has to use, and every later one, until the caller cancels.</summary>
     public Task WatchAsync(GetDocumentRequest request, IServerStreamWriter<DocumentVersion> responses, CancellationToken cancellationToken)
     {

@@ -1,8 +1,5 @@
-using System.Text;
-using System.Text.Json;
 using Coordination.Ctl.CommandLine;
 using Coordination.Proxy;
-using Coordination.Recipes;
 using Google.Protobuf;
 
 namespace Coordination.Ctl.Routes;
@@ -26,17 +23,7 @@ internal static class DocumentFile
     /// <summary>Fails the command if the proxy would reject any part. The function creates the message from the list of errors.</summary>
     public static void CheckForProxy(ByteString content, Func<string, string> describe)
     {
-        string[] errors;
-        try
-        {
-            var document = new StoredDocument(0, Encoding.UTF8.GetString(DocumentText.Decode(content.Memory).Span));
-            errors = [.. ProxyDocument.Read(document).Refusals.Select(static refusal => $"{refusal.Subject}: {refusal.Reason}")];
-        }
-        catch (JsonException unreadable)
-        {
-            errors = [$"the whole document: {unreadable.Message}"];
-        }
-
+        var errors = UnpublishedDocument.FindErrors(content.Memory);
         if (errors.Length > 0)
         {
             throw new CommandException(ExitCode.Error, describe($"\n  {string.Join("\n  ", errors)}"));

@@ -5,15 +5,10 @@ using static System.FormattableString;
 namespace Coordination.Ctl.Routes;
 
 /// <summary>Writes the result of <c>route explain</c>.</summary>
-internal sealed class ExplanationText(RoutePreview preview, SampleRequest request, RouteChoice choice)
+internal sealed class ExplanationText(RouteExplanation result)
 {
     /// <summary>The number of lines in a list. JSON has all entries.</summary>
     private const int LinesMax = 20;
-
-    private readonly RouteDeclaration? _route = choice.Route;
-    private readonly List<(RouteDeclaration Route, string Reason)> _losers = [.. choice.GetLosers()];
-    private readonly IReadOnlyList<InstancePart> _instances =
-        choice.InstanceTarget is null ? [] : EligibleInstances.Find(preview, choice.Route!, request.Method);
 
     /// <summary>Replaces control characters, because any user of the registry chooses names.</summary>
     public static string Clean(string line) => string.Concat(line.Select(static character => char.IsControl(character) ? ' ' : character));
@@ -21,15 +16,13 @@ internal sealed class ExplanationText(RoutePreview preview, SampleRequest reques
     public Reply ToReply() => new(GetLines().Select(Clean))
     {
         Json = GoJson.Object(
-            ("route", _route?.Id), ("source", _route?.Source), ("service", _route is { Rules.Redirect: null } ? _route.Service : null),
-            ("access", FindAccess()), ("response", FindResponse()), ("instancePath", choice.InstanceTarget),
-            ("instances", _instances.Select(static one => GoJson.Object(
-                ("id", one.Instance.Id), ("address", one.Address), ("percent", PercentOf(one)), ("reason", one.Reason))).ToList()),
-            ("otherRoutes", _losers.ConvertAll(static one => GoJson.Object(("route", one.Route.Id), ("reason", one.Reason)))),
-            ("problems", GetProblems().ToList())),
+            ("route", result.Route?.Id), ("source", result.Route?.Source), ("service", result.Service),
+            ("access", result.Access), ("response", result.Response), ("instancePath", result.InstanceTarget),
+            ("instances", result.Instances.Select(static one => GoJson.Object(
+                ("id", one.Instance.Id), ("address", one.Address), ("percent", one.Percent), ("reason", one.Reason))).ToList()),
+            ("otherRoutes", result.Losers.Select(static one => GoJson.Object(("route", one.Route.Id), ("reason", one.Reason))).ToList()),
+            ("problems", result.Problems.ToList())),
     };
-
-    private static long PercentOf(InstancePart instance) => instance.Part > 0 ? Math.Max(1, (long)Math.Round(100 * instance.Part)) : 0;
 
     private static IEnumerable<string> Section(string title, params List<string?> lines)
     {
@@ -40,48 +33,13 @@ internal sealed class ExplanationText(RoutePreview preview, SampleRequest reques
 
     private IEnumerable<string> GetLines() =>
     [
-        .. Section("Route", _route is null ? "none" : $"{_route.Id}, from {_route.Source}"),
-        .. Section("Response", FindResponse()),
-        .. Section("Access", FindAccess()),
-        .. Section("Forwarded", choice.InstanceTarget is { } target ? $"to the service {_route!.Service} as {target}" : null),
-        .. Section("Instances", [.. _instances.OrderByDescending(static one => one.Part).Select(static one =>
-            Invariant($"{PercentOf(one),3} %  {one.Instance.Id}  {one.Address}{(one.Reason is null ? "" : $"  ({one.Reason})")}"))]),
-        .. Section("Other routes", [.. _losers.Select(static one => $"{one.Route.Id}: {one.Reason}")]),
-        .. Section("Problems", [.. GetProblems()]),
+        .. Section("Route", result.Route is { } route ? $"{route.Id}, from {route.Source}" : "none"),
+        .. Section("Response", result.Response),
+        .. Section("Access", result.Access),
+        .. Section("Forwarded", result.InstanceTarget is { } target ? $"to the service {result.Service} as {target}" : null),
+        .. Section("Instances", [.. result.Instances.OrderByDescending(static one => one.Part).Select(static one =>
+            Invariant($"{one.Percent,3} %  {one.Instance.Id}  {one.Address}{(one.Reason is null ? "" : $"  ({one.Reason})")}"))]),
+        .. Section("Other routes", [.. result.Losers.Select(static one => $"{one.Route.Id}: {one.Reason}")]),
+        .. Section("Problems", [.. result.Problems]),
     ];
-
-    private string? FindAccess() => _route is { Rules.Redirect: null } ? AccessText.Of(_route.Rules.Access) : null;
-
-    /// <summary>Returns the response that the proxy sends itself; null if an instance responds.</summary>
-    private string? FindResponse() => _route switch
-    {
-        null => "404, or 405 if the routes for the path have other methods",
-        _ when !request.IsHttps && preview.Document.Https is { Port: not null } https && https.Covers(request.Host) =>
-            "308, a redirect to HTTPS. The rest applies after it",
-        { Rules.Redirect: { } redirect } => Invariant($"{redirect.Status}, a redirect to {redirect.To}"),
-        _ when choice.Refusal is { } refusal => Invariant($"{refusal.Status}. {refusal.Text}"),
-        { Rules.SlashPath: { Length: > 1 } path } when request.Path == path && request.Method is "GET" or "HEAD" =>
-            "308, a redirect to the same path with a final slash",
-        _ when _instances.All(static one => one.Part == 0) => "503, because no instance can take the request",
-        _ => null,
-    };
-
-    private IEnumerable<string> GetProblems()
-    {
-        if (preview.Sources.Publication.Document.Rejection is { } rejection)
-        {
-            yield return $"the newest version of the document is rejected: {rejection}";
-        }
-
-        if (preview.Sources.LacksRollouts)
-        {
-            yield return $"you may not read {RolloutKeys.Default.Prefix}, so the instances are shown without rollouts";
-        }
-
-        var services = _losers.Select(static one => one.Route.Service).Append(_route?.Service).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (var refusal in preview.Refusals.Where(refusal => _route is null || services.Contains(refusal.Service)))
-        {
-            yield return refusal.ToString();
-        }
-    }
 }

@@ -41,9 +41,9 @@ internal static class RouteCommands
         var sources = await RoutingSources.ReadAsync(invocation.Client.Root, parsed.Text("configuration"), CancellationToken.None);
         var preview = new RoutePreview(
             content is null ? sources : sources.WithVersion(content.ToByteArray()), parsed.Is("document-routes-only"));
-        var choice = new RouteChoice(preview, request);
-        invocation.Output.Write(new ExplanationText(preview, request, choice).ToReply());
-        return choice.Route is null ? ExitCode.Error : ExitCode.Success;
+        var explanation = new RouteExplanation(preview, request);
+        invocation.Output.Write(new ExplanationText(explanation).ToReply());
+        return explanation.Route is null ? ExitCode.Error : ExitCode.Success;
     }
 
     private static SampleRequest ReadRequest(ParsedArguments parsed)
@@ -55,16 +55,8 @@ internal static class RouteCommands
             throw CommandException.BadArguments($"--method needs a method such as POST, not '{method}'");
         }
 
-        var request = SampleRequest.Find(method, parsed[0])
-            ?? throw CommandException.BadArguments($"'{parsed[0]}' is not a URL such as https://shop.example.org/api, or a path");
-        return request with { Headers = [.. parsed.Arguments.Skip(1).Select(ReadHeader)] };
+        return SampleRequest.Read(method, parsed[0], parsed.Arguments.Skip(1), static (_, reason) => CommandException.BadArguments(reason));
     }
-
-    private static KeyValuePair<string, string> ReadHeader(string text) =>
-        text.Split(':', 2, StringSplitOptions.TrimEntries) is not [var name, var value] || !DeclarationCheck.IsToken(name)
-            ? throw CommandException.BadArguments($"'{text}' is not a header such as 'X-Env: blue'")
-            : name.Equals("Host", StringComparison.OrdinalIgnoreCase) ? throw CommandException.BadArguments("Write the host in the URL")
-            : KeyValuePair.Create(name, value);
 
     private static Task<int> PrintSchemaAsync(Invocation invocation)
     {

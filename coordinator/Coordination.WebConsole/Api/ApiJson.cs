@@ -31,6 +31,7 @@ namespace Coordination.WebConsole.Api;
 [JsonSerializable(typeof(MessageLists))]
 [JsonSerializable(typeof(Requeued))]
 [JsonSerializable(typeof(ConfigHistory))]
+[JsonSerializable(typeof(ExplainedRoute))]
 [JsonSerializable(typeof(PartitionList))]
 [JsonSerializable(typeof(AuditEntries))]
 [JsonSerializable(typeof(FolderPage))]

@@ -120,6 +120,25 @@ internal sealed class RecipeApi(HttpApi http)
 
     public Task EndGrayAsync(string document) => SendAsync(HttpMethod.Delete, $"config/{Escape(document)}/gray");
 
+    /// <summary>Explains the route of a request by an unpublished text, or by the version in force if the text is null.</summary>
+    public Task<ExplainedRoute> ExplainRouteAsync(
+        string document, string? text, string method, string url, IEnumerable<string> headers, bool documentRoutesOnly)
+    {
+        var request = new JsonObject
+        {
+            ["url"] = url,
+            ["method"] = method,
+            ["headers"] = new JsonArray([.. headers.Select(static header => JsonValue.Create(header))]),
+            ["document_routes_only"] = documentRoutesOnly,
+        };
+        if (text is not null)
+        {
+            request["text"] = text;
+        }
+
+        return http.SendAsync(HttpMethod.Post, $"v1/config/{Escape(document)}/explain", request, ApiJson.Default.ExplainedRoute);
+    }
+
     public async Task<Partition[]> GetPartitionsAsync(CancellationToken cancellationToken) =>
         (await GetAsync("partitions", ApiJson.Default.PartitionList, cancellationToken)).Partitions;
 

@@ -5,7 +5,11 @@ namespace Coordination.Proxy;
 /// <param name="Address">The URL of the route's port; null if it has none.</param>
 /// <param name="Part">Its part, from 0 to 1.</param>
 /// <param name="Reason">Why it gets no requests; null if it gets some.</param>
-internal sealed record InstancePart(ServiceInstance Instance, string? Address, double Part, string? Reason);
+internal sealed record InstancePart(ServiceInstance Instance, string? Address, double Part, string? Reason)
+{
+    /// <summary>Gets the rounded part. It is 0 only if the instance gets no requests.</summary>
+    public long Percent => Part > 0 ? Math.Max(1, (long)Math.Round(100 * Part)) : 0;
+}
 
 /// <summary>Finds the instances for a route by the registry. Each proxy also applies its zone and its own health checks.</summary>
 internal static class EligibleInstances

@@ -41,6 +41,23 @@ internal sealed record SampleRequest(string Method, string Host, int Port, strin
             };
     }
 
+    /// <summary>Reads a request as a user has typed it.</summary>
+    /// <param name="method">A valid method.</param>
+    /// <param name="url">The URL, as for <see cref="Find"/>.</param>
+    /// <param name="headers">The headers, each as <c>Name: value</c>.</param>
+    /// <param name="refuse">Creates the exception from the name of the invalid part, <c>url</c> or <c>headers</c>, and the reason.</param>
+    public static SampleRequest Read(string method, string url, IEnumerable<string> headers, Func<string, string, Exception> refuse)
+    {
+        var request = Find(method, url) ?? throw refuse("url", $"'{url}' is not a URL such as https://shop.example.org/api, or a path");
+        return request with { Headers = [.. headers.Select(ReadHeader)] };
+
+        KeyValuePair<string, string> ReadHeader(string text) =>
+            text.Split(':', 2, StringSplitOptions.TrimEntries) is not [var name, var value] || !DeclarationCheck.IsToken(name)
+                ? throw refuse("headers", $"'{text}' is not a header such as 'X-Env: blue'")
+                : name.Equals("Host", StringComparison.OrdinalIgnoreCase) ? throw refuse("headers", "Write the host in the URL")
+                : KeyValuePair.Create(name, value);
+    }
+
     /// <summary>Returns a request for the path of a route, at one of the hosts that routes declare.</summary>
     public static SampleRequest For(string method, string host, string path) => new(
         method, host.Split(':')[0], host.Split(':') is [_, var port] ? int.Parse(port, CultureInfo.InvariantCulture) : 80,

@@ -160,6 +160,7 @@ internal static class MethodTable
             V1.Configuration.Descriptor, "PromoteGrayRelease", new PromoteGrayReleaseRequest { Name = Name },
             $"POST {Document}/gray/promote"),
         Row(V1.Configuration.Descriptor, "ClearGrayRelease", new ClearGrayReleaseRequest { Name = Name }, $"DELETE {Document}/gray"),
+        Row(V1.Configuration.Descriptor, "ExplainRoute", new ExplainRouteRequest { Name = Name, Url = "/" }, $"POST {Document}/explain"),
         Row(V1.Configuration.Descriptor, "WatchDocument", new GetDocumentRequest { Name = Name }, $"GET {Document}/watch"),
     ];
 

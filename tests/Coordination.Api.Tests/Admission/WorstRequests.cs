@@ -129,6 +129,8 @@ internal static class WorstRequests
         Call("Configuration/PutDocument", 50, new PutDocumentRequest { Name = "big", Text = LargeText.Replace('x', '\0') }, Served),
         Call("Configuration/GetDocument", 32, new GetDocumentRequest { Name = "big" }, Served),
         Call("Configuration/GetHistory", 4, new GetHistoryRequest { Name = "big" }, ""),
+        Call("Configuration/ExplainRoute", 16, new ExplainRouteRequest { Name = "big", Url = "/" }, "permission denied"),
+        Call("Configuration/ExplainRoute", 2, new ExplainRouteRequest { Name = "big", Url = "/" }, "memory") with { IsOfRoot = true },
     ];
 
     private static IEnumerable<Load> Http() =>

@@ -91,7 +91,7 @@ internal static class ReferenceTable
                 "Coordination.Partitioning", "Coordination.Storage", "Coordination.StateMachine", "Coordination.Transport",
                 "Coordination.Replication", "Coordination.Silo", "Coordination.Protocol", "Coordination.Client", "Coordination.Recipes",
                 "Coordination.Metrics", "Coordination.Primitives", "Coordination.Snapshots", "Coordination.Certificates",
-                "Coordination.Silo.Contracts", "Coordination.Formats",
+                "Coordination.Silo.Contracts", "Coordination.Formats", "Coordination.Proxy.Declarations",
             ],
             ["BCrypt.Net-Next", "Microsoft.IdentityModel.JsonWebTokens", .. Grpc]),
 
@@ -108,7 +108,7 @@ internal static class ReferenceTable
                 "Coordination.Transport", "Coordination.Replication", "Coordination.Silo", "Coordination.Protocol", "Coordination.Client",
                 "Coordination.Recipes", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Snapshots",
                 "Coordination.WebConsole.Hosting", "Coordination.Discovery", "Coordination.Programs", "Coordination.Consul",
-                "Coordination.Formats", "Coordination.Silo.Contracts",
+                "Coordination.Formats", "Coordination.Silo.Contracts", "Coordination.Proxy.Declarations",
             ],
 
             // The project references Microsoft.CodeAnalysis only to exclude it from published output. Its package contains the projects
@@ -199,7 +199,7 @@ internal static class ReferenceTable
             "sdk", ["Coordination.Client", "Coordination.Orleans", "Coordination.Server", "Coordination.Silo"],
             ["Microsoft.Orleans.", .. Hosted]),
 
-        // Routes and settings as users declare them, for the proxy and for coordctl.
+        // Routes and settings as users declare them, for the proxy, and for the explanations of coordctl and the console.
         ["Coordination.Proxy.Declarations"] = new(
             "proxy", ["Coordination.Client", "Coordination.Formats", "Coordination.Programs", "Coordination.Recipes"], []),
         ["Coordination.Proxy"] = new(
