@@ -26,6 +26,12 @@ internal static class WorstRequests
     private static readonly byte[] Renewals =
         [.. Enumerable.Repeat(Load.Frame(new LeaseKeepAliveRequest { ID = WorstData.LeaseWithKeys }), 128).SelectMany(static one => one)];
 
+    /// <summary>The header of a message that announces 2 GiB.</summary>
+    private static readonly byte[] EndlessMessage = [0, 0x7F, 0xFF, 0xFF, 0xFF];
+
+    /// <summary>A message without its last byte.</summary>
+    private static readonly byte[] UnfinishedMessage = Load.Frame(new byte[WorstData.Megabyte])[..^1];
+
     /// <summary>The methods that neither wait nor return much, so that their worst request is a large one.</summary>
     private static readonly string[] BoundedByRequest =
     [
@@ -99,6 +105,8 @@ internal static class WorstRequests
         new(PathOf("Locks/AcquireLock"), 1_000, static i => Load.Frame(Acquiring(i))) { Manner = Manner.Leaks, Expected = NoWatches },
         Call("LockStreams/Attach", 3_000, new LockStreamRequest(), NoWatches) with { Manner = Manner.NeverEnds },
         Call("LockStreams/Attach", 8, new LockStreamRequest { Operations = { Enumerable.Repeat(new LockOperation(), 500_000) } }, TooLarge),
+        new(PathOf("LockStreams/Attach"), 8, static _ => EndlessMessage) { Manner = Manner.NeverEnds, Expected = "maximum configured" },
+        new(PathOf("LockStreams/Attach"), 200, static _ => UnfinishedMessage) { Manner = Manner.NeverEnds, Expected = TooMany },
         new(PathOf("LockStreams/Attach"), 2, static _ => Entering(25_600, "tried/", new string('x', 1_000))) { Expected = NoWatches },
         new(PathOf("LockStreams/Attach"), 2, static _ => Entering(8, "many/", "")) { Manner = Manner.Stalls, Expected = Served },
         Call("Elections/Campaign", 8, new AcquireRequest(Acquiring(0)) { Value = EscapedText }, ""),
