@@ -1,3 +1,4 @@
+using Coordination.Processes.Languages;
 using Coordination.Recipes.Tests.Languages;
 using Coordination.Recipes.Tests.Locks;
 using Coordination.Recipes.Tests.Locks.Torture;
@@ -12,7 +13,7 @@ internal static class Program
     private static Task<int> Main(string[] arguments) => arguments switch
     {
         [LockWorkload.Argument, var name, .. var endpoints] => LockWorkload.RunUntilInputEndsAsync(name, endpoints),
-        [DotNetWorker.Argument, var settings] => DotNetWorker.RunAsync(settings),
+        [Worker.DotNetArgument, var settings] => DotNetWorker.RunAsync(settings),
         [LockHolderProgram.Argument, var endpoint, var prefix] => LockHolderProgram.RunAsync(endpoint, prefix),
         _ when arguments.Contains("--server") =>
             TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions),

@@ -1,3 +1,4 @@
+using Coordination.Processes.Languages;
 using Coordination.Recipes.Tests.Locks;
 
 namespace Coordination.Recipes.Tests.Languages;

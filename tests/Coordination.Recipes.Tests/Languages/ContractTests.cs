@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coordination.Processes.Languages;
 using Coordination.Recipes.Tests.Locks;
 using Coordination.Recipes.Tests.Servers;
 

@@ -3,14 +3,13 @@ using System.Globalization;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Coordination.Processes.Languages;
 
 namespace Coordination.Recipes.Tests.Languages;
 
 /// <summary>Runs the commands of the contract tests with the .NET client. <see cref="Worker"/> describes the protocol.</summary>
 internal sealed class DotNetWorker(CoordinationClient client, TimeSpan timeToLive)
 {
-    public const string Argument = "contract-worker";
-
     private readonly ConcurrentDictionary<string, IAsyncDisposable> _held = [];
     private readonly ConcurrentDictionary<string, CancellationTokenSource> _cancellations = [];
 

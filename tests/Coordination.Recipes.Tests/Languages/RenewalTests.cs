@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Coordination.Processes.Languages;
 
 namespace Coordination.Recipes.Tests.Languages;
 

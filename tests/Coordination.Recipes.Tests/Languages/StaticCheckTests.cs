@@ -1,3 +1,5 @@
+using Coordination.Processes.Languages;
+
 namespace Coordination.Recipes.Tests.Languages;
 
 /// <summary>Type-checks and lints the clients for Node and Python.</summary>

@@ -10,6 +10,10 @@ internal sealed class Background(Journal journal) : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _loops = [];
 
+    public static bool IsOutage(CoordinationError error, string message) =>
+        error is CoordinationError.Unavailable or CoordinationError.OutcomeUnknown or CoordinationError.LeaseNotFound
+        || message.Contains("disk is full", StringComparison.Ordinal);
+
     /// <summary>Repeats work until the site ends. Any failure that an outage does not explain is a violation, and ends the loop.</summary>
     public void Repeat(string name, TimeSpan interval, Func<CancellationToken, Task> work) =>
         _loops.Add(Task.Run(() => Loop(name, interval, work), CancellationToken.None));
@@ -32,7 +36,7 @@ internal sealed class Background(Journal journal) : IAsyncDisposable
                 {
                     await work(_stop.Token);
                 }
-                catch (CoordinationException outage) when (IsOutage(outage))
+                catch (CoordinationException outage) when (IsOutage(outage.Error, outage.Message))
                 {
                     journal.Note($"{name}: {outage.Message}");
                 }
@@ -48,8 +52,4 @@ internal sealed class Background(Journal journal) : IAsyncDisposable
             }
         }
     }
-
-    private static bool IsOutage(CoordinationException failure) =>
-        failure.Error is CoordinationError.Unavailable or CoordinationError.OutcomeUnknown or CoordinationError.LeaseNotFound
-        || failure.Message.Contains("disk is full", StringComparison.Ordinal);
 }

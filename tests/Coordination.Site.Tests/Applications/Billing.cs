@@ -93,7 +93,7 @@ internal sealed class Billing(Journal journal)
 
     private async Task Hold(FencedResource resource, FencingToken token, Func<bool> isLost, Func<Task> work)
     {
-        resource.Enter(token.Value, isLost);
+        await resource.Enter(token.Value, () => Task.FromResult(isLost()));
         try
         {
             await work();

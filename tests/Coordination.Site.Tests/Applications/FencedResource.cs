@@ -13,30 +13,48 @@ internal sealed class FencedResource(string name, Journal journal)
     /// <summary>Gets the number of holders so far.</summary>
     public int Uses => Volatile.Read(ref _uses);
 
-    /// <summary>Records a new holder, until <see cref="Leave"/>.</summary>
-    public void Enter(long token, Func<bool> isLost)
+    /// <summary>Records a new holder, until <see cref="Leave"/>. Returns false if the holder has already noticed its loss.</summary>
+    /// <remarks>
+    /// The holders are asked after all of them were recorded, and a loss is final. So two holders that both deny a loss have held the lock
+    /// at the same time, however late their answers arrive.
+    /// </remarks>
+    public async Task<bool> Enter(long token, Func<Task<bool>> isLost)
     {
-        List<string> violations = [];
+        var holder = new Holder(token, DateTime.UtcNow, isLost);
+        Holder[] earlier;
+        long greatestToken;
         lock (_gate)
         {
-            // A process that was delayed after its acquisition would not use the resource.
-            if (isLost())
-            {
-                return;
-            }
+            (earlier, greatestToken) = ([.. _holders], _greatestToken);
+            _holders.Add(holder);
+        }
 
-            violations.AddRange(_holders.Where(static other => !other.IsLost()).Select(other => $"{token} and {other.Token} both hold it"));
-            if (token <= _greatestToken)
-            {
-                violations.Add($"the fencing token {token} follows {_greatestToken}");
-            }
+        // A process that was delayed after its acquisition would not use the resource.
+        if (await isLost())
+        {
+            return false;
+        }
 
+        foreach (var other in earlier)
+        {
+            if (!await other.IsLost() && IsRecorded(other) && IsRecorded(holder))
+            {
+                journal.Violated($"{name}: {token} and {other.Token} both hold it");
+            }
+        }
+
+        if (token <= greatestToken)
+        {
+            journal.Violated($"{name}: the fencing token {token} follows {greatestToken}");
+        }
+
+        lock (_gate)
+        {
             _greatestToken = Math.Max(_greatestToken, token);
-            _holders.Add(new Holder(token, DateTime.UtcNow, isLost));
             _uses++;
         }
 
-        violations.ForEach(violation => journal.Violated($"{name}: {violation}"));
+        return true;
     }
 
     public void Leave(long token)
@@ -56,5 +74,13 @@ internal sealed class FencedResource(string name, Journal journal)
         }
     }
 
-    private sealed record Holder(long Token, DateTime Since, Func<bool> IsLost);
+    private bool IsRecorded(Holder holder)
+    {
+        lock (_gate)
+        {
+            return _holders.Contains(holder);
+        }
+    }
+
+    private sealed record Holder(long Token, DateTime Since, Func<Task<bool>> IsLost);
 }

@@ -1,4 +1,5 @@
 using Coordination.Client;
+using Coordination.Site.Tests.Applications.Mixed;
 using Coordination.Site.Tests.Deployment;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -15,6 +16,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
     private readonly Orders _orders = new(journal);
     private readonly Reports _reports = new(acme, journal);
     private readonly Dictionary<Ledger, KeyCache> _caches = [];
+    private readonly MixedClients? _mixed = TestSetting.Number("SITE_MIXED_CLIENTS") == 1 ? new(cluster, certificates, journal) : null;
 
     /// <summary>Gets the time to live of registrations, locks and leaderships.</summary>
     public static TimeSpan TimeToLive { get; } = TimeSpan.FromSeconds(10);
@@ -26,6 +28,10 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
     public CoordinationClient Root => field ??= Connect(user: null);
 
     private OrleansApplication Orleans => field ??= new OrleansApplication(cluster, certificates, _billing, journal);
+
+    private IEnumerable<SharedQueue> SharedQueues => _mixed?.Queues ?? [];
+
+    private int Losses => _billing.Losses + SharedQueues.Sum(static queue => queue.Losses);
 
     public Task Register() => Task.WhenAll(_orders.Register(Connect("orders"), Root), _reports.Register(Root));
 
@@ -45,14 +51,20 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
         {
             _billing.Start(Connect("billing"), _background);
         }
+
+        await StartMixedClients();
     }
+
+    /// <summary>Starts the mixed clients if the site has them, or restarts them with the current certificates.</summary>
+    public Task StartMixedClients() => _mixed?.Start(Root) ?? Task.CompletedTask;
 
     /// <summary>Accepts the loss of what was acknowledged since a time. Call it while no member serves.</summary>
     public void MayLose(DateTime since)
     {
         journal.Note($"changes since {since:HH:mm:ss.fff} may be lost");
         Ledgers.Append(Orleans.Ledger).ToList().ForEach(ledger => ledger.MayLose(since));
-        _billing.Resources.ToList().ForEach(resource => resource.MayLose(since));
+        _billing.Resources.Concat(SharedQueues.Select(static queue => queue.Resource)).ToList()
+            .ForEach(resource => resource.MayLose(since));
     }
 
     /// <summary>Waits until writes have succeeded in all partitions, and the busy lock has had new holders.</summary>
@@ -71,9 +83,9 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
     /// <summary>Runs a fault in which no holder may lose its lock or leadership.</summary>
     public async Task KeepsLocksDuring(Func<Task> fault)
     {
-        var before = _billing.Losses;
+        var before = Losses;
         await fault();
-        Assert.True(_billing.Losses == before, $"{_billing.Losses - before} holders have lost their locks.");
+        Assert.True(Losses == before, $"{Losses - before} holders have lost their locks.");
     }
 
     /// <summary>Lets the requests and the job of one service fail while a check runs.</summary>
@@ -93,6 +105,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
     {
         await Orleans.Check(Root);
         await _billing.Check(Root);
+        await (_mixed?.Check() ?? Task.CompletedTask);
         await Continues();
         foreach (var (ledger, cache) in _caches)
         {
@@ -106,6 +119,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
 
     public async ValueTask DisposeAsync()
     {
+        await (_mixed?.DisposeAsync() ?? ValueTask.CompletedTask);
         await Task.WhenAll(_background.DisposeAsync().AsTask(), _orders.DisposeAsync().AsTask(), Orleans.DisposeAsync().AsTask());
         await Task.WhenAll(_reports.DisposeAsync().AsTask(), _checkout.DisposeAsync().AsTask());
         await Task.WhenAll(_caches.Values.Select(static cache => cache.DisposeAsync().AsTask()));

@@ -22,8 +22,10 @@ internal sealed class Certificates : IDisposable
     public string AuthorityFile => Path.Combine(_folder, "ca.pem");
 
     /// <summary>Gets the TLS options of the user root.</summary>
-    public SslClientAuthenticationOptions RootTls =>
-        _authority.ClientOptions(new TestCertificate(CertificateFile("root"), KeyFile("root"), ""));
+    public SslClientAuthenticationOptions RootTls => TlsOf("root");
+
+    public SslClientAuthenticationOptions TlsOf(string client) =>
+        _authority.ClientOptions(new TestCertificate(CertificateFile(client), KeyFile(client), ""));
 
     public string CertificateFile(string name) => Path.Combine(_folder, $"{name}.pem");
 

@@ -93,6 +93,7 @@ internal static partial class MemberProcedures
         // coordctl reads its files only once. The members are restarted, so that all other connections are new, too.
         await site.Backups.Worker.Stop();
         site.Backups.StartWorker();
+        await site.Workload.StartMixedClients();
         foreach (var machine in site.Machines)
         {
             await machine.Process.Stop();

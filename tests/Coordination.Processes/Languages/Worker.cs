@@ -1,17 +1,22 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using System.Reflection;
 using System.Text.Json;
+using Xunit;
 
-namespace Coordination.Recipes.Tests.Languages;
+namespace Coordination.Processes.Languages;
 
 /// <summary>
 /// A process with the client of one language. It gets its <see cref="WorkerSettings"/> as an argument, and a <see cref="WorkerCommand"/> in
 /// each line of its input. It runs the commands concurrently, and prints <c>[ID, RESULT]</c> for each. When its input ends, it closes the
 /// client and exits.
 /// </summary>
-internal sealed class Worker : IAsyncDisposable
+public sealed class Worker : IAsyncDisposable
 {
+    /// <summary>The first argument with which the test program must run the commands for .NET.</summary>
+    public const string DotNetArgument = "contract-worker";
+
     public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     private static readonly TimeSpan ResponseMax = TimeSpan.FromMinutes(2);
@@ -25,7 +30,7 @@ internal sealed class Worker : IAsyncDisposable
     {
         string[] words = language switch
         {
-            Language.DotNet => [Path.ChangeExtension(typeof(Worker).Assembly.Location, null), DotNetWorker.Argument],
+            Language.DotNet => [Path.ChangeExtension(Assembly.GetEntryAssembly()!.Location, null), DotNetArgument],
             Language.Node => ["node", Path.Combine(ClientPackages.Folder, "worker.mjs")],
             _ => [ClientPackages.Python, Path.Combine(ClientPackages.Folder, "worker.py")],
         };
@@ -41,8 +46,8 @@ internal sealed class Worker : IAsyncDisposable
 
     public Language Language { get; }
 
-    /// <summary>Sends a command, and returns its id and its future result.</summary>
-    public (string Id, Task<string> Result) Begin(string operation, string name, string value = "")
+    /// <summary>Sends a command, and returns its id and its future result. The default limit is two minutes.</summary>
+    public (string Id, Task<string> Result) Begin(string operation, string name, string value = "", TimeSpan? limit = null)
     {
         var id = $"{Interlocked.Increment(ref _commands)}";
         var result = _results[id] = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -51,13 +56,19 @@ internal sealed class Worker : IAsyncDisposable
             _process.StandardInput.WriteLine(JsonSerializer.Serialize(new WorkerCommand(id, operation, name, value), Json));
         }
 
-        return (id, result.Task.WaitAsync(ResponseMax, TestContext.Current.CancellationToken));
+        return (id, result.Task.WaitAsync(limit ?? ResponseMax, TestContext.Current.CancellationToken));
     }
 
     public Task<string> RunAsync(string operation, string name, string value = "") => Begin(operation, name, value).Result;
 
     /// <summary>Runs a command that must succeed without a result.</summary>
-    public async Task DoAsync(string operation, string name) => Assert.Equal("", await RunAsync(operation, name));
+    public async Task DoAsync(string operation, string name)
+    {
+        if (await RunAsync(operation, name) is not "" and var failure)
+        {
+            throw new InvalidOperationException($"The {Language} worker failed to run '{operation}': {failure}");
+        }
+    }
 
     /// <summary>Acquires a lock or a leadership, and returns the id of the command and the fencing token.</summary>
     public async Task<(string Id, long Token)> HoldAsync(string name, string operation = "lock", string value = "")
@@ -76,7 +87,10 @@ internal sealed class Worker : IAsyncDisposable
     {
         _process.StandardInput.Close();
         await _process.WaitForExitAsync().WaitAsync(ResponseMax);
-        Assert.Equal(0, _process.ExitCode);
+        if (_process.ExitCode != 0)
+        {
+            throw new InvalidOperationException($"The {Language} worker has exited with {_process.ExitCode}.");
+        }
     }
 
     public async ValueTask DisposeAsync()

@@ -1,7 +1,7 @@
-namespace Coordination.Recipes.Tests.Languages;
+namespace Coordination.Processes.Languages;
 
 /// <summary>The copies of <c>sdk/node</c> and <c>sdk/python</c> beside the tests.</summary>
-internal static class ClientPackages
+public static class ClientPackages
 {
     /// <summary>Debian's Python, which has Debian's modules.</summary>
     public const string Python = "/usr/bin/python3";
