@@ -53,6 +53,8 @@ public static class CoordinationProxyExtensions
         services.AddSingleton<IConfigChangeListener>(provider => provider.GetRequiredService<AppliedConfig>());
         services.AddSingleton<RegistryReadiness>();
         services.AddSingleton<IStartupFilter>(provider => provider.GetRequiredService<RegistryReadiness>());
+        var initializer = new EndpointInitializer();
+        services.AddSingleton<IStartupFilter>(initializer).AddSingleton<IConfigChangeListener>(initializer);
         services.AddSingleton<SlowStart>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<TrafficSplit>(provider, Random.Shared));
         services.AddSingleton<ILoadBalancingPolicy>(provider => provider.GetRequiredService<ServiceBalancer>());

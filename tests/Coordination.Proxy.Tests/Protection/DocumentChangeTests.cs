@@ -1,6 +1,8 @@
 using System.Net;
 using Coordination.Proxy.Tests.EndToEnd;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Yarp.ReverseProxy;
 using static Coordination.Proxy.Tests.Protection.ProtectedSite;
 
 namespace Coordination.Proxy.Tests.Protection;
@@ -230,6 +232,19 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         Assert.Equal(404, await restarted.GetStatus("/app"));
         await restarted.Stop();
         File.Delete(file);
+    }
+
+    /// <summary>If the first request created the endpoints, a concurrent change of a rule could be lost.</summary>
+    [Fact]
+    public async Task The_endpoints_follow_the_document_before_the_first_request()
+    {
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        var endpoints = ((EndpointDataSource)proxy.Services.GetRequiredService<IProxyStateLookup>()).GetChangeToken();
+
+        await site.Publish(Document(Office), proxy);
+
+        Assert.True(endpoints.HasChanged);
     }
 
     [Fact]
