@@ -1,3 +1,5 @@
+using System.Net;
+using Microsoft.Extensions.Options;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
@@ -6,7 +8,8 @@ namespace Coordination.Proxy;
 /// Builds the middleware for redirects, access rules and browsers. Each route gets only the parts that it configures. Any thread.
 /// </summary>
 internal sealed class RouteMiddleware(
-    HttpsRedirect https, RouteAccess access, AccessLog log, IServiceProvider services, ILoggerFactory loggers)
+    HttpsRedirect https, RouteAccess access, AccessLog log, IOptions<CoordinationProxyOptions> options, IServiceProvider services,
+    ILoggerFactory loggers)
 {
     public static void AddTo(IServiceCollection services)
     {
@@ -31,7 +34,12 @@ internal sealed class RouteMiddleware(
             // YARP's pipeline requires a cluster, and this route has none.
             RequestDelegate respond = new FixedRedirect(route, redirect).InvokeAsync;
             RequestDelegate secured = context => ErrorResponses.InvokeAsync(context, same => https.InvokeAsync(same, respond));
-            endpoint.RequestDelegate = context => log.InvokeAsync(context, secured);
+            IPNetwork[] trusted = [.. options.Value.TrustedProxies];
+            endpoint.RequestDelegate = context =>
+            {
+                ClientAddress.Record(context, trusted);
+                return log.InvokeAsync(context, secured);
+            };
         }
 
         HostPrecedence.Configure(endpoint, rules.Protection is not null);
