@@ -50,11 +50,12 @@ internal sealed class ProtectionPlanner
         }
 
         var all = _protected.ToLookup(static one => one.Service, static one => one.Path, StringComparer.OrdinalIgnoreCase);
+        var derived = own.Derived.ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);
         Document = document with
         {
             Services = _services.ToImmutable(),
             Refusals = _refusals,
-            Routes = [.. document.Routes.Select(route => Restrict(route, all[route.Service]))],
+            Routes = [.. document.Routes.Select(route => Restrict(route, all[route.Service], derived[route.Service]))],
         };
     }
 
@@ -185,7 +186,7 @@ internal sealed class ProtectionPlanner
         }
     }
 
-    private RouteDeclaration Restrict(RouteDeclaration route, IEnumerable<ProtectedPath> paths)
+    private RouteDeclaration Restrict(RouteDeclaration route, IEnumerable<ProtectedPath> paths, IEnumerable<ProtectedPath> derived)
     {
         if (_closed.Contains(route.Service))
         {
@@ -198,7 +199,7 @@ internal sealed class ProtectionPlanner
             route = route.With(new ServiceRoutes([.. _routes[route.Service]]).GetProtection(route, omitted));
         }
 
-        if (route.Rules.Protection is not { } own || !paths.Any())
+        if (route.Rules.Protection is not { } own)
         {
             return route;
         }
@@ -207,9 +208,10 @@ internal sealed class ProtectionPlanner
         var routes = new ServiceRoutes([.. _routes[route.Service]]);
         var reached = paths.Except(omitted)
             .Where(path => ServiceRoutes.AdmitsStrangers(route) && !routes.Covers(path, alias: route.Rules.Port ?? string.Empty));
+        var headers = paths.Concat(derived.Where(static path => !path.Pending)).SelectMany(static path => path.Headers?.Split(',') ?? []);
         return route.With(own with
         {
-            IdentityHeaders = [.. own.IdentityHeaders.Union(paths.SelectMany(static path => path.Headers?.Split(',') ?? []))],
+            IdentityHeaders = [.. own.IdentityHeaders.Union(headers)],
             ReservedPorts = [.. own.ReservedPorts.Union(reached.Select(static path => path.Port))],
         });
     }

@@ -104,8 +104,10 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
                 : declared.Contains(path.Service) ? FindOmitted(path, routes[path.Service])
                 : path)
             .OfType<ProtectedPath>().ToList();
+        var accepted = ByService(earlier.Where(static path => !path.Pending));
         var own = Document.ProtectedPaths.Select(path => path with
         {
+            Headers = Accepted is null ? path.Headers : JoinHeaders(accepted[path.Service].Append(path)),
             Revision = Found.Revision,
             Last = Found.Last,
             Pending = Accepted is null,
@@ -156,6 +158,13 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
         bool HasChanged(IEnumerable<ProtectedPath> before, IEnumerable<ProtectedPath> now) =>
             before.All(path => !path.Lost && path.Revision < Found.Revision && (path.Omitted || path.Hash is not null))
             && before.FirstOrDefault(static path => !path.Omitted)?.Hash != now.FirstOrDefault()?.Hash;
+    }
+
+    /// <summary>Instances may still trust an identity header that a typo or a rollback has dropped, so it stays in the list.</summary>
+    private static string? JoinHeaders(IEnumerable<ProtectedPath> paths)
+    {
+        var names = paths.SelectMany(static path => path.Headers?.Split(',') ?? []).Order(StringComparer.Ordinal);
+        return string.Join(',', names.Distinct(StringComparer.OrdinalIgnoreCase)) is [_, ..] joined ? joined : null;
     }
 
     private static IEnumerable<string> GetHidden(ProxyDocument document) =>

@@ -79,6 +79,11 @@ internal static class RouteReader
             yield return path;
         }
 
+        if (entry.Access is not null && entry.Path?.Contains(",/", StringComparison.Ordinal) == true)
+        {
+            yield return $"the path '{entry.Path}' looks like a list, so its rule would apply to none of these paths. Use a route for each.";
+        }
+
         foreach (var host in (entry.Hosts ?? []).Where(host => HostNames.Find(host) is null))
         {
             yield return $"'{host}' is not a host name.";

@@ -248,6 +248,30 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
     }
 
     [Fact]
+    public void A_dropped_identity_header_is_removed_until_the_mark_is_reset()
+    {
+        var first = At(1, 1, 1, """ "access": { "forward": { "service": "auth", "headers": ["X-User"] } } """);
+        var typo = At(2, 2, 1, """ "access": { "forward": { "service": "auth", "headers": ["X-Usr"] } } """);
+        var known = KnownProtection.None.With(string.Empty, "proxy", first).With(string.Empty, "proxy", typo);
+        var mark = known.Get(string.Empty, "proxy");
+        var reset = mark.With(new KeyValue("services/.protected-proxy", """{"paths":[]}""", 3, 3, 1, default));
+
+        Assert.Equal(["X-Usr", "X-User"], FindHeaders(mark));
+        Assert.Equal(["X-Usr"], FindHeaders(reset));
+
+        IEnumerable<string> FindHeaders(KnownMark one) =>
+            new ProtectionPlanner(typo.Document, "proxy", new([one]), []).Document.Routes.Single().Rules.Protection!.IdentityHeaders;
+    }
+
+    [Fact]
+    public void A_list_of_paths_in_a_restricted_route_is_an_error()
+    {
+        var text = Document(Public, $$"""{ "name": "r", "service": "app", "path": "/app/a,/app/b", "strip": false, {{Office}} }""");
+
+        Assert.Contains("looks like a list", ProxyDocument.Read(new StoredDocument(1, text)).Rejection, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_deny_list_is_no_alternative_to_a_rule()
     {
         const string Text = $$"""
