@@ -173,6 +173,7 @@ internal sealed record ProxyDocument(
     {
         foreach (var member in members.EnumerateObject())
         {
+            protection.NoteSettings(member.Value, member.Name);
             var entry = member.Value.ValueKind == JsonValueKind.Null
                 ? new ServiceEntry()
                 : FindEntry<ServiceEntry>(document, member.Value, $"service {member.Name}", source, refusals);

@@ -21,7 +21,7 @@ internal static partial class AccessSyntax
     public static bool HasAccess(JsonElement part, string name = "") => ChildrenOf(part).Any(child =>
         (IsRule(child) && !Is(name, Maps)) || HasAccess(child.Value, Is(name, Maps) ? string.Empty : child.Name));
 
-    /// <summary>Returns whether the rejected settings of a service were meant to remove its default route.</summary>
+    /// <summary>Returns whether the settings of a service are meant to remove its default route.</summary>
     public static bool HidesService(JsonElement settings) =>
         ChildrenOf(settings).Any(static field => Is(field.Name, "expose") && Is(field.Value.ToString(), "false"));
 
@@ -32,7 +32,7 @@ internal static partial class AccessSyntax
         foreach (var (field, value) in ChildrenOf(part))
         {
             var isInRule = isRule || (Is(field, "access", NamedRules.Section) && !Is(name, Maps));
-            if (field.Length > 0 && !names.Add(field))
+            if (field.Length > 0 && !names.Add(field.Trim()))
             {
                 yield return $"line {document.LineOf(value)}: '{field}' appears twice. Remove one of them.";
             }

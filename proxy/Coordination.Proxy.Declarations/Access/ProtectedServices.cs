@@ -14,10 +14,12 @@ internal sealed class ProtectedServices(string source, List<Refusal> refusals)
     /// <summary>Closes the services for which a rejected part of the document has access rules.</summary>
     /// <param name="part">The rejected JSON.</param>
     /// <param name="service">The service that the part configures; null to find it in the part.</param>
-    public void NoteRejected(JsonElement part, string? service = null)
+    public void NoteRejected(JsonElement part, string? service = null) => _intended.AddRange(AccessSyntax.FindIntended(part, service));
+
+    /// <summary>Keeps <c>"expose": false</c> in force, even if the settings are invalid or a later entry replaces them.</summary>
+    public void NoteSettings(JsonElement settings, string service)
     {
-        _intended.AddRange(AccessSyntax.FindIntended(part, service));
-        if (service is not null && AccessSyntax.HidesService(part))
+        if (AccessSyntax.HidesService(settings))
         {
             _hidden.Add(service.Trim());
         }
@@ -32,9 +34,9 @@ internal sealed class ProtectedServices(string source, List<Refusal> refusals)
             .ToDictionary(static routes => routes.Key, static routes => new ServiceRoutes([.. routes]), StringComparer.OrdinalIgnoreCase);
         ProtectedPath[] paths = [.. all.Values.SelectMany(static routes => routes.GetProtectedPaths()), .. _intended];
         var services = document.Services.ToBuilder();
-        foreach (var name in document.Rejection is null ? [] : _hidden)
+        foreach (var name in _hidden)
         {
-            services[name] = ServicePolicy.Default with { Expose = false };
+            services[name] = services.GetValueOrDefault(name, ServicePolicy.Default) with { Expose = false };
         }
 
         foreach (var ports in paths.GroupBy(static path => path.Service, static path => path.Port, StringComparer.OrdinalIgnoreCase))

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 
@@ -40,8 +41,8 @@ internal static class DocumentChanges
         [
             .. conflicts.Select(static refusal => $"{refusal.Subject}: {refusal.Reason}"),
             .. FindInheritedRules(after).Except(FindInheritedRules(before)),
-            .. routed.Where(static route => route.IsRestricted && route.Path.Contains("/:", StringComparison.Ordinal))
-                .Select(static route => $"route {route.Name}: paths have no parameters, so it protects only the text {route.Path}."),
+            .. routed.Where(static route => route.IsRestricted && LooksLikePattern(route.Path)).Select(static route =>
+                $"route {route.Name}: paths have no parameters or lists, so it protects only the text {RequestTarget.Escape(route.Path)}."),
             .. before.Sources.Rollouts.Except(after.Sources.Rollouts)
                 .Select(static rollout => $"service {rollout.Service}: its split changes, which ends its rollout or rollback."),
             .. from name in named.OfType<string>().Select(static name => name.Trim()).Distinct(StringComparer.OrdinalIgnoreCase)
@@ -96,4 +97,8 @@ internal static class DocumentChanges
 
     private static IEnumerable<(string Name, JsonElement Value)> FieldsOf(JsonElement entry) =>
         entry.ValueKind == JsonValueKind.Object ? entry.EnumerateObject().Select(static field => (field.Name, field.Value)) : [];
+
+    /// <summary>Also finds invisible characters, which come with pasted text.</summary>
+    private static bool LooksLikePattern(string path) => path.Contains("/:", StringComparison.Ordinal)
+        || path.Any(static letter => letter is ',' or ';' or '|' || char.GetUnicodeCategory(letter) == UnicodeCategory.Format);
 }

@@ -50,12 +50,12 @@ internal sealed class ProtectionPlanner
         }
 
         var all = _protected.ToLookup(static one => one.Service, static one => one.Path, StringComparer.OrdinalIgnoreCase);
-        var derived = own.Derived.ToLookup(static path => path.Service, StringComparer.OrdinalIgnoreCase);
+        var headers = KeepIdentityHeaders(own);
         Document = document with
         {
             Services = _services.ToImmutable(),
             Refusals = _refusals,
-            Routes = [.. document.Routes.Select(route => Restrict(route, all[route.Service], derived[route.Service]))],
+            Routes = [.. document.Routes.Select(route => Restrict(route, all[route.Service], headers[route.Service]))],
         };
     }
 
@@ -186,7 +186,25 @@ internal sealed class ProtectionPlanner
         }
     }
 
-    private RouteDeclaration Restrict(RouteDeclaration route, IEnumerable<ProtectedPath> paths, IEnumerable<ProtectedPath> derived)
+    /// <summary>Returns the identity headers of each service in all marks. A mirror only removes the headers of the current rule.</summary>
+    private ILookup<string, string> KeepIdentityHeaders(KnownMark own)
+    {
+        var headers = _protected.Concat(own.Derived.Where(static path => !path.Pending).Select(static path => (path.Service, Path: path)))
+            .SelectMany(static one => one.Path.Headers?.Split(',') ?? [], static (one, name) => (one.Service, Name: name))
+            .ToLookup(static one => one.Service, static one => one.Name, StringComparer.OrdinalIgnoreCase);
+        foreach (var service in headers.Where(service => _services.ContainsKey(service.Key)))
+        {
+            var current = _routes[service.Key].SelectMany(static route => AccessCheck.GetIdentityHeaders(route.Rules.Access));
+            if (service.Except(current, StringComparer.OrdinalIgnoreCase).Any())
+            {
+                _services[service.Key] = _services[service.Key] with { MirrorAccess = null };
+            }
+        }
+
+        return headers;
+    }
+
+    private RouteDeclaration Restrict(RouteDeclaration route, IEnumerable<ProtectedPath> paths, IEnumerable<string> headers)
     {
         if (_closed.Contains(route.Service))
         {
@@ -208,7 +226,6 @@ internal sealed class ProtectionPlanner
         var routes = new ServiceRoutes([.. _routes[route.Service]]);
         var reached = paths.Except(omitted)
             .Where(path => ServiceRoutes.AdmitsStrangers(route) && !routes.Covers(path, alias: route.Rules.Port ?? string.Empty));
-        var headers = paths.Concat(derived.Where(static path => !path.Pending)).SelectMany(static path => path.Headers?.Split(',') ?? []);
         return route.With(own with
         {
             IdentityHeaders = [.. own.IdentityHeaders.Union(headers)],

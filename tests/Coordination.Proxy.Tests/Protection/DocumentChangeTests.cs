@@ -256,11 +256,15 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         var mark = known.Get(string.Empty, "proxy");
         var reset = mark.With(new KeyValue("services/.protected-proxy", """{"paths":[]}""", 3, 3, 1, default));
 
-        Assert.Equal(["X-Usr", "X-User"], FindHeaders(mark));
-        Assert.Equal(["X-Usr"], FindHeaders(reset));
+        Assert.Equal(("X-Usr X-User", false), Plan(mark));
+        Assert.Equal(("X-Usr", true), Plan(reset));
 
-        IEnumerable<string> FindHeaders(KnownMark one) =>
-            new ProtectionPlanner(typo.Document, "proxy", new([one]), []).Document.Routes.Single().Rules.Protection!.IdentityHeaders;
+        (string Removed, bool IsMirrored) Plan(KnownMark one)
+        {
+            var document = new ProtectionPlanner(typo.Document, "proxy", new([one]), []).Document;
+            var removed = string.Join(' ', document.Routes.Single().Rules.Protection!.IdentityHeaders);
+            return (removed, document.Services["app"].MirrorAccess is not null);
+        }
     }
 
     [Fact]
@@ -282,12 +286,16 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         Assert.Equal("route b", Assert.Single(ProxyDocument.Read(new StoredDocument(1, Text)).Refusals).Subject);
     }
 
-    [Fact]
-    public void A_typo_in_the_settings_of_a_hidden_service_does_not_expose_it()
+    [Theory]
+    [InlineData(""" "open": { "expose": false, "timout": "1s" } """)]
+    [InlineData(""" "open": { "expose": false }, "open": { "retries": 1 } """)]
+    [InlineData(""" "open": { "expose": false }, "OPEN ": { "expose": true } """)]
+    [InlineData(""" "open": { "expose": false, "expose": true } """)]
+    public void A_mistake_in_the_settings_of_a_hidden_service_does_not_expose_it(string services)
     {
-        var text = Document(Office)[..^1] + """, "services": { "open": { "expose": false, "timout": "1s" } } }""";
+        string[] texts = [$$"""{{Document(Office)[..^1]}}, "services": { {{services}} } }""", $$"""{ "services": { {{services}} } }"""];
 
-        Assert.False(ProxyDocument.Read(new StoredDocument(1, text)).Services["open"].Expose);
+        Assert.All(texts, static text => Assert.False(ProxyDocument.Read(new StoredDocument(1, text)).Services["open"].Expose));
     }
 
     [Fact]
