@@ -81,7 +81,7 @@ internal static class RouteReader
 
         if (entry.Access is not null && entry.Path?.Contains(",/", StringComparison.Ordinal) == true)
         {
-            yield return $"the path '{entry.Path}' looks like a list, so its rule would apply to none of these paths. Use a route for each.";
+            yield return $"the path '{entry.Path}' looks like a list, which its rule would not protect. Use a route for each path.";
         }
 
         foreach (var host in (entry.Hosts ?? []).Where(host => HostNames.Find(host) is null))
