@@ -80,6 +80,9 @@ public sealed record PartitionReplicaOptions
     /// <summary>Gets a function that returns the number of partitions of the host; null for one.</summary>
     internal Func<int>? CountPartitions { get; init; }
 
+    /// <summary>Gets a function that returns the size of all logs of the host; null for a single log.</summary>
+    internal Func<long>? SumLogBytes { get; init; }
+
     /// <summary>Gets the maximum size of a partition's value cache in bytes. Default 64 MiB.</summary>
     public long CachedValueBytes { get; init; } = 64L << 20;
 

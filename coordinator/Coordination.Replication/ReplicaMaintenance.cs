@@ -192,8 +192,11 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         }
 
         var status = node.GetStatus();
-        var logBytesMax = options.WitnessLogBytesMax / (options.CountPartitions?.Invoke() ?? 1);
-        var isLimited = status.LogBytes > logBytesMax && _durableIndex > node.Released.Value;
+
+        // A log can exceed its share while the other partitions do not use theirs.
+        var share = options.WitnessLogBytesMax / (options.CountPartitions?.Invoke() ?? 1);
+        var isLimited = status.LogBytes > share && _durableIndex > node.Released.Value
+            && (options.SumLogBytes?.Invoke() ?? status.LogBytes) > options.WitnessLogBytesMax;
         if (isLimited && !_isLimited)
         {
             ReplicaLog.WitnessLogLimited(logger, storage.Partition.Value, status.LogBytes >> 20);

@@ -66,6 +66,7 @@ public sealed class PartitionHost : IAsyncDisposable
             {
                 MemoryShare = ShareMemory,
                 CountPartitions = CountPartitions,
+                SumLogBytes = () => _lifecycle!.Hosted.All.Sum(static hosted => hosted.Loop.LogBytes),
                 HasMemoryForTwoStates = () => _stateMemory!.FitsSecondState,
                 Disks = Disks,
                 Health = Health,
