@@ -137,8 +137,9 @@ public sealed class PartitionReplica
     /// </summary>
     public bool IsFitToLead(ulong member) => !IsDiskFull(member) && _health?.View.IsFitToLead(GetMembers(), member) != false;
 
-    /// <inheritdoc cref="HealthView.FindMostConnected"/>
-    public ulong[] FindMostConnected(IReadOnlyList<ulong> members) => (_health?.View ?? HealthView.Empty).FindMostConnected(members);
+    /// <summary>Returns the largest subset of some members that can commit together: they can store entries, and reach a leader.</summary>
+    public ulong[] FindWorking(IEnumerable<ulong> members) =>
+        (_health?.View ?? HealthView.Empty).FindMostConnected([.. members.Where(CanStore)]);
 
     /// <summary>Returns false if a member's disk is full or stalled, while a majority continues without it.</summary>
     public bool CanStore(ulong member) =>
@@ -223,8 +224,8 @@ public sealed class PartitionReplica
     /// has ended. A change without effect is also committed, which proves that this replica is still the leader. The result is <see
     /// cref="ProposalEnd.TooManyRequests"/> during another change and before the leader has committed an entry in its term, <see
     /// cref="ProposalEnd.Refused"/> if the change contradicts the current members, and <see cref="ProposalEnd.NotCaughtUp"/> if a learner
-    /// cannot be promoted yet. A leader that removes itself steps down afterwards, and the most up-to-date member starts an election
-    /// immediately.
+    /// cannot be promoted yet, or the new voters would have no working majority. A leader that removes itself steps down afterwards, and
+    /// the most up-to-date member starts an election immediately.
     /// </summary>
     /// <param name="change">The change.</param>
     /// <param name="cancellationToken">Cancels the wait, not the change.</param>
@@ -232,7 +233,11 @@ public sealed class PartitionReplica
     public Task<ProposalEnd> ChangeMembersAsync(MembersChange change, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(change);
-        return IsLeader && change.Promote.Intersect(GetMembers().Learners).Any(learner => !CanStore(learner))
+        var group = GetMembers();
+        ulong[] voters = [.. group.Voters.Union(change.Promote).Except(change.Demote).Except(change.Remove)];
+        var isUnsafe = IsLeader && voters.Length > 0 && !voters.ToHashSet().SetEquals(group.Voters)
+            && (!change.Promote.Intersect(group.Learners).All(CanStore) || FindWorking(voters).Length <= voters.Length / 2);
+        return isUnsafe && change.Promote.Except(group.Voters).All(group.Learners.Contains)
             ? Task.FromResult(ProposalEnd.NotCaughtUp)
             : _loop.Members.ChangeAsync(change).WaitAsync(cancellationToken);
     }

@@ -178,7 +178,7 @@ internal sealed class ClusterService(
 
         // After a cut link, the remaining voters may reach each other only through the removed member.
         var voters = connected.Where(member => up.Contains(member) && member != removed && members.Find(member) is { IsVoter: true });
-        return [.. partition.Replica.FindMostConnected(await FindApplyingAsync([.. voters]).ConfigureAwait(false))];
+        return [.. partition.Replica.FindWorking(await FindApplyingAsync([.. voters]).ConfigureAwait(false))];
     }
 
     /// <summary>A voter that does not respond to this member can be behind a cut link, and still be needed by the leader.</summary>

@@ -9,11 +9,15 @@ internal static class MajorityNeeds
     /// <param name="partitions">The partitions. Partition 0 does not count: its group follows the members.</param>
     /// <param name="responding">The members of the cluster that respond.</param>
     /// <param name="removed">The member to remove.</param>
+    /// <param name="findWorking">Returns the given members without those that have a bad disk or link; null to count all.</param>
     public static IReadOnlyList<uint> Find(
-        IEnumerable<PartitionEntry> partitions, IReadOnlyCollection<ulong> responding, ulong removed) =>
+        IEnumerable<PartitionEntry> partitions, IReadOnlyCollection<ulong> responding, ulong removed,
+        Func<IEnumerable<ulong>, ulong[]>? findWorking = null) =>
     [
         .. from entry in partitions
-           where entry.Id != 0 && entry.IsHeldBy(removed) && !HasMajority(entry, [.. responding.Where(member => member != removed)])
+           where entry.Id != 0 && entry.IsHeldBy(removed)
+           let remaining = entry.Voters.Where(member => member != removed && responding.Contains(member))
+           where !HasMajority(entry, findWorking?.Invoke(remaining) ?? [.. remaining])
            select entry.Id,
     ];
 

@@ -83,7 +83,7 @@ internal sealed partial class ClusterGroup : IAsyncDisposable
         var end = await replica.ChangeMembersAsync(step, stopping).ConfigureAwait(false);
         if (end == ProposalEnd.NotCaughtUp)
         {
-            _lagging = step.Promote[0];
+            _lagging = step.Promote is [var learner] ? learner : 0;
             return;
         }
 

@@ -50,7 +50,7 @@ internal sealed partial class MemberDrain : IAsyncDisposable
         {
             var responding = await _responding.FindAsync().WaitAsync(stopping).ConfigureAwait(false);
             var drained = members.FirstOrDefault(
-                member => member.IsDraining && MemberEditor.FindNeeding(known, members, member.Id, responding).Count == 0);
+                member => member.IsDraining && _editor.FindNeeding(known, members, member.Id, responding).Count == 0);
             if (drained is not null)
             {
                 await _editor.RemoveDrainedAsync(responding).WaitAsync(stopping).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication;
 using Coordination.Replication.Metadata;
 using Coordination.StateMachine.Metadata;
 
@@ -10,7 +11,7 @@ namespace Coordination.Partitioning.Members;
 /// Changes the members in the cluster's metadata. <see cref="ClusterGroup"/> then makes the group of partition 0 match. Every change also
 /// writes one common row, on condition that it is unchanged, so changes come one after another. Thread-safe.
 /// </summary>
-internal sealed class MemberEditor(ClusterMetadata metadata, ClusterMembers members)
+internal sealed class MemberEditor(PartitionReplica replica, ClusterMembers members)
 {
     /// <summary>Adds or replaces a member.</summary>
     /// <param name="change">
@@ -110,10 +111,11 @@ internal sealed class MemberEditor(ClusterMetadata metadata, ClusterMembers memb
     ]);
 
     /// <summary>Returns the partitions that need a member for their majority.</summary>
-    public static IReadOnlyList<uint> FindNeeding(
+    public IReadOnlyList<uint> FindNeeding(
         MetadataSnapshot known, IReadOnlyList<ClusterMember> current, ulong member, IReadOnlySet<ulong> responding) =>
         MajorityNeeds.Find(
-            PartitionMapRows.Decode(known), [.. current.Select(static other => other.Id).Where(responding.Contains)], member);
+            PartitionMapRows.Decode(known), [.. current.Select(static other => other.Id).Where(responding.Contains)], member,
+            replica.FindWorking);
 
     /// <summary>Removes a lost member, and gives a learner its vote. Returns false if one of them is not a member any more.</summary>
     /// <exception cref="RefusedException">It was not written, or that is unknown.</exception>
@@ -145,7 +147,7 @@ internal sealed class MemberEditor(ClusterMetadata metadata, ClusterMembers memb
         var isWritten = false;
         while (!isWritten)
         {
-            var read = await metadata.ReadAsync().ConfigureAwait(false);
+            var read = await replica.Metadata.ReadAsync().ConfigureAwait(false);
             var known = read.IsConfirmed ? read.Snapshot : throw new RefusedException(Refusals.Of(read.End));
             members.RequireMemberChanges(known, leaving);
             var current = members.Read(known);
@@ -156,7 +158,8 @@ internal sealed class MemberEditor(ClusterMetadata metadata, ClusterMembers memb
                 .Where(write => !known.Rows.ContainsKey(write.Key) && writes.All(other => other.Key != write.Key));
             var witnesses = current.Where(static member => member.IsWitness).Select(static member => MemberRows.WriteWitness(member.Id))
                 .Where(write => !known.Rows.ContainsKey(write.Key) && writes.All(other => other.Key != write.Key));
-            isWritten = await metadata.WriteAsync([MemberRows.Serialize(known), .. writes, .. missing, .. witnesses]).ConfigureAwait(false);
+            isWritten = await replica.Metadata.WriteAsync([MemberRows.Serialize(known), .. writes, .. missing, .. witnesses])
+                .ConfigureAwait(false);
         }
     }
 }

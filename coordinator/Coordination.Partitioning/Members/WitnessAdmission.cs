@@ -28,7 +28,7 @@ internal sealed class WitnessAdmission(ClusterMembers members, TimeProvider time
             throw new RefusedException(MemberRefusals.NoWitness("it has run with data before"));
         }
 
-        await new MemberEditor(replica.Metadata, members).SetWitnessAsync(member).WaitAsync(cancellationToken).ConfigureAwait(false);
+        await new MemberEditor(replica, members).SetWitnessAsync(member).WaitAsync(cancellationToken).ConfigureAwait(false);
         while (replica.GetMembers() is var group && !(group.IsCommitted && group.Witnesses.Contains(member)))
         {
             await Task.Delay(LookInterval, time, cancellationToken).ConfigureAwait(false);

@@ -17,7 +17,7 @@ public enum ProposalEnd
     /// <summary>A membership change contradicts the current members, or would leave no voter. Nothing happened.</summary>
     Refused,
 
-    /// <summary>A learner has not caught up and cannot be promoted yet. Nothing happened.</summary>
+    /// <summary>A learner has not caught up, or the new voters have no working majority yet. Nothing happened.</summary>
     NotCaughtUp,
 
     /// <summary>Another leader replaced the entry. The command will never take effect.</summary>

@@ -120,7 +120,7 @@ internal sealed partial class VoterDirector : IAsyncDisposable
         var staying = seats.Where(static seat => seat is { IsPresent: true, State: not ProcessState.Leaving })
             .Select(static seat => seat.Id).ToHashSet();
         var known = _home.Metadata.Current;
-        return [.. seats.Select(seat => seat with { IsNeeded = MemberEditor.FindNeeding(known, members, seat.Id, staying).Count > 0 })];
+        return [.. seats.Select(seat => seat with { IsNeeded = _editor.FindNeeding(known, members, seat.Id, staying).Count > 0 })];
     }
 
     private async Task TakeAsync(VoterStep step, IReadOnlyList<ClusterMember> seen, Seat[] seats)

@@ -141,8 +141,7 @@ internal static class NodeServices
         services.AddSingleton<LeaseHolders>();
         services.AddSingleton<PartitionRouter>();
         services.AddSingleton<AccessCopies>();
-        services.AddSingleton(static provider => new MemberEditor(
-            provider.GetRequiredService<PartitionReplica>().Metadata, provider.GetRequiredService<ClusterMembers>()));
+        services.AddSingleton<MemberEditor>();
         services.AddSingleton<RespondingMembers>();
         services.AddSingleton<ClusterGroup>();
         services.AddSingleton<VoterKeeper>();

@@ -135,6 +135,9 @@ public sealed class ReplicaPlanTests
         Assert.Equal([1U], MajorityNeeds.Find(partitions, [10, 30, 40], removed: 10));
         Assert.Equal([1U, 3U], MajorityNeeds.Find(partitions, [10, 30, 40], removed: 30));
         Assert.Empty(MajorityNeeds.Find(partitions, [10, 30, 40], removed: 20));
+
+        // The same if member 20 responds, but has a bad disk or link.
+        Assert.Equal([1U], MajorityNeeds.Find(partitions, Members, removed: 10, static all => [.. all.Except([20UL])]));
     }
 
     /// <summary>Otherwise the group could not change any more, and the lost member could not be removed from the cluster.</summary>

@@ -80,6 +80,33 @@ public sealed class FullFollowerTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
+    public async Task It_does_not_count_for_the_majority_of_a_partition_after_a_removal()
+    {
+        await using var disks = await SmallDisks.StartAsync([128, 128, 128, 128]);
+        await Eventually.Succeeds(() => disks.Client().PutAsync("a/0"), SmallDisks.Unavailable, disks.Describe);
+        var partition = await disks.Client().CreateAsync("p/");
+        var ids = await Task.WhenAll(Enumerable.Range(0, 4).Select(async member =>
+            (await new Maintenance.MaintenanceClient(disks.Channel(member)).StatusAsync(new(), cancellationToken: Token)).Header.MemberId));
+        int[] replicas = [.. partition.Replicas.Select(replica => Array.IndexOf(ids, replica.MemberId))];
+        var (healthy, full, removed) = (replicas[0], replicas[1], replicas[2]);
+        await disks.LeaveFreeAsync(full, megabytes: 1);
+        await Eventually.Holds(
+            async () => await Record.ExceptionAsync(() => disks.Client(full).GrantAsync(ttl: 600))
+                is RpcException { Status.Detail: LeftBehind },
+            disks.Describe);
+
+        var cluster = new Protocol.Etcd.Cluster.ClusterClient(disks.Channel(healthy));
+        var removal = new MemberRemoveRequest { ID = ids[removed] };
+        await Eventually.Holds(
+            async () => await Record.ExceptionAsync(() => cluster.MemberRemoveAsync(removal, cancellationToken: Token).ResponseAsync)
+                is null or RpcException { StatusCode: StatusCode.NotFound },
+            disks.Describe);
+
+        await Eventually.Succeeds(() => disks.Client(healthy).PutAsync("p/a"), WaitOptions.Despite<RpcException>(), disks.Describe);
+    }
+
+    [Fact]
     public async Task A_member_that_is_down_does_not_count_as_having_space()
     {
         await using var disks = await StartAsync(freeMegabytes: 1);
