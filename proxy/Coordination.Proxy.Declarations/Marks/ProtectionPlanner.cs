@@ -45,6 +45,10 @@ internal sealed class ProtectionPlanner
                 foreach (var site in sites)
                 {
                     Require(RegistryState.Qualify(paths.Key, site), paths, mark, isReported: false);
+                    if (paths.Key.EndsWith(RegistryState.Qualify(string.Empty, site), StringComparison.OrdinalIgnoreCase))
+                    {
+                        CheckFailover(paths.Key[..^(site.Length + 1)], site, paths, mark);
+                    }
                 }
             }
         }
@@ -120,21 +124,24 @@ internal sealed class ProtectionPlanner
     /// <summary>The rules of other documents can differ, since networks and issuers do. Each protected path needs some rule.</summary>
     private void CheckOther(KnownMark mark, IGrouping<string, ProtectedPath> paths, bool isSite)
     {
-        var qualified = RegistryState.Qualify(paths.Key, mark.Registry);
-        Require(qualified, paths, mark, isReported: !isSite);
-        if (!isSite)
+        Require(RegistryState.Qualify(paths.Key, mark.Registry), paths, mark, isReported: !isSite);
+        if (isSite)
         {
-            return;
+            CheckFailover(paths.Key, mark.Registry, paths, mark);
         }
+    }
 
-        if (FindUncovered(paths.Key, TakeOmitted(paths.Key, paths)) is { } reason)
+    /// <summary>A service may fail over to the protected instances of a site only if it has rules for their paths.</summary>
+    private void CheckFailover(string service, string site, IEnumerable<ProtectedPath> paths, KnownMark mark)
+    {
+        if (FindUncovered(service, TakeOmitted(service, paths)) is { } reason)
         {
-            _withheld.Add(qualified);
-            Report(paths.Key, mark, $"its instances in the site {mark.Registry} get no requests, because {reason}");
+            _withheld.Add(RegistryState.Qualify(service, site));
+            Report(service, mark, $"its instances in the site {site} get no requests, because {reason}");
         }
         else
         {
-            Protect(paths.Key, paths);
+            Protect(service, paths);
         }
     }
 

@@ -19,6 +19,7 @@ internal sealed class RouteMiddleware(
         services.AddSingleton<HttpsRedirect>();
         services.AddSingleton<RouteAccess>();
         services.AddSingleton<MatcherPolicy, HostPrecedence>();
+        services.AddSingleton<IStartupFilter, WebSocketHeaders>();
         services.AddSingleton<Issuers>();
         services.AddSingleton<AuthenticationInstances>();
         services.AddSingleton<AuthenticationServices>();

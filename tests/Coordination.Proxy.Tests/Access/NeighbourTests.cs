@@ -56,6 +56,20 @@ public sealed class NeighbourTests(GuardedSite site)
     }
 
     [Fact]
+    public async Task A_WebSocket_in_HTTP_2_uses_a_rule_for_upgrades()
+    {
+        using var client = new HttpClient();
+        using var socket = new ClientWebSocket();
+        (socket.Options.HttpVersion, socket.Options.HttpVersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
+        socket.Options.CollectHttpResponseDetails = true;
+        var url = new Uri($"ws://{site.Proxy.Http2Url.Authority}/upgrades");
+
+        await Assert.ThrowsAsync<WebSocketException>(() => socket.ConnectAsync(url, client, TestContext.Current.CancellationToken));
+
+        Assert.Equal(HttpStatusCode.Forbidden, socket.HttpStatusCode);
+    }
+
+    [Fact]
     public async Task A_token_in_the_query_counts_only_where_it_is_allowed_and_is_the_only_one()
     {
         var token = site.Issuer.Sign();

@@ -181,6 +181,21 @@ public sealed class OtherProxyTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
+    public async Task A_rule_for_the_instances_of_a_site_is_not_bypassed_by_a_failover()
+    {
+        await using var west = await CreateAsync(store, await Backend.StartAsync("west"));
+        await using var east = await CreateAsync(store);
+        await east.Delete("services/");
+        await east.Publish($$"""{ "routes": [ { "name": "far", "service": "app@west", "path": "/far", {{Office}} } ] }""");
+
+        var proxy = await east.StartProxy(
+            options => options.Registries.Add(new RegistryOptions { Name = "west", Namespace = west.Namespace, IsSite = true }));
+
+        await Eventually.Equal(200, () => proxy.GetStatus("/open/x"));
+        Assert.Equal((403, 404), (await proxy.GetStatus("/far/x"), await proxy.GetStatus("/app/x")));
+    }
+
+    [Fact]
     [Trait("Tier", "System")]
     public async Task A_proxy_that_may_only_read_the_registry_closes_the_service_and_a_missing_permission_is_reported()
     {
