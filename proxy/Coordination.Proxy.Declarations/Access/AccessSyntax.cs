@@ -14,6 +14,9 @@ internal static partial class AccessSyntax
     /// <summary>The fields of access rules. The inner ones identify rules that are misplaced, or whose "access" is misspelled.</summary>
     private static readonly string[] AccessFields = ["access", "networks", "deny", "jwt", "forward", "rule", "accessRule"];
 
+    /// <summary>The fields that would open more if they were ignored, as an unset variable in a template makes them null.</summary>
+    private static readonly string[] LimitingFields = ["path", "hosts", "methods", "headers", "expose"];
+
     /// <summary>The objects in which the user chooses the names. A service that is called "access" is not a rule.</summary>
     private static readonly string[] Maps = ["services", "headers", "set", "append"];
 
@@ -36,7 +39,8 @@ internal static partial class AccessSyntax
             {
                 yield return $"line {document.LineOf(value)}: '{field}' appears twice. Remove one of them.";
             }
-            else if (field.Length > 0 && isInRule && value.ValueKind == JsonValueKind.Null)
+            else if (field.Length > 0 && value.ValueKind == JsonValueKind.Null
+                && (isInRule || (Is(field, LimitingFields) && !Is(name, Maps))))
             {
                 yield return $"line {document.LineOf(value)}: '{field}' is null. Give it a value, or remove it.";
             }

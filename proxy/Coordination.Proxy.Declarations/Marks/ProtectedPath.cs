@@ -39,7 +39,8 @@ internal sealed record ProtectedPath(
 
     /// <summary>Returns the message for the omitted paths of one service.</summary>
     public static string DescribeOmitted(IEnumerable<ProtectedPath> paths) =>
-        $"the document no longer has a rule for {string.Join(" and ", paths.Select(Describe).Distinct())}, so such requests are refused. "
+        $"the document no longer has a rule for {string.Join(" and ", paths.Select(Describe).Distinct())}, so such requests are refused, "
+        + "except on a public route for exactly that path. "
         + "Check the route's \"service\", \"path\" and \"access\". To open the path, give it a route on its port with \"strip\": false and "
         + "\"access\": { \"public\": true }.";
 

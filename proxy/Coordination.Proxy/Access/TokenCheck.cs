@@ -159,6 +159,12 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
                     return Invalid($"has a control character in the claim for the header {name}");
                 }
 
+                // HTTP drops these spaces, so the instance would see another user.
+                if (value.StartsWith(' ') || value.EndsWith(' '))
+                {
+                    return Invalid($"has an outer space in the claim for the header {name}");
+                }
+
                 headers[name] = value.Length > 0 ? value : null;
             }
 

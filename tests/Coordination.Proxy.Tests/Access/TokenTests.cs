@@ -38,6 +38,7 @@ public sealed class TokenTests(GuardedSite site)
     [InlineData("""{"aud":null}""", "another audience")]
     [InlineData("""{"iss":"https://other.test"}""", "another issuer")]
     [InlineData("""{"iss":null}""", "another issuer")]
+    [InlineData("""{"sub":"ada "}""", "outer space")]
     [InlineData("""{"sub":"a\r\nX-Admin: 1"}""", "control character")]
     public Task Tokens_with_wrong_claims_are_refused(string claims, string reason) => AssertInvalid(site.Issuer.Sign(claims), reason);
 

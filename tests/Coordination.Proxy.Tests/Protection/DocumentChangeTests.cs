@@ -275,6 +275,16 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         Assert.Contains("looks like a list", ProxyDocument.Read(new StoredDocument(1, text)).Rejection, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("path")]
+    [InlineData("hosts")]
+    public void Null_does_not_widen_a_public_exception(string field)
+    {
+        var text = Document(Office, $$"""{ "name": "r", "service": "app", "headers": { "a": "b" }, "{{field}}": null, {{Public}} }""");
+
+        Assert.Contains($"'{field}' is null", ProxyDocument.Read(new StoredDocument(1, text)).Rejection, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_deny_list_is_no_alternative_to_a_rule()
     {
