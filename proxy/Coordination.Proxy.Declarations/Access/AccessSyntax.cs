@@ -14,9 +14,6 @@ internal static partial class AccessSyntax
     /// <summary>The fields of access rules. The inner ones identify rules that are misplaced, or whose "access" is misspelled.</summary>
     private static readonly string[] AccessFields = ["access", "networks", "deny", "jwt", "forward", "rule", "accessRule"];
 
-    /// <summary>The fields that would open more if they were ignored, as an unset variable in a template makes them null.</summary>
-    private static readonly string[] LimitingFields = ["path", "hosts", "methods", "headers", "expose"];
-
     /// <summary>The objects in which the user chooses the names. A service that is called "access" is not a rule.</summary>
     private static readonly string[] Maps = ["services", "headers", "set", "append"];
 
@@ -28,10 +25,11 @@ internal static partial class AccessSyntax
     public static bool HidesService(JsonElement settings) =>
         ChildrenOf(settings).Any(static field => Is(field.Name, "expose") && Is(field.Value.ToString(), "false"));
 
-    /// <summary>Returns the repeated fields, and the null fields of access rules. Both would remove a rule without an error.</summary>
+    /// <summary>Returns the fields that would weaken a rule without an error: repeated ones, and null from an unset variable.</summary>
     public static IEnumerable<string> FindAmbiguities(ParsedDocument document, JsonElement part, string name = "", bool isRule = false)
     {
         HashSet<string> names = new(Is(name, "claims") ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase);
+        var hasAccess = ChildrenOf(part).Any(static child => Is(child.Name, "access"));
         foreach (var (field, value) in ChildrenOf(part))
         {
             var isInRule = isRule || (Is(field, "access", NamedRules.Section) && !Is(name, Maps));
@@ -40,7 +38,7 @@ internal static partial class AccessSyntax
                 yield return $"line {document.LineOf(value)}: '{field}' appears twice. Remove one of them.";
             }
             else if (field.Length > 0 && value.ValueKind == JsonValueKind.Null
-                && (isInRule || (Is(field, LimitingFields) && !Is(name, Maps))))
+                && (isInRule || (!Is(name, Maps) && (hasAccess || Is(field, "expose")))))
             {
                 yield return $"line {document.LineOf(value)}: '{field}' is null. Give it a value, or remove it.";
             }
