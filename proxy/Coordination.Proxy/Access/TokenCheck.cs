@@ -153,14 +153,15 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
 
             foreach (var (name, claim) in jwt.Headers ?? Enumerable.Empty<KeyValuePair<string, string>>())
             {
-                var value = string.Join(',', TokenClaims.Find(payload.RootElement, claim));
+                string[] items = [.. TokenClaims.Find(payload.RootElement, claim)];
+                var value = string.Join(',', items);
                 if (value.Any(char.IsControl))
                 {
                     return Invalid($"has a control character in the claim for the header {name}");
                 }
 
                 // HTTP drops these spaces, so the instance would see another user.
-                if (value.StartsWith(' ') || value.EndsWith(' '))
+                if (items.Any(static item => item.StartsWith(' ') || item.EndsWith(' ')))
                 {
                     return Invalid($"has an outer space in the claim for the header {name}");
                 }
