@@ -11,10 +11,14 @@ internal sealed partial class DiscoveryService(
     PlanApplier applier,
     StatePersistence state,
     AppliedConfig applied,
+    RegistryNames names,
     IOptions<CoordinationProxyOptions> options,
     TimeProvider time,
     ILogger<DiscoveryService> logger) : BackgroundService
 {
+    /// <summary>The longest wait for the store if the state file has routes.</summary>
+    private static readonly TimeSpan StoreWaitMax = TimeSpan.FromSeconds(5);
+
     /// <inheritdoc/>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -22,6 +26,7 @@ internal sealed partial class DiscoveryService(
         try
         {
             await applied.Complete.WaitAsync(options.Value.StartupWait, time, cancellationToken);
+            await WaitForStoreAsync(cancellationToken);
         }
         catch (TimeoutException)
         {
@@ -41,6 +46,25 @@ internal sealed partial class DiscoveryService(
     {
         await applier.RestoreAsync();
         await Task.WhenAll(following.RunAsync(stoppingToken), applier.RunAsync(stoppingToken), state.RunAsync(stoppingToken));
+    }
+
+    /// <summary>The state file can lack a new access rule, so it is used only if the store fails or does not respond soon.</summary>
+    private async Task WaitForStoreAsync(CancellationToken cancellationToken)
+    {
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        late.CancelAfter(options.Value.StartupWait < StoreWaitMax ? options.Value.StartupWait : StoreWaitMax);
+        await applied.Changed.WaitUntilAsync(() => IsCurrent(applied.Plan.Snapshot), late.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Other sites do not count, because a proxy must start without the link to them.</summary>
+    private bool IsCurrent(RegistrySnapshot snapshot)
+    {
+        var name = options.Value.ConfigurationName;
+        return snapshot.Registries.Values.All(one => one.IsLive || one.Failure is not null || names.IsSite(one.Name))
+            && (name.Length == 0 || snapshot.IsDocumentDenied || snapshot.Registries[RegistryNames.First].Failure is not null
+                || snapshot.Protection.Get(RegistryNames.First, name).Publication is not null);
     }
 
     private static partial class Log

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Coordination.Proxy.Tests.EndToEnd;
 using Microsoft.AspNetCore.Routing;
@@ -286,6 +287,25 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
         var text = Document(Office, $$"""{ "name": "r", "service": "app", "headers": { "a": "b" }, "{{field}}": null, {{Public}} }""");
 
         Assert.Contains($"'{field}' is null", ProxyDocument.Read(new StoredDocument(1, text)).Rejection, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_starting_proxy_waits_for_the_store_before_it_uses_the_rules_of_its_state_file()
+    {
+        await using var site = await CreateAsync(store);
+        var file = Path.GetTempFileName();
+        var stopped = await site.StartProxy();
+        await site.Publish(Document(Public), stopped);
+        new StateFile(file).Write(stopped.Plan.Snapshot);
+        var version = await site.Publish(Document(Office));
+        var start = Stopwatch.StartNew();
+
+        var restarted = await site.StartProxy(options => options.StateFile = file);
+
+        // An overloaded store can miss the limit.
+        Assert.True(restarted.Plan.DocumentVersion == version || start.Elapsed >= TimeSpan.FromSeconds(5));
+        await restarted.Stop();
+        File.Delete(file);
     }
 
     [Fact]
