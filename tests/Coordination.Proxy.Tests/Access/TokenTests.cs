@@ -39,7 +39,7 @@ public sealed class TokenTests(GuardedSite site)
     [InlineData("""{"iss":"https://other.test"}""", "another issuer")]
     [InlineData("""{"iss":null}""", "another issuer")]
     [InlineData("""{"sub":"ada "}""", "outer space")]
-    [InlineData("""{"sub":["user"," admin"]}""", "outer space")]
+    [InlineData("""{"realm":{"roles":["user"," admin"]}}""", "outer space")]
     [InlineData("""{"sub":"a\r\nX-Admin: 1"}""", "control character")]
     public Task Tokens_with_wrong_claims_are_refused(string claims, string reason) => AssertInvalid(site.Issuer.Sign(claims), reason);
 
