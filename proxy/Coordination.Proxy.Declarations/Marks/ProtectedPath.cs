@@ -42,7 +42,7 @@ internal sealed record ProtectedPath(
         $"the document no longer has a rule for {string.Join(" and ", paths.Select(Describe).Distinct())}, so such requests are refused, "
         + "except on a public route for exactly that path. "
         + "Check the route's \"service\", \"path\" and \"access\". To open the path, give it a route on its port with \"strip\": false and "
-        + "\"access\": { \"public\": true }.";
+        + "\"access\": { \"public\": true }. If the earlier rule was a mistake, reset the mark: docs/reference/proxy-access.md.";
 
     /// <summary>Returns the path as messages show it.</summary>
     public static string Describe(ProtectedPath path) => path.Port.Length == 0 ? $"{path.Path}/" : $"{path.Path}/ of the port {path.Port}";
