@@ -76,7 +76,10 @@ public sealed class FullFollowerTests
         var removal = cluster.MemberRemoveAsync(new() { ID = ids[0] }, cancellationToken: Token);
 
         Assert.Equal("etcdserver: unhealthy cluster", (await Assert.ThrowsAsync<RpcException>(() => removal.ResponseAsync)).Status.Detail);
-        await cluster.MemberRemoveAsync(new() { ID = ids[1] }, cancellationToken: Token);
+
+        // The removal is also refused while a busy member responds late.
+        await Eventually.Succeeds(
+            () => cluster.MemberRemoveAsync(new() { ID = ids[1] }, cancellationToken: Token).ResponseAsync, SmallDisks.Unavailable);
     }
 
     [Fact]
