@@ -17,7 +17,7 @@ namespace Coordination.Api.Etcd;
 /// <summary>etcd's Cluster service. Thread-safe.</summary>
 internal sealed class ClusterService(
     LocalPartition partition, ClusterMembers members, MemberEditor editor, ReplicaNetwork peers, IReplicaRequests replicas,
-    RespondingMembers responding, EtcdServiceOptions options, TimeProvider time)
+    RespondingMembers responding, PartitionMaps maps, EtcdServiceOptions options, TimeProvider time)
 {
     /// <summary>The time for which a member must be connected before the members can change, as in etcd.</summary>
     private static readonly TimeSpan ConnectedFor = TimeSpan.FromSeconds(5);
@@ -64,6 +64,11 @@ internal sealed class ClusterService(
         if (options.StrictMemberChecks && !up.Contains(request.ID))
         {
             await CheckMajorityWithoutAsync(request.ID, up).ConfigureAwait(false);
+        }
+
+        if (!up.Contains(request.ID) && await responding.FindDependentAsync(maps.Current, request.ID).ConfigureAwait(false) is [_, ..] ids)
+        {
+            throw new RefusedException(MemberRefusals.MemberNeeded(ids));
         }
 
         var working = await FindWorkingAsync(request.ID, up).ConfigureAwait(false);
@@ -185,10 +190,18 @@ internal sealed class ClusterService(
     private async Task CheckMajorityWithoutAsync(ulong removed, IReadOnlySet<ulong> up)
     {
         var voters = partition.Replica.GetMembers().Voters;
-        if (voters.Contains(removed)
-            && 2 * (await FindApplyingAsync([.. voters.Where(up.Contains)]).ConfigureAwait(false)).Length <= voters.Count - 1)
+
+        // A busy member can miss one request for its report.
+        if (voters.Contains(removed) && !await HasMajorityAsync(up).ConfigureAwait(false)
+            && !await HasMajorityAsync(await responding.FindAsync().ConfigureAwait(false)).ConfigureAwait(false))
         {
             throw new RefusedException(MemberRefusals.Unhealthy);
+        }
+
+        async Task<bool> HasMajorityAsync(IReadOnlySet<ulong> asked)
+        {
+            var applying = await FindApplyingAsync([.. voters.Where(id => id != removed && asked.Contains(id))]).ConfigureAwait(false);
+            return applying.Length > (voters.Count - 1) / 2;
         }
     }
 

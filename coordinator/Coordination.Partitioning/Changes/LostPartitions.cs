@@ -126,7 +126,11 @@ internal sealed class LostPartitions(
             ? throw PartitionRefusals.HasMajority(entry.Id)
             : [.. reports.Where(each => each.Key != entry.Witness && !each.Value.IsLearner).Select(static each => each.Key)];
 
-        bool HasMajority() => entry.Voters.Count(reports.ContainsKey) > entry.Voters.Count / 2;
+        // A witness that has cut its log cannot bring a replica up to date, so it counts only while a replica leads.
+        bool HasMajority() =>
+            entry.Voters.Count(voter => reports.ContainsKey(voter) && (voter != entry.Witness || HasLeader())) > entry.Voters.Count / 2;
+
+        bool HasLeader() => reports.Any(each => each.Key != entry.Witness && each.Value.Leader == each.Key);
     }
 
     /// <summary>Requests the reports that are still missing.</summary>

@@ -49,8 +49,7 @@ internal sealed partial class MemberDrain : IAsyncDisposable
         if (_host.Default.IsLeader)
         {
             var responding = await _responding.FindAsync().WaitAsync(stopping).ConfigureAwait(false);
-            var drained = members.FirstOrDefault(
-                member => member.IsDraining && _editor.FindNeeding(known, members, member.Id, responding).Count == 0);
+            var drained = members.FirstOrDefault(member => _editor.IsDrained(known, members, member, responding));
             if (drained is not null)
             {
                 await _editor.RemoveDrainedAsync(responding).WaitAsync(stopping).ConfigureAwait(false);

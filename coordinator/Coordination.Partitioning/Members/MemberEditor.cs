@@ -105,10 +105,19 @@ internal sealed class MemberEditor(PartitionReplica replica, ClusterMembers memb
     public Task RemoveDrainedAsync(IReadOnlySet<ulong> responding) => ChangeAsync((known, current) =>
     [
         // One at a time: without the first one, partitions may need the next one.
-        .. current.Where(member => member.IsDraining && FindNeeding(known, current, member.Id, responding).Count == 0).Take(1)
+        .. current.Where(member => IsDrained(known, current, member, responding)).Take(1)
             .SelectMany(member => Remove(current, member.Id, responding)),
         PartitionMapRows.Confirm(known),
     ]);
+
+    /// <summary>Returns whether a marked member can leave now. Partition 0 can need it again, if a member has failed since.</summary>
+    public bool IsDrained(
+        MetadataSnapshot known, IReadOnlyList<ClusterMember> current, ClusterMember member, IReadOnlySet<ulong> responding)
+    {
+        ulong[] voters = [.. replica.GetMembers().Voters.Where(id => id != member.Id)];
+        return member.IsDraining && FindNeeding(known, current, member.Id, responding).Count == 0
+            && replica.FindWorking(voters.Where(responding.Contains)).Length > voters.Length / 2;
+    }
 
     /// <summary>Returns the partitions that need a member for their majority.</summary>
     public IReadOnlyList<uint> FindNeeding(

@@ -19,6 +19,7 @@ internal sealed partial class MemberReplacement : IAsyncDisposable
     private readonly ClusterMembers _members;
     private readonly MemberEditor _editor;
     private readonly PartitionMaps _maps;
+    private readonly RespondingMembers _responding;
     private readonly TimeSpan? _patience;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -29,13 +30,14 @@ internal sealed partial class MemberReplacement : IAsyncDisposable
     private long _replaced;
 
     public MemberReplacement(
-        PartitionHost host, ClusterMembers members, MemberEditor editor, PartitionMaps maps, EtcdServiceOptions options,
-        TimeProvider time, ILogger<MemberReplacement> logger)
+        PartitionHost host, ClusterMembers members, MemberEditor editor, PartitionMaps maps, RespondingMembers responding,
+        EtcdServiceOptions options, TimeProvider time, ILogger<MemberReplacement> logger)
     {
         _host = host;
         _members = members;
         _editor = editor;
         _maps = maps;
+        _responding = responding;
         _patience = options.ReplaceMembersAfter;
         _time = time;
         _logger = logger;
@@ -73,7 +75,7 @@ internal sealed partial class MemberReplacement : IAsyncDisposable
         Volatile.Write(ref _unreachable, silent.Count);
         HashSet<ulong> working = [.. _presence.PresentFor(TimeSpan.Zero).Where(_host.Default.CanStore)];
         var plan = ReplacementPlan.Find(members, group, _maps.Current, silent, working);
-        if (plan is null)
+        if (plan is null || await _responding.FindDependentAsync(_maps.Current, plan.Lost.Id).ConfigureAwait(false) is [_, ..])
         {
             Report(members, silent);
         }

@@ -74,6 +74,39 @@ public sealed class WitnessTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_only_member_with_the_last_writes_of_a_partition_is_not_removed()
+    {
+        await using var cluster = EmbeddedCluster.NotStarted();
+        cluster.Configure = static options => options with
+        {
+            Witness = "n3",
+            Replicas = options.Replicas with { WitnessLogBytesMax = 2 << 20, FlushBytes = 1 << 20 },
+        };
+        await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
+        var partition = await new PartitionClient(cluster.Channel("n1")).CreateAsync("p/");
+        await UntilWitnessAsync(cluster, partition.Id, cluster["n3"].MemberId);
+        await cluster.StopAsync("n2");
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("p/a"), Value = ByteString.CopyFrom(new byte[1 << 20]) };
+        for (var i = 0; i < 16; i++)
+        {
+            await Eventually.Succeeds(
+                () => new KV.KVClient(cluster.Channel("n1")).PutAsync(put, cancellationToken: Token).ResponseAsync,
+                WaitOptions.Despite<RpcException>());
+        }
+
+        var removal = new MemberRemoveRequest { ID = cluster["n1"].MemberId };
+        await cluster.StopAsync("n1");
+        await cluster.StartAsync("n2");
+        await PutAsync(cluster, "n2", "a");
+
+        var members = new Protocol.Etcd.Cluster.ClusterClient(cluster.Channel("n2"));
+        var refusal = await Assert.ThrowsAsync<RpcException>(
+            () => members.MemberRemoveAsync(removal, cancellationToken: Token).ResponseAsync);
+        Assert.Contains("lose their majority", refusal.Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Witness_is_refused_while_a_member_runs_an_earlier_release()
     {
         await using var cluster = await EmbeddedCluster.StartAsync(members: 1);
