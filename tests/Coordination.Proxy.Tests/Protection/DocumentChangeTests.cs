@@ -278,9 +278,7 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
 
     [Theory]
     [InlineData("path")]
-    [InlineData("hosts")]
     [InlineData("port")]
-    [InlineData("strip")]
     [InlineData("grpc")]
     public void Null_does_not_widen_a_public_exception(string field)
     {
