@@ -25,7 +25,7 @@ internal static partial class AccessSyntax
     public static bool HidesService(JsonElement settings) =>
         ChildrenOf(settings).Any(static field => Is(field.Name, "expose") && Is(field.Value.ToString(), "false"));
 
-    /// <summary>Returns the fields that would weaken a rule without an error: repeated ones, and null from an unset variable.</summary>
+    /// <summary>Returns the repeated fields, and the null fields of access rules. Both would remove a rule without an error.</summary>
     public static IEnumerable<string> FindAmbiguities(ParsedDocument document, JsonElement part, string name = "", bool isRule = false)
     {
         HashSet<string> names = new(Is(name, "claims") ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase);
@@ -36,8 +36,7 @@ internal static partial class AccessSyntax
             {
                 yield return $"line {document.LineOf(value)}: '{field}' appears twice. Remove one of them.";
             }
-            else if (field.Length > 0 && value.ValueKind == JsonValueKind.Null
-                && (isInRule || (!Is(name, Maps) && WidensIfNull(field, part))))
+            else if (field.Length > 0 && isInRule && value.ValueKind == JsonValueKind.Null)
             {
                 yield return $"line {document.LineOf(value)}: '{field}' is null. Give it a value, or remove it.";
             }
@@ -92,15 +91,6 @@ internal static partial class AccessSyntax
                 StringComparer.OrdinalIgnoreCase)
             from path in Combine(fields["service"].SelectMany(SplitList), fields)
             select path with { DenyOnly = OnlyDeny().IsMatch(route) && RuleField().Count(route) == 1 };
-    }
-
-    /// <summary>Returns whether null would open a whole service or port. Elsewhere, generated documents use null for no value.</summary>
-    private static bool WidensIfNull(string field, JsonElement parent)
-    {
-        var siblings = ChildrenOf(parent).ToList();
-        var isTarget = Is(field, "path", "port") || (Is(field, "grpc") && !siblings.Exists(static one => Is(one.Name, "path")));
-        return Is(field, "expose") || (isTarget && siblings.Exists(static one => Is(one.Name, "access")
-            && ChildrenOf(one.Value).All(static rule => Is(rule.Name, "public", "deny", "rule"))));
     }
 
     private static IEnumerable<ProtectedPath> Combine(IEnumerable<string> services, ILookup<string, string> fields) =>
