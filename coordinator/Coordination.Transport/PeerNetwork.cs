@@ -43,7 +43,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         Receiver = receiver;
         Stopping = _stop.Token;
         _logger = loggers.CreateLogger<PeerNetwork>();
-        _connections = new DirectConnections(this, _logger);
+        _connections = new DirectConnections(this, time, _logger);
         _time = time;
     }
 
@@ -205,7 +205,10 @@ public sealed class PeerNetwork : IAsyncDisposable
     /// </summary>
     public bool PollCongestion(MemberId peer) => _connections.PollCongestion(peer);
 
-    /// <summary>Returns whether a peer's messages or requests are arriving slowly. One thread calls it, several times a second.</summary>
+    /// <summary>
+    /// Returns whether a peer's messages or requests are arriving slowly, or keep getting lost. One thread calls it, several times a
+    /// second.
+    /// </summary>
     public bool PollSlowInput(MemberId peer) => _connections.PollSlowInput(peer);
 
     /// <summary>Returns whether a peer has not responded for a second. The link stays connected while other data arrive from it.</summary>

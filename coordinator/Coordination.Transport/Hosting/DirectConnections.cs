@@ -12,13 +12,14 @@ namespace Coordination.Transport.Hosting;
 /// Receives the direct connections of peers. Those for messages have their own threads, which read the batches and deliver their messages.
 /// With TLS, the thread pool does that, because it also decrypts.
 /// </summary>
-internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
+internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, ILogger logger)
 {
     /// <summary>The size of the receive buffer. A small frame arrives with one system call.</summary>
     private const int BufferBytes = 16 * 1024;
 
     private readonly InboundStreams _messages = new();
     private readonly InboundStreams _forwards = new();
+    private readonly RepeatedLosses _losses = new(time);
 
     /// <summary>Takes over a new connection if it begins with the greeting of a member. Otherwise nothing is read from it.</summary>
     public bool TryAccept(ConnectionContext connection)
@@ -59,7 +60,8 @@ internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
 
     /// <inheritdoc cref="PeerNetwork.PollSlowInput"/>
     public bool PollSlowInput(MemberId sender) =>
-        (_messages.Find(sender)?.Frames.PollSlowFrames() == true) | (_forwards.Find(sender)?.Frames.PollSlowFrames() == true);
+        (_messages.Find(sender)?.Frames.PollSlowFrames() == true) | (_forwards.Find(sender)?.Frames.PollSlowFrames() == true)
+        | _losses.Continue(sender);
 
     /// <summary>Returns the sum of <see cref="FrameCounts.PartialBytes"/> for the connections of a peer.</summary>
     public long CountPartialBytes(MemberId sender) =>
@@ -79,6 +81,7 @@ internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
     {
         var messages = _messages.Find(sender);
         var forwards = _forwards.Find(sender);
+        var hasClosed = false;
         return new PingResponse
         {
             HasLostFrames =
@@ -99,6 +102,13 @@ internal sealed class DirectConnections(PeerNetwork network, ILogger logger)
             if (!stream.Frames.HasLost(written, bytes))
             {
                 return false;
+            }
+
+            if (!hasClosed)
+            {
+                // Both connections can lose frames in the same accident.
+                hasClosed = true;
+                _losses.OnLoss(sender);
             }
 
             PeerLog.LostBytes(logger, sender);
