@@ -25,6 +25,12 @@ internal static class EtcdErrors
     public static readonly Status NoReplica = Of(Refusals.NoReplica);
     public static readonly Status DiskFull = Of(Refusals.DiskFull);
 
+    /// <summary>Not one of etcd's, which has no partitions.</summary>
+    public static readonly Status NoSpaceForSnapshot = new(
+        StatusCode.ResourceExhausted,
+        "coordination: this member's disk has no space for the snapshot's temporary copy of the partitions; use another member, or make "
+        + "the disk larger");
+
     public static readonly Status WrongDowngradeVersionFormat =
         new(StatusCode.InvalidArgument, "etcdserver: wrong downgrade target version format");
     public static readonly Status InvalidDowngradeVersion =

@@ -145,6 +145,13 @@ public sealed class PartitionReplica
     public bool CanStore(ulong member) =>
         _disks?.IsLeftBehind(member, GetMembers().Voters) != true && _health?.View.HasStalledDisk(member) != true;
 
+    /// <summary>
+    /// Returns whether this member's disk has space for a temporary file. It may use the reserve of a disk that is full already, because a
+    /// backup is most needed then.
+    /// </summary>
+    public bool HasTemporarySpace(long bytes) =>
+        _disks?.Own is not { } disk || disk.HasSpaceFor(bytes) || (Disk != DiskState.Free && disk.FindMissingToReceive(bytes) == 0);
+
     /// <summary>Returns whether a majority of the members has space for a write; 0 bytes for one that makes space.</summary>
     public bool HasDiskSpace(long bytes) =>
         _disks is null || (DiskShortage is not { IsForSnapshot: false } && _disks.TryUse(bytes, _loop.Members.View));

@@ -293,6 +293,11 @@ internal sealed class SnapshotService
                 var end = start;
                 await foreach (var part in _parts.ReadAsync(entry, member, cancellationToken).ConfigureAwait(false))
                 {
+                    if (!_partition.Replica.HasTemporarySpace(part.Sum(static key => (long)key.CalculateSize())))
+                    {
+                        throw EtcdErrors.Refuse(EtcdErrors.NoSpaceForSnapshot);
+                    }
+
                     keys.Add(part);
                     await pace.TakeAsync(keys.Length - end, cancellationToken).ConfigureAwait(false);
                     end = keys.Length;

@@ -1,8 +1,10 @@
 using Coordination.Processes;
+using Coordination.Protocol.Etcd;
+using Grpc.Core;
 
 namespace Coordination.Server.Tests.Hosting;
 
-/// <summary>Tests a follower that has no room for both a snapshot and its old state.</summary>
+/// <summary>Tests members that lack the room to receive or to make a snapshot.</summary>
 [Trait("Tier", "System")]
 public sealed class SnapshotSpaceTests
 {
@@ -42,6 +44,22 @@ public sealed class SnapshotSpaceTests
         await disks.Cluster.Restart(Follower, Token);
         await Eventually.Succeeds(() => disks.Client(Follower).PutAsync("b/1"), SmallDisks.Unavailable, disks.Describe);
         Assert.Equal(40, await disks.CountAsync("a/", Follower, isSerializable: true));
+    }
+
+    [Fact]
+    public async Task A_snapshot_whose_partitions_do_not_fit_twice_is_refused_before_the_disk_is_full()
+    {
+        await using var disks = await SmallDisks.StartAsync([300]);
+        await disks.Client().CreateAsync("a/");
+        await disks.PutValuesAsync("a/", 50);
+        await disks.FreeHistoryAsync(0);
+        await disks.LeaveFreeAsync(0, 48);
+
+        using var snapshot = new Maintenance.MaintenanceClient(disks.Channel(0)).Snapshot(new(), cancellationToken: Token);
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => snapshot.ResponseStream.MoveNext(Token));
+        Assert.Contains("no space for the snapshot's temporary copy", refusal.Status.Detail, StringComparison.Ordinal);
+        await disks.PutValuesAsync("b/", 1);
     }
 
     [Fact]
