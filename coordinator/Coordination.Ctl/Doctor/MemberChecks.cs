@@ -1,4 +1,5 @@
 using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Connections;
 using Coordination.Protocol.Etcd;
 
 namespace Coordination.Ctl.Doctor;
@@ -129,16 +130,25 @@ internal static class MemberChecks
         var unreachable = cluster.Partitions
             .Where(static partition => partition.Replicas.All(static replica => replica.Unreachable.Length > 0))
             .Select(static partition => $"{partition.Id}");
+
+        // A witness has no data. It leads for more than a moment only if no other replica has the latest writes.
+        var ledByWitness = cluster.Responding.Where(static member => member.Now.Find("coordination_is_witness") > 0)
+            .SelectMany(static witness => FindLed(witness.Before).Intersect(FindLed(witness.Now))).ToHashSet();
         return
-            from partition in replicas.Select(static replica => replica.Key).Union(unreachable)
-            where partition != "0" && replicas[partition].Sum() == 0
+            from partition in replicas.Select(static replica => replica.Key).Union(unreachable).Union(ledByWitness)
+            where ledByWitness.Contains(partition) || (partition != "0" && replicas[partition].Sum() == 0)
             select Finding.Critical(
-                Problem.CoordinatorPartitionHasNoLeader, "", $"Partition {partition} has no leader, so its keys cannot be changed.",
+                Problem.CoordinatorPartitionHasNoLeader, "",
+                $"Partition {partition} has no leader{(ledByWitness.Contains(partition) ? " with data" : "")}, so its keys cannot be "
+                + "changed.",
                 "Start the members that have its replicas. If they are lost, this command explains the repair, and changes nothing:") with
             {
                 Commands = [$"coordctl partitions repair {ShellWords.Quote(partition)}"],
                 Page = "operations/partitions.md",
             };
+
+        static IEnumerable<string> FindLed(ServerMetrics metrics) =>
+            metrics["coordination_partition_is_leader"].Where(static one => one.Value > 0).Select(static one => one["partition"]);
     }
 
     private static IEnumerable<Finding> FindForced(Examination cluster) =>

@@ -86,6 +86,20 @@ public sealed partial class DiagnosisTests
     }
 
     [Fact]
+    public void A_partition_that_only_its_witness_leads_is_named()
+    {
+        const string Leader = """
+            coordination_partition_has_leader{partition="2"} 1
+            coordination_partition_is_leader{partition="2"} 1
+            """;
+
+        Assert.Contains(
+            "Partition 2 has no leader with data", Print(Down(1), Member(2), Member(3, $"{Leader}\ncoordination_is_witness 1")),
+            StringComparison.Ordinal);
+        Assert.Equal([Problem.MemberIsDown], ProblemsOf(Down(1), Member(2), Member(3, Leader)));
+    }
+
+    [Fact]
     public void A_stalled_disk_is_named() => Assert.Contains(
         "The disk of a is stalled", Print(Member(1, "coordination_disk_stalled 1"), Member(2), Member(3)), StringComparison.Ordinal);
 
