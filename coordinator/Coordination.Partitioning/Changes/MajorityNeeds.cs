@@ -21,6 +21,14 @@ internal static class MajorityNeeds
            select entry.Id,
     ];
 
+    /// <summary>Returns whether the voters of partition 0 would have a working majority if a member were removed now.</summary>
+    public static bool CanDoWithout(
+        IEnumerable<ulong> voters, ulong removed, IReadOnlySet<ulong> responding, Func<IEnumerable<ulong>, ulong[]> findWorking)
+    {
+        ulong[] remaining = [.. voters.Where(member => member != removed)];
+        return findWorking(remaining.Where(responding.Contains)).Length > remaining.Length / 2;
+    }
+
     /// <summary>Returns whether some members are enough for a partition to accept writes.</summary>
     public static bool HasMajority(PartitionEntry entry, IReadOnlyCollection<ulong> members)
     {

@@ -112,12 +112,9 @@ internal sealed class MemberEditor(PartitionReplica replica, ClusterMembers memb
 
     /// <summary>Returns whether a marked member can leave now. Partition 0 can need it again, if a member has failed since.</summary>
     public bool IsDrained(
-        MetadataSnapshot known, IReadOnlyList<ClusterMember> current, ClusterMember member, IReadOnlySet<ulong> responding)
-    {
-        ulong[] voters = [.. replica.GetMembers().Voters.Where(id => id != member.Id)];
-        return member.IsDraining && FindNeeding(known, current, member.Id, responding).Count == 0
-            && replica.FindWorking(voters.Where(responding.Contains)).Length > voters.Length / 2;
-    }
+        MetadataSnapshot known, IReadOnlyList<ClusterMember> current, ClusterMember member, IReadOnlySet<ulong> responding) =>
+        member.IsDraining && FindNeeding(known, current, member.Id, responding).Count == 0
+        && MajorityNeeds.CanDoWithout(replica.GetMembers().Voters, member.Id, responding, replica.FindWorking);
 
     /// <summary>Returns the partitions that need a member for their majority.</summary>
     public IReadOnlyList<uint> FindNeeding(
