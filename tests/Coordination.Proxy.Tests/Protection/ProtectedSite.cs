@@ -28,6 +28,15 @@ internal sealed class ProtectedSite(TestStore store, Backend backend) : IAsyncDi
         return site;
     }
 
+    /// <summary>Returns the version of a document with one route, as a proxy reads it at a revision.</summary>
+    public static Publication At(long revision, long last, long created, string access) => Publication.Of(
+        new NamedVersion("config/proxy", new ConfigurationVersion(last, Document(access)))
+        {
+            Revision = revision,
+            Last = last,
+            CreateRevision = created,
+        });
+
     /// <summary>Returns a document with one route for <c>/app</c>, and optionally more.</summary>
     public static string Document(string fields, string more = "") =>
         $$"""{ "routes": [ { "name": "main", "service": "app", "path": "/app", "strip": false, {{fields}} }, {{more}} ] }""";
