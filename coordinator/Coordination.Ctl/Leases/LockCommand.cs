@@ -33,7 +33,9 @@ internal static class LockCommand
         }
         catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
         {
-            return ExitCode.Success;
+            return parsed.Count == 1
+                ? ExitCode.Success
+                : throw new CommandException(ExitCode.Error, "stopped by a signal, so the program was not started");
         }
     }
 

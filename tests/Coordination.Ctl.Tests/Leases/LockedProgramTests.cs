@@ -42,14 +42,98 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         await run.Prints("exit status 143");
     }
 
+    /// <summary>The worker is an orphan from its start, and needs a second to stop.</summary>
+    [Theory]
+    [InlineData("group", Signal.Terminate, "")]
+    [InlineData("group", Signal.Interrupt, "trap exit INT;")]
+    [InlineData("coordctl", Signal.Hangup, "")]
+    [InlineData("coordctl", Signal.Quit, "")]
+    [InlineData("program", Signal.Killed, "")]
+    public async Task The_lock_outlives_an_orphan_when_a_signal_ends_the_program(string target, int signal, string trap)
+    {
+        await using var client = new CoordinationClient(server.Url);
+        var worker = Worker("trap : TERM; sleep 1; sleep 1; exit");
+        await using var run = Run($"signal-{signal}", $"{trap} echo program $$; ({worker} &); {Script.Idle}");
+        var program = (int)(await run.PrintsNumbers("program "))[0];
+        await run.Prints("holds");
+
+        Signal.Send(target switch { "group" => -run.Id, "program" => program, _ => run.Id }, signal);
+
+        await using var next = await new DistributedMutex(client.Root, $"signal-{signal}").AcquireAsync(Token);
+        await ExpectNoWorker();
+    }
+
+    [Fact]
+    public async Task A_lost_lock_kills_an_orphan()
+    {
+        await using var client = new CoordinationClient(server.Url);
+        await using var run = Run("orphan", $"({Worker("")} &); {Script.Idle}");
+        await run.Prints("holds");
+
+        await client.KeyValues.DeleteRangeAsync(KeyRange.Prefix("orphan/"), cancellationToken: Token);
+
+        await run.Prints("the lock was lost");
+        await ExpectNoWorker();
+    }
+
+    [Fact]
+    public async Task Orphans_are_reaped_and_a_program_that_ends_normally_can_leave_a_daemon()
+    {
+        const string Reaped = "orphan=$(sleep 0.2 >/dev/null & echo $!); while [ -e /proc/$orphan ]; do sleep 0.05; done";
+        await using var run = Run("daemon", $"{Reaped}; sleep 600 >/dev/null 2>&1 & echo daemon $!");
+        var daemon = (int)(await run.PrintsNumbers("daemon "))[0];
+
+        Assert.Equal(0, await run.Exits());
+
+        Assert.DoesNotContain(") Z ", await File.ReadAllTextAsync($"/proc/{daemon}/stat", Token), StringComparison.Ordinal);
+        Signal.Send(daemon, Signal.Killed);
+    }
+
+    [Fact]
+    public async Task Nohup_keeps_its_effect_and_SIGUSR1_reaches_the_program()
+    {
+        // The first signal can arrive before coordctl forwards it, so the program waits until coordctl has the handler.
+        const string Handled = "until grep -q '^SigCgt:.*[2367abef]..$' /proc/$PPID/status; do sleep 0.05; done";
+        await using var run = Run("nohup", $"trap 'sleep 1 && exit 0' USR1; {Handled}; echo holds; while :; do sleep 0.05; done", "nohup");
+        await run.Prints("holds");
+
+        run.Send(Signal.Hangup);
+        run.Send(Signal.User1);
+
+        Assert.Equal(0, await run.Exits());
+    }
+
+    [Fact]
+    public async Task A_signal_during_the_wait_is_a_failure()
+    {
+        await using var client = new CoordinationClient(server.Url);
+        await using var holder = await new DistributedMutex(client.Root, "awaited").AcquireAsync(Token);
+        await using var run = Run("awaited", "true");
+        await Eventually.Holds(async () =>
+            (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("awaited/"), cancellationToken: Token)).KeyValues.Count == 2);
+
+        Assert.Equal(1, await run.Stop());
+
+        await run.Prints("the program was not started");
+    }
+
     private async Task<RunningProgram> Start(string name, string onTermination)
     {
-        var script = $"timeout 600 sh -c 'trap \"{onTermination}\" TERM; exec 9>{_lockFile}; flock 9; echo holds; {Script.Idle}'; exit";
-        var run = new RunningProgram(
-            CtlProgram.Path, [$"--endpoints={server.Url}", .. CtlProgram.Patience, "lock", "--ttl=600", name, "--", "sh", "-c", script]);
+        var run = Run(name, $"timeout 600 {Worker(onTermination)}; exit");
         await run.Prints("holds");
         return run;
     }
+
+    private string Worker(string onTermination) =>
+        $"sh -c 'trap \"{onTermination}\" TERM; exec 9>{_lockFile}; flock 9; echo holds; {Script.Idle}'";
+
+    /// <summary>Starts coordctl in a new process group, without a terminal.</summary>
+    private RunningProgram Run(string name, string script, string launcher = "") => new(
+        "sh",
+        [
+            "-c", $"exec setsid env --default-signal=HUP,QUIT {launcher} \"$@\" </dev/null", "sh",
+            CtlProgram.Path, $"--endpoints={server.Url}", .. CtlProgram.Patience, "lock", "--ttl=600", name, "--", "sh", "-c", script,
+        ]);
 
     private Task<ProgramRun> ExpectNoWorker() => ProgramRun.Expect("flock", ["-n", _lockFile, "true"], TimeSpan.FromMinutes(1), Token);
 }

@@ -12,10 +12,12 @@ namespace Coordination.Ctl.Running.Processes;
 [SupportedOSPlatform("linux")]
 internal sealed class ChildProcesses
 {
+    /// <summary>The exit code of a process that a signal has ended is this plus the number of the signal.</summary>
+    public const int Signalled = 128;
+
     /// <summary>The exit codes of a shell.</summary>
     private const int CannotExecute = 126;
     private const int NotFound = 127;
-    private const int Signalled = 128;
 
     private readonly Dictionary<int, TaskCompletionSource<int>> _running = [];
 

@@ -20,8 +20,10 @@ internal static partial class Libc
     public const int SIGTTIN = 21;
     public const int SIGTTOU = 22;
     public const int SIGWINCH = 28;
+    public const int SIGRTMAX = 64;
 
     public const int ECHILD = 10;
+    public const int WNOHANG = 1;
     public const int SIG_DFL = 0;
     public const int X_OK = 1;
     public const int AF_UNIX = 1;

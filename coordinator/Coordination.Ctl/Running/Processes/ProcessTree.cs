@@ -19,6 +19,22 @@ internal sealed class ProcessTree
 
     public ProcessTree() => _earlier = [.. Read().Select(static process => process.Id)];
 
+    /// <summary>Makes this process a subreaper, and returns a new tree. The caller must reap the orphans.</summary>
+    public static ProcessTree AdoptOrphans()
+    {
+        _ = Libc.prctl(Libc.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
+        return new ProcessTree();
+    }
+
+    /// <summary>Reaps the children that have exited, except a child whose exit code .NET's <see cref="Process"/> collects.</summary>
+    public static void ReapChildren(int except)
+    {
+        foreach (var id in ReadChildren(Environment.ProcessId).Where(id => id != except))
+        {
+            _ = Libc.waitpid(id, out _, Libc.WNOHANG);
+        }
+    }
+
     /// <summary>Repeats a function that kills processes, until it finds none.</summary>
     public static Task KillAsync(Func<bool> kill) => WaitWhileAsync(kill, KillMax);
 

@@ -1,0 +1,58 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Coordination.Ctl.Running.Processes;
+
+namespace Coordination.Ctl.Leases;
+
+/// <summary>
+/// Handles the signals that would end <c>coordctl lock</c> before its program. The runtime installs no handler for an ignored signal, so
+/// <c>nohup</c> keeps its effect.
+/// </summary>
+internal sealed class LockSignals : IDisposable
+{
+    private readonly TaskCompletionSource _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly List<PosixSignalRegistration> _registrations = [];
+
+    public LockSignals()
+    {
+        // The terminal sends Ctrl+C and Ctrl+\ to the program too, and an interactive program continues.
+        Handle(PosixSignal.SIGINT, () => Receive(stops: Console.IsInputRedirected));
+        Handle(PosixSignal.SIGQUIT, () => Receive(stops: Console.IsInputRedirected));
+        Handle(PosixSignal.SIGTERM, () => Receive(stops: true));
+        Handle(PosixSignal.SIGHUP, () => Receive(stops: true));
+    }
+
+    /// <summary>Gets a task that completes at the first signal that can end the program.</summary>
+    public Task Received => _received.Task;
+
+    /// <summary>Gets a task that completes when coordctl must stop the program.</summary>
+    public Task Stopping => _stopping.Task;
+
+    /// <summary>Forwards SIGUSR1 and SIGUSR2 to the program, and reaps the program's orphans when they exit.</summary>
+    [SupportedOSPlatform("linux")]
+    public void Attach(int program)
+    {
+        Handle((PosixSignal)Libc.SIGUSR1, () => _ = Libc.kill(program, Libc.SIGUSR1));
+        Handle((PosixSignal)Libc.SIGUSR2, () => _ = Libc.kill(program, Libc.SIGUSR2));
+        _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => ProcessTree.ReapChildren(except: program)));
+        ProcessTree.ReapChildren(except: program);
+    }
+
+    public void Dispose() => _registrations.ForEach(static registration => registration.Dispose());
+
+    private void Handle(PosixSignal signal, Action handler) => _registrations.Add(PosixSignalRegistration.Create(signal, context =>
+    {
+        context.Cancel = true;
+        handler();
+    }));
+
+    private void Receive(bool stops)
+    {
+        _received.TrySetResult();
+        if (stops)
+        {
+            _stopping.TrySetResult();
+        }
+    }
+}
