@@ -137,7 +137,7 @@ export class Client implements AsyncDisposable {
         this.#sessions.add(session);
         try {
           const response = await withAny([signal, session.signal], (any) =>
-            this.#wait(`${path}/${action}`, { lease_id: session.id, value }, () => waitMs - began.elapsedMs, any),
+            this.#wait(path, action, { lease_id: session.id, value }, () => waitMs - began.elapsedMs, any),
           );
           signal.throwIfAborted();
           if (response && session.remainingMs > 0) {
@@ -160,13 +160,15 @@ export class Client implements AsyncDisposable {
   }
 
   /** Returns null if another session holds the lock when the time is up. */
-  async #wait(path: string, fields: object, remainingMs: () => number, signal: AbortSignal): Promise<HolderResponse | null> {
+  async #wait(
+    path: string, action: string, fields: object, remainingMs: () => number, signal: AbortSignal,
+  ): Promise<HolderResponse | null> {
     for (;;) {
       try {
         return await this.#transport.retry(() => {
           const waitMs = Math.max(0, Math.min(remainingMs(), POLL_MS));
           const body = { ...fields, wait: duration(waitMs), keep_position: waitMs > 0 };
-          return this.#transport.send<HolderResponse>({ method: "POST", path, body, waitMs }, signal);
+          return this.#transport.send<HolderResponse>({ method: "POST", path: `${path}/${action}`, body, waitMs, probe: path }, signal);
         }, signal);
       } catch (error) {
         const isHeld = hasStatus(error, 409);

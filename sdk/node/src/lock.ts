@@ -8,7 +8,7 @@ export interface HolderResponse {
 
 /** Returns the request that waits until a lock or election has another holder. */
 export function nextHolder(path: string, fencingToken: bigint): Request {
-  return { method: "GET", path: `${path}?fencing_token=${fencingToken}&wait=${duration(POLL_MS)}`, waitMs: POLL_MS };
+  return { method: "GET", path: `${path}?fencing_token=${fencingToken}&wait=${duration(POLL_MS)}`, waitMs: POLL_MS, probe: path };
 }
 
 /** A held lock, or a leadership. While `isLost` is false, no other process holds it, unless an operator has just removed it. */
@@ -48,6 +48,11 @@ export class Lock implements AsyncDisposable {
   /** The time for which the lock lasts without another renewal. */
   get remainingMs(): number {
     return this.#session.remainingMs;
+  }
+
+  /** Calls back once when the lock may be lost. Unlike the signal, it does not report a release. */
+  onLost(callback: (reason: Error) => void): void {
+    this.#session.onLost(callback);
   }
 
   /** Releases the lock, or resigns. Call it also after a loss. It never rejects: without a response, the lock expires. */

@@ -25,6 +25,7 @@ export class Session {
   #confirmed: Moment;
   #timer: NodeJS.Timeout | undefined;
   #ending: Promise<void> | undefined;
+  #isStopped = false;
 
   private constructor(transport: Transport, response: SessionResponse, sent: Moment) {
     this.id = response.lease_id;
@@ -63,15 +64,34 @@ export class Session {
     this.#lost.abort(new CoordinationError(reason));
   }
 
-  /** Repeats a step until the session is lost, with a pause after each failure. */
+  /** Calls back when the session is lost, but not when its owner ends it. */
+  onLost(callback: (reason: Error) => void): void {
+    const notify = () => void (this.#isStopped || callback(this.signal.reason));
+    if (this.signal.aborted) {
+      notify();
+    } else {
+      this.signal.addEventListener("abort", notify);
+    }
+  }
+
+  /** Repeats a step until the session is lost. A definite refusal of the step loses the session. */
   async repeat(step: () => Promise<void>): Promise<void> {
     let failures = 0;
+    let isUserRejected = false;
     while (!this.signal.aborted) {
       try {
         await step();
         failures = 0;
-      } catch {
-        // An outage or a refusal may pass. If it stops the renewals, the deadline ends the session.
+        isUserRejected = false;
+      } catch (error) {
+        // A change of the users can outdate one sign-in. Each request signs in again, so a second 401 is definite.
+        if (hasStatus(error, 403) || (hasStatus(error, 401) && isUserRejected)) {
+          this.lose(`a member refused to confirm the session or its key: ${(error as Error).message}`);
+        }
+
+        isUserRejected = hasStatus(error, 401);
+
+        // Other failures may pass. If they stop the renewals, the deadline ends the session.
         await pause(backoffMs(failures++), this.signal).catch(() => undefined);
       }
     }
@@ -79,6 +99,7 @@ export class Session {
 
   /** Ends the session, which deletes its keys. If no member accepts that, the session expires. */
   end(): Promise<void> {
+    this.#isStopped ||= this.remainingMs > 0;
     this.lose("the session was ended");
     this.#ending ??= this.#transport.call({ method: "DELETE", path: `/v1/sessions/${this.id}` }).then(() => undefined, () => undefined);
     return this.#ending;

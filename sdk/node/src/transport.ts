@@ -2,11 +2,15 @@ import * as http from "node:http";
 import * as https from "node:https";
 import { unescape } from "node:querystring";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { RefusedError, UnavailableError } from "./errors.js";
 import { backoffMs, Moment, pause } from "./time.js";
 
 /** The longest wait of one request. It is below the idle timeouts of load balancers, and bounds the cost of a dead connection. */
 export const POLL_MS = 30_000;
+
+/** A long poll cannot tell a frozen member from a held lock, so a member with long polls gets a short read at this interval. */
+const PROBE_MS = 2000;
 
 const ABANDONED = new Error("another request to it has failed");
 
@@ -32,6 +36,8 @@ export interface Request {
   waitMs?: number;
   /** Lowers the attempt timeout. */
   timeoutMs?: number;
+  /** The path of the short read that checks the member during the wait. */
+  probe?: string;
 }
 
 /** Sends requests to one member, and moves to the next when it fails. Every request of this package is safe to repeat. */
@@ -44,7 +50,8 @@ export class Transport {
   readonly #requestTimeoutMs: number;
 
   /** The long polls, with their members. A frozen member is only noticed by other requests, which then end them. */
-  readonly #polls = new Map<http.ClientRequest, URL>();
+  readonly #polls = new Map<http.ClientRequest, { member: URL; probe: string }>();
+  readonly #probed = new Set<URL>();
   #current = 0;
 
   constructor(options: ConnectionOptions) {
@@ -95,7 +102,15 @@ export class Transport {
   /** Sends a request once. */
   async send<T>(request: Request, signal?: AbortSignal): Promise<T> {
     signal?.throwIfAborted();
-    const endpoint = this.#endpoints[this.#current]!;
+    return this.#sendTo(this.#endpoints[this.#current]!, request, signal);
+  }
+
+  close(): void {
+    this.#plain.destroy();
+    this.#secure.destroy();
+  }
+
+  async #sendTo<T>(endpoint: URL, request: Request, signal?: AbortSignal): Promise<T> {
     try {
       return await this.#exchange(endpoint, request, signal);
     } catch (error) {
@@ -111,16 +126,26 @@ export class Transport {
 
       if (error !== ABANDONED) {
         this.#leave(endpoint);
-        this.#polls.forEach((member, poll) => member === endpoint && poll.destroy(ABANDONED));
+        this.#polls.forEach(({ member }, poll) => member === endpoint && poll.destroy(ABANDONED));
       }
 
       throw new UnavailableError(`${endpoint.origin} is unavailable: ${(error as Error).message}`, { cause: error });
     }
   }
 
-  close(): void {
-    this.#plain.destroy();
-    this.#secure.destroy();
+  /** Runs while the member has long polls. Like any failed request, a failed probe ends them. */
+  async #probe(endpoint: URL): Promise<void> {
+    this.#probed.add(endpoint);
+    for (;;) {
+      await sleep(PROBE_MS, undefined, { ref: false });
+      const poll = [...this.#polls.values()].find(({ member }) => member === endpoint);
+      if (!poll) {
+        this.#probed.delete(endpoint);
+        return;
+      }
+
+      await this.#sendTo(endpoint, { method: "GET", path: poll.probe }).catch(() => undefined);
+    }
   }
 
   async #exchange<T>(endpoint: URL, request: Request, signal: AbortSignal | undefined): Promise<T> {
@@ -134,8 +159,11 @@ export class Transport {
     });
     const timeoutMs = Math.min(this.#attemptTimeoutMs, request.timeoutMs ?? Infinity) + (request.waitMs ?? 0);
     const timer = setTimeout(() => outgoing.destroy(new Error("no response in time")), timeoutMs);
-    if (request.waitMs) {
-      this.#polls.set(outgoing, endpoint);
+    if (request.waitMs && request.probe) {
+      this.#polls.set(outgoing, { member: endpoint, probe: request.probe });
+      if (!this.#probed.has(endpoint)) {
+        void this.#probe(endpoint);
+      }
     }
 
     try {

@@ -131,7 +131,7 @@ class Client:
         self._closed.cancel()
         sessions = self._sessions.copy()
         for session in sessions:
-            session.lost.cancel()
+            session.stop()
         for registration in self._registrations.copy():
             registration.close()
         for session in sessions:
@@ -157,7 +157,7 @@ class Client:
                 try:
                     self._sessions.add(session)
                     with any_of(cancelled, session.lost) as ended:
-                        holder = self._wait(f"{path}/{action}", {"lease_id": session.id, "value": value}, deadline, ended)
+                        holder = self._wait(path, action, {"lease_id": session.id, "value": value}, deadline, ended)
                     cancelled.check()
                     if holder is None:
                         return None
@@ -173,12 +173,12 @@ class Client:
                     if lock is None:
                         self._end(session)
 
-    def _wait(self, path: str, fields: Json, deadline: float, cancel: Cancellation) -> Json | None:
+    def _wait(self, path: str, action: str, fields: Json, deadline: float, cancel: Cancellation) -> Json | None:
         """Returns None if another session holds the lock when the time is up."""
         def attempt() -> Json:
             wait = max(0.0, min(deadline - now(), POLL_SECONDS))
             body = {**fields, "wait": duration(wait), "keep_position": wait > 0}
-            holder: Json = self._transport.send(Request("POST", path, body, wait), cancel)["holder"]
+            holder: Json = self._transport.send(Request("POST", f"{path}/{action}", body, wait, probe=path), cancel)["holder"]
             return holder
 
         while True:

@@ -7,7 +7,7 @@ from ._transport import POLL_SECONDS, Json, Request, Transport
 
 def next_holder(path: str, fencing_token: int) -> Request:
     """Returns the request that waits until a lock or election has another holder."""
-    return Request("GET", f"{path}?fencing_token={fencing_token}&wait={duration(POLL_SECONDS)}", wait=POLL_SECONDS)
+    return Request("GET", f"{path}?fencing_token={fencing_token}&wait={duration(POLL_SECONDS)}", wait=POLL_SECONDS, probe=path)
 
 
 class Lock:
@@ -39,8 +39,8 @@ class Lock:
         return self._session.lost.wait(timeout) or self.is_lost
 
     def on_lost(self, callback: Callable[[], object]) -> None:
-        """Calls back once, on any thread, when the lock may be lost or is released. To end the process there, call `os._exit`."""
-        self._session.lost.subscribe(callback)
+        """Calls back once, on any thread, when the lock may be lost. A release is no loss. To end the process, call `os._exit`."""
+        self._session.on_lost(callback)
 
     def release(self) -> None:
         """Releases the lock, or resigns. Call it also after a loss. It never fails: without a response, the lock expires."""

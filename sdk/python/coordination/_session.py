@@ -31,6 +31,7 @@ class Session:
         self._mutex = threading.RLock()
         self._ending = threading.RLock()
         self._is_ended = False
+        self._is_stopped = False
         self.repeat(self._renew)
         self.repeat(lambda: self.lost.wait(min(self.remaining(), _CHECK_SECONDS)))
 
@@ -42,17 +43,27 @@ class Session:
             self.lost.cancel()
         return 0.0 if self.lost.is_cancelled else remaining
 
+    def on_lost(self, callback: Callable[[], object]) -> None:
+        """Calls back when the session is lost, but not when its owner stops it."""
+        self.lost.subscribe(lambda: self._is_stopped or callback())
+
     def repeat(self, step: Callable[[], object]) -> None:
-        """Starts a thread that repeats a step until the session is lost, with a pause after each failure."""
+        """Starts a thread that repeats a step until the session is lost. A definite refusal of the step loses the session."""
         def run() -> None:
-            failures = 0
+            failures, is_user_rejected = 0, False
             try:
                 while not self.lost.is_cancelled:
                     try:
                         step()
-                        failures = 0
-                    except CoordinationError:
-                        # An outage or a refusal may pass. If it stops the renewals, the deadline ends the session.
+                        failures, is_user_rejected = 0, False
+                    except CoordinationError as error:
+                        # A change of the users can outdate one sign-in. Each request signs in again, so a second 401 is definite.
+                        status = error.status if isinstance(error, RefusedError) else None
+                        if status == 403 or (status == 401 and is_user_rejected):
+                            return
+                        is_user_rejected = status == 401
+
+                        # Other failures may pass. If they stop the renewals, the deadline ends the session.
                         self.lost.wait(backoff(failures))
                         failures += 1
             finally:
@@ -60,9 +71,15 @@ class Session:
 
         threading.Thread(target=run, name=f"coordination-session-{self.id}", daemon=True).start()
 
+    def stop(self) -> None:
+        """Stops the renewals, and wakes the threads that wait for a loss."""
+        if self.remaining() > 0:
+            self._is_stopped = True
+        self.lost.cancel()
+
     def end(self) -> None:
         """Ends the session, which deletes its keys. If no member accepts that, the session expires."""
-        self.lost.cancel()
+        self.stop()
         with self._ending, suppress(CoordinationError):
             if not self._is_ended:
                 self._is_ended = True

@@ -5,18 +5,24 @@ import json
 import math
 import re
 import ssl
-from collections.abc import Callable, Sequence
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any, TypeVar
 from urllib.parse import quote, unquote, urlsplit
 
 from ._cancellation import Cancellation, any_of
 from ._endpoint import Endpoint
-from ._errors import RefusedError, UnavailableError
+from ._errors import CoordinationError, RefusedError, UnavailableError
 from ._time import backoff, now
 
 # The longest wait of one request. It is below the idle timeouts of load balancers, and bounds the cost of a dead connection.
 POLL_SECONDS = 30.0
+
+# A long poll cannot tell a frozen member from a held lock, so a member with long polls gets a short read at this interval.
+_PROBE_SECONDS = 2.0
 
 Json = dict[str, Any]
 T = TypeVar("T")
@@ -31,6 +37,8 @@ class Request:
     wait: float = 0.0
     #: Lowers the attempt timeout.
     timeout: float = math.inf
+    #: The path of the short read that checks the member during the wait.
+    probe: str = ""
 
 
 class Transport:
@@ -46,6 +54,10 @@ class Transport:
             raise ValueError("endpoints is empty; name at least one member")
         self._current = self._endpoints[0]
         self._attempt_timeout, self._request_timeout = attempt_timeout, request_timeout
+        self._mutex = threading.Lock()
+
+        # The probe paths of the long polls. A member has an entry while a thread probes it.
+        self._polls: dict[Endpoint, list[str]] = {}
         self._headers = {"Content-Type": "application/json"}
         for parts in map(urlsplit, urls):
             if user is None and parts.username:
@@ -74,6 +86,16 @@ class Transport:
         """Sends a request once."""
         cancel.check()
         endpoint = self._current
+        if not request.wait:
+            return self._send_to(endpoint, request, cancel)
+        with self._probing(endpoint, request.probe):
+            return self._send_to(endpoint, request, cancel)
+
+    def close(self) -> None:
+        for endpoint in self._endpoints:
+            endpoint.reset()
+
+    def _send_to(self, endpoint: Endpoint, request: Request, cancel: Cancellation) -> Json:
         body = None if request.body is None else json.dumps(request.body).encode()
         timeout = min(self._attempt_timeout, request.timeout)
         with any_of(cancel, endpoint.failure if request.wait else None) as interruption:
@@ -91,9 +113,30 @@ class Transport:
                     endpoint.reset()
                 raise UnavailableError(f"{endpoint.name} is unavailable: {error}") from error
 
-    def close(self) -> None:
-        for endpoint in self._endpoints:
-            endpoint.reset()
+    @contextmanager
+    def _probing(self, endpoint: Endpoint, path: str) -> Iterator[None]:
+        with self._mutex:
+            if endpoint not in self._polls:
+                threading.Thread(target=self._probe, args=[endpoint], name="coordination-probe", daemon=True).start()
+            paths = self._polls.setdefault(endpoint, [])
+            paths.append(path)
+        try:
+            yield
+        finally:
+            with self._mutex:
+                paths.remove(path)
+
+    def _probe(self, endpoint: Endpoint) -> None:
+        """Runs while the member has long polls. Like any failed request, a failed probe ends them."""
+        while True:
+            time.sleep(_PROBE_SECONDS)
+            with self._mutex:
+                if not self._polls[endpoint]:
+                    del self._polls[endpoint]
+                    return
+                path = self._polls[endpoint][0]
+            with suppress(CoordinationError):
+                self._send_to(endpoint, Request("GET", path), Cancellation())
 
     def _leave(self, endpoint: Endpoint) -> None:
         if self._current is endpoint:

@@ -1,6 +1,6 @@
 // Runs the commands of the contract tests with the Node client. Worker.cs describes the protocol.
+import { ok } from "node:assert";
 import { readFileSync } from "node:fs";
-import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { Client, RefusedError, UnavailableError } from "./node/dist/index.js";
 
@@ -28,7 +28,10 @@ const operations = {
   cancel: ({ name }) => cancellations.get(name).abort(),
   release: ({ name }) => held.get(name)[Symbol.asyncDispose](),
   remaining: ({ name }) => (held.get(name).isLost ? 0 : Math.ceil(held.get(name).remainingMs)),
-  lost: async ({ name }) => void (held.get(name).signal.aborted || (await once(held.get(name).signal, "abort"))),
+  lost: async ({ name }) => {
+    await new Promise((resolve) => held.get(name).onLost(resolve));
+    ok(held.get(name).signal.aborted);
+  },
   leader: async ({ name }) => (await client.leader(name))?.value,
   async observe({ name, value }) {
     for await (const leader of client.observe(name)) {

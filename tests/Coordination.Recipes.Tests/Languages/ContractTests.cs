@@ -208,17 +208,21 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
     public async Task A_cancelled_task_of_asyncio_leaves_the_queue_and_an_exit_skips_no_callback()
     {
         var script = $"""
-            import asyncio, sys
+            import asyncio, base64, json, sys, threading, urllib.request
             from coordination import Client
 
             async def main(client):
                 with await client.lock_async("asyncio") as held:
                     held.on_lost(sys.exit)
-                    held.on_lost(lambda: print("notified"))
+                    notified = threading.Event()
+                    held.on_lost(notified.set)
                     try:
                         await asyncio.wait_for(client.lock_async("asyncio"), 0.2)
                     except asyncio.TimeoutError:
                         print("cancelled")
+                    body = json.dumps(dict(key=base64.b64encode(held.key.encode()).decode()))
+                    urllib.request.urlopen("{cluster.Servers.Url}/v3/kv/deleterange", body.encode()).close()
+                    print("notified" if notified.wait(60) else "not notified")
                 (await asyncio.wait_for(client.lock_async("asyncio"), 60)).release()
 
             with Client(["{cluster.Servers.Url}"]) as client:
@@ -228,6 +232,39 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
         var run = await ClientPackages.RunAsync("python", ClientPackages.Python, "-c", script);
 
         Assert.Equal("cancelled\nnotified\n", run.Output);
+    }
+
+    [Fact]
+    public async Task A_release_stops_the_work_but_is_no_loss()
+    {
+        var python = $"""
+            import os
+            from coordination import Client
+
+            with Client(["{cluster.Servers.Url}"]) as client:
+                locks = [client.lock("released/python"), client.lock("released/python-closed")]
+                for lock in locks:
+                    lock.on_lost(lambda: os._exit(70))
+                locks[0].release()
+            locks[0].on_lost(lambda: os._exit(71))
+            assert all(lock.wait_lost(0) for lock in locks)
+            """;
+        var node = $$"""
+            import { Client } from "coordination-client";
+
+            const client = new Client({ endpoints: "{{cluster.Servers.Url}}" });
+            const locks = [await client.lock("released/node"), await client.lock("released/node-closed")];
+            locks.forEach((lock) => lock.onLost(() => process.exit(70)));
+            await locks[0].release();
+            await client.close();
+            locks[0].onLost(() => process.exit(71));
+            process.exitCode = locks.every((lock) => lock.signal.aborted) ? 0 : 1;
+            """;
+
+        await ClientPackages.RunAsync("python", ClientPackages.Python, "-c", python);
+        await ClientPackages.RunAsync("node", "node", "--input-type=module", "--eval", node);
+
+        Assert.Empty(await ReadQueueAsync("locks/released/"));
     }
 
     private static Task ForEachAsync(WorkerSettings settings, Func<Worker, Task> scenario) =>
