@@ -184,6 +184,13 @@ internal sealed record ProxyDocument(
             else
             {
                 protection.NoteRejected(member.Value, member.Name);
+
+                // The other readers see only the split, and apply it.
+                if (DocumentSplits.FindShares(document, member.Value) is { } split)
+                {
+                    var name = member.Name.Trim();
+                    services[name] = (services.GetValueOrDefault(name) ?? ServicePolicy.Default) with { Split = split };
+                }
             }
         }
     }

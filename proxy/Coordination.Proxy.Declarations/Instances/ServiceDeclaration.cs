@@ -18,9 +18,7 @@ internal sealed record ServiceDeclaration(ServicePolicy Policy, IReadOnlyList<Ro
         string service, (string Service, string Registry) origin, IReadOnlyList<ServiceInstance> instances, ServicePolicy documentPolicy,
         bool hasDocumentRoutes, List<Refusal> refusals)
     {
-        // The settings of a rolled-back version, such as a new health path, could take the remaining version out of service.
-        var current = instances.Where(one => documentPolicy.RolledBack is null || one.Version != documentPolicy.RolledBack).ToList();
-        var majority = MajorityMetadata.Of(current.Count > 0 ? current : instances);
+        var majority = MajorityMetadata.Of(instances, documentPolicy);
         var source = majority.Representative is { } representative ? $"instance {service}/{representative.Id}" : "the document";
         var metadata = majority.Representative?.Metadata ?? ImmutableDictionary<string, string>.Empty;
         if (majority.Others.Count > 0)

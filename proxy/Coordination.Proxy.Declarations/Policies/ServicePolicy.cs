@@ -32,6 +32,9 @@ internal sealed record ServicePolicy
     /// <summary>Gets the version that a rollout has rolled back. Sessions do not stay with its instances.</summary>
     public string? RolledBack { get; init; }
 
+    /// <summary>Gets the old version of a rollout that has not completed. Its metadata apply to the service.</summary>
+    public string? OldVersion { get; init; }
+
     /// <summary>Gets the probe.</summary>
     public Probe? Probe { get; init; }
 
@@ -113,6 +116,7 @@ internal sealed record ServicePolicy
         Panic = other.Panic ?? Panic,
         Split = other.Split ?? Split,
         RolledBack = other.RolledBack ?? RolledBack,
+        OldVersion = other.OldVersion ?? OldVersion,
         Probe = other.Probe ?? Probe,
         HealthInterval = other.HealthInterval ?? HealthInterval,
         HealthTimeout = other.HealthTimeout ?? HealthTimeout,
@@ -138,6 +142,10 @@ internal sealed record ServicePolicy
     };
 
     /// <summary>Returns the policy with the split of a rollout, if there is one.</summary>
-    public ServicePolicy With(RolloutSplit? rollout) =>
-        rollout is null ? this : this with { Split = rollout.GetShares(), RolledBack = rollout.Percent == 0 ? rollout.To : null };
+    public ServicePolicy With(RolloutSplit? rollout) => rollout is null ? this : this with
+    {
+        Split = rollout.GetShares(),
+        RolledBack = rollout.Percent == 0 ? rollout.To : null,
+        OldVersion = rollout.Percent < 100 ? rollout.From : null,
+    };
 }

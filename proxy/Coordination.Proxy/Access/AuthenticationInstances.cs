@@ -9,7 +9,7 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class AuthenticationInstances(
     IProxyStateLookup state, InstancePicker picker, ServiceLeaders leaders, OutlierEjection outliers, RolloutCounters rollouts,
-    TimeProvider time)
+    TrafficSplit split, TimeProvider time)
 {
     private const int AttemptsMax = 3;
 
@@ -37,10 +37,12 @@ internal sealed class AuthenticationInstances(
         }
 
         var candidates = InstanceSelection.Select(cluster, role, leaderId, port: null);
-        if (policy.RolledBack is { } rolledBack)
+        if (policy.Split is { Count: > 0 } shares)
         {
-            // Routed requests use that version as a last resort. Here, its fault could let everyone in.
-            candidates = [.. candidates.Where(candidate => DestinationTraits.FindVersion(candidate) != rolledBack)];
+            // Routed requests use instances without a share as a last resort. Here, a faulty version could admit everyone.
+            candidates = split.WithShare(shares, candidates) is { Count: > 0 } healthy
+                ? healthy
+                : split.WithShare(shares, InstanceSelection.Filter(cluster.DestinationsState.AllDestinations, role, leaderId, port: null));
         }
 
         for (var attempt = 1; picker.Pick(cluster, policy, candidates, policy.FindHashKey(context)) is { } instance; attempt++)
@@ -103,6 +105,12 @@ internal sealed class AuthenticationInstances(
             && (failure is OperationCanceledException || AttemptOutcome.IsOfInstance(failure)))
         {
             Count(status: null);
+            throw;
+        }
+        catch (OperationCanceledException)
+        {
+            var waited = time.GetElapsedTime(begin);
+            rollouts.Count(cluster.ClusterId, instance, RolloutCounters.ResultOfAbandoned(waited), waited);
             throw;
         }
 

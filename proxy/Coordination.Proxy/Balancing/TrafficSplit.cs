@@ -52,12 +52,7 @@ internal sealed class TrafficSplit(Random random)
     public IReadOnlyList<DestinationState> Choose(
         IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available, double draw)
     {
-        if (!_groups.TryGetValue(available, out var groups) || !ReferenceEquals(groups.Shares, shares))
-        {
-            groups = Groups.Of(shares, available);
-            _groups.AddOrUpdate(available, groups);
-        }
-
+        var groups = GetGroups(shares, available);
         for (var i = 0; i < groups.Members.Count; i++)
         {
             draw -= groups.Members[i].Part;
@@ -70,12 +65,35 @@ internal sealed class TrafficSplit(Random random)
         return groups.Members.Count > 0 ? groups.Members[^1].Members : groups.Others;
     }
 
+    /// <summary>Returns the destinations whose share has a weight; the same list for the same input.</summary>
+    public IReadOnlyList<DestinationState> WithShare(IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available) =>
+        GetGroups(shares, available).WithShare ??=
+        [
+            .. from one in available
+               let traits = DestinationTraits.Read(one.Model.Config.Metadata)
+               where ServiceSplit.WeightOf(shares, traits.Version, traits.Tags) > 0
+               select one,
+        ];
+
+    private Groups GetGroups(IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available)
+    {
+        if (!_groups.TryGetValue(available, out var groups) || !ReferenceEquals(groups.Shares, shares))
+        {
+            groups = Groups.Of(shares, available);
+            _groups.AddOrUpdate(available, groups);
+        }
+
+        return groups;
+    }
+
     /// <param name="Shares">The shares.</param>
     /// <param name="Members">The shares that get requests.</param>
     /// <param name="Others">The destinations to use if no share has any.</param>
     private sealed record Groups(
         IReadOnlyList<SplitShare> Shares, IReadOnlyList<SplitGroup<DestinationState>> Members, IReadOnlyList<DestinationState> Others)
     {
+        public IReadOnlyList<DestinationState>? WithShare { get; set; }
+
         public static Groups Of(IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available) => new(
             shares,
             ServiceSplit.Divide(

@@ -41,6 +41,12 @@ internal static class AttemptOutcome
         return failure.Error == ForwarderError.Request && body is not { IsRejected: true } && IsOfInstance(failure.Exception) ? true : null;
     }
 
+    /// <summary>Returns whether the client sent its whole request, and cancelled it before the instance began to respond.</summary>
+    public static bool IsAbandoned(HttpContext context) =>
+        context.Features.Get<IForwarderErrorFeature>() is { Error: ForwarderError.RequestCanceled }
+        && InstanceResponse.Find(context) is null && context.Features.Get<Attempt>() is not { IsTimedOut: true }
+        && context.Request.Body is not ObservedBody { IsUnfinished: true };
+
     /// <summary>Returns whether an exception of the HTTP client means that the instance is unavailable or broken.</summary>
     public static bool IsOfInstance(Exception? exception) =>
         exception is HttpRequestException failure && !LocalFaults.Contains(failure) && !IsRefusal(failure);

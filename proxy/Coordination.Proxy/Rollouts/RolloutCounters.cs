@@ -10,6 +10,9 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class RolloutCounters(TimeProvider time)
 {
+    /// <summary>The wait after which a cancelled request is an error. Clients often cancel sooner for their own reasons.</summary>
+    private static readonly TimeSpan AbandonedMin = TimeSpan.FromSeconds(1);
+
     private volatile ImmutableDictionary<string, StepCounter> _steps =
         ImmutableDictionary.Create<string, StepCounter>(StringComparer.OrdinalIgnoreCase);
 
@@ -45,11 +48,18 @@ internal sealed class RolloutCounters(TimeProvider time)
         _ => AttemptResult.Failed,
     };
 
-    private static AttemptResult ResultOf(HttpContext context)
+    /// <summary>Returns the result of an attempt that the client cancelled before a response.</summary>
+    public static AttemptResult ResultOfAbandoned(TimeSpan waited) =>
+        waited >= AbandonedMin ? AttemptResult.Failed : AttemptResult.ClientError;
+
+    /// <summary>Returns the result of an attempt. Only a response from the instance can be a success.</summary>
+    public static AttemptResult ResultOf(HttpContext context, TimeSpan elapsed)
     {
         if (InstanceResponse.Find(context) is not { } response)
         {
-            return AttemptOutcome.IsFailed(context) is true ? AttemptResult.Failed : AttemptResult.Succeeded;
+            return AttemptOutcome.IsFailed(context) is true ? AttemptResult.Failed
+                : AttemptOutcome.IsAbandoned(context) ? ResultOfAbandoned(elapsed)
+                : AttemptResult.ClientError;
         }
 
         var grpc = HiddenFailure.FindGrpcStatus(context);
@@ -66,7 +76,8 @@ internal sealed class RolloutCounters(TimeProvider time)
         var proxied = context.GetReverseProxyFeature();
         if (proxied.ProxiedDestination is { } instance)
         {
-            Count(proxied.Cluster.Config.ClusterId, instance, ResultOf(context), time.GetElapsedTime(begin));
+            var elapsed = time.GetElapsedTime(begin);
+            Count(proxied.Cluster.Config.ClusterId, instance, ResultOf(context, elapsed), elapsed);
         }
     }
 }

@@ -65,16 +65,16 @@ internal sealed class TrafficModel(Random random)
     /// <summary>Returns the part of the leader's traffic for each instance.</summary>
     public double[] GetLeaderParts() => [.. _tokens.Select((token, place) => token == _tokens.Max() && !_isCritical[place] ? 1.0 : 0)];
 
-    /// <summary>Returns the part of forward authentication's checks for each instance. A rolled-back version gets none.</summary>
-    public double[] GetCheckParts() => PrefersLeader ? GetLeaderParts() : GetParts(without: Rollout?.Percent == 0 ? "2" : "");
+    /// <summary>Returns the part of forward authentication's checks for each instance. A version without a share gets none.</summary>
+    public double[] GetCheckParts() => PrefersLeader ? GetLeaderParts() : GetParts(hasFallback: false);
 
     /// <summary>Returns the part of the other traffic for each instance.</summary>
-    public double[] GetParts(string without = "")
+    public double[] GetParts(bool hasFallback = true)
     {
-        int[] healthy = [.. Enumerable.Range(0, Count).Where(place => !_isCritical[place] && Versions[place] != without)];
+        int[] healthy = [.. Enumerable.Range(0, Count).Where(place => !_isCritical[place])];
         var shares = Rollout?.Percent is { } percent ? [("1", 100 - percent), ("2", percent)] : _split ?? [];
         var groups = shares.Select(share => (share.Item2, Array.FindAll(healthy, place => Versions[place] == share.Item1)))
-            .Where(static group => group is ( > 0, [_, ..])).DefaultIfEmpty((1, healthy)).ToList();
+            .Where(static group => group is ( > 0, [_, ..])).DefaultIfEmpty((1, hasFallback || shares.Length == 0 ? healthy : [])).ToList();
         var parts = new double[Count];
         foreach (var (weight, members) in groups)
         {

@@ -135,6 +135,59 @@ public sealed class RolloutTests(SharedProxy shared) : IClassFixture<SharedProxy
     }
 
     [Fact]
+    public async Task Forward_authentication_never_falls_back_to_a_version_without_a_share()
+    {
+        await using var aborting = await Backend.StartAsync("old", static context =>
+        {
+            context.Abort();
+            return Task.CompletedTask;
+        });
+        await using var admitting = await Backend.StartAsync("faulty");
+        var rollout = new TestRollout(shared.Store.Client, "login");
+        await rollout.RegisterAsync("1", aborting.Port);
+        await rollout.RegisterAsync("2", admitting.Port);
+        await shared.Store.Client.KeyValues.PutAsync(
+            "services-rollouts/login", Rollout.Start("1", "3", Half, DateTimeOffset.UtcNow).Write(), cancellationToken: Token);
+        await shared.Store.Put("wiki", "1", shared.Registration);
+        await new ConfigurationDocument(shared.Store.Client.Root, "config/login").PublishAsync(
+            """{ "routes": [ { "name": "w", "service": "wiki", "path": "/w", "access": { "forward": { "service": "login" } } } ] }""",
+            Token);
+        await using var proxy = await TestProxy.StartAsync(shared.Store.Url, static settings => settings.Proxy.ConfigurationName = "login");
+
+        // Enough requests to eject version 1.
+        for (var request = 0; request < 10; request++)
+        {
+            Assert.Equal(StatusCodes.Status503ServiceUnavailable, await proxy.GetStatus("/w"));
+        }
+
+        Assert.Equal(0, admitting.Requests);
+    }
+
+    [Fact]
+    public async Task A_version_that_never_responds_is_rolled_back_although_its_clients_cancel_first()
+    {
+        CancellationTokenSource? client = null;
+        await using var hanging = await Backend.StartAsync("new", async context =>
+        {
+            await client!.CancelAsync();
+            await new TaskCompletionSource().Task.WaitAsync(context.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        });
+        var rollout = await StartAsync("hanging", hanging.Port);
+
+        var ended = await Eventually.Returns(
+            async () =>
+            {
+                using var current = client = new CancellationTokenSource();
+                await Record.ExceptionAsync(
+                    () => shared.Proxy.Client.GetStringAsync(new Uri("/hanging/", UriKind.Relative), current.Token));
+                return await rollout.ReadAsync();
+            },
+            static current => !current.IsRunning);
+
+        Assert.Equal(RolloutState.RolledBack, ended.State);
+    }
+
+    [Fact]
     public async Task Failures_count_although_retries_hide_them_from_clients()
     {
         await using var aborting = await Backend.StartAsync("new", static context =>

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Coordination.Proxy.Tests.Routing;
 
 public sealed class ProxyPlannerTests
@@ -16,19 +18,54 @@ public sealed class ProxyPlannerTests
         Assert.Equal(2, after.Clusters[1].Destinations!.Count);
     }
 
-    [Fact]
-    public void A_rolled_back_version_does_not_decide_the_settings_of_its_service()
+    [Theory]
+    [InlineData("1", "2", 0, 1)]
+    [InlineData("1", "2", 5, 1)]
+    [InlineData("1", "2", 90, 1)]
+    [InlineData("1", "3", 5, 1)]
+    [InlineData("1", "3", 0, 1)]
+    [InlineData("2", "1", 100, 1)]
+    [InlineData("1", "2", 100, 5)]
+    [InlineData("0", "1", 5, 1)]
+    [InlineData("8", "9", 5, 5)]
+    public void Only_the_proven_version_decides_the_settings_of_its_service(string from, string to, int percent, int retries)
     {
         ServiceInstance[] instances =
         [
-            Sample.Instance("a", "1", ("proxy.retries", "1")) with { Version = "1" },
+            Sample.Instance("a", "1", ("proxy.retries", "5")) with { Version = "2" },
             Sample.Instance("a", "2", ("proxy.retries", "5")) with { Version = "2" },
-            Sample.Instance("a", "3", ("proxy.retries", "5")) with { Version = "2" },
+            Sample.Instance("a", "3", ("proxy.retries", "1")) with { Version = "1" },
         ];
+        var policy = ServicePolicy.Default.With(new RolloutSplit("a", from, to, percent));
 
-        var declared = ServiceDeclaration.Read("a", ("a", ""), instances, ServicePolicy.Default with { RolledBack = "2" }, false, []);
+        Assert.Equal(retries, ServiceDeclaration.Read("a", ("a", ""), instances, policy, false, []).Policy.Retries);
+    }
 
-        Assert.Equal(1, declared.Policy.Retries);
+    [Theory]
+    [InlineData("")]
+    [InlineData(""" , "timout": "5s" """)]
+    [InlineData(""" , "retries": "many" """)]
+    public void A_split_outlasts_errors_beside_it_and_its_larger_share_decides_a_tie_of_metadata(string error)
+    {
+        var document = $$"""
+            { "services": { "a": { "split": [ { "version": "2", "weight": 5 }, { "version": "1", "weight": 95 } ] {{error}} } } }
+            """;
+
+        var policy = ClusterPolicy.Of(Assert.Single(Sample.Plan(
+            document, Sample.Instance("a", "1", ("proxy.retries", "5")) with { Version = "2" },
+            Sample.Instance("a", "2", ("proxy.retries", "1")) with { Version = "1" }).Clusters));
+
+        Assert.Equal(Assert.Single(DocumentSplits.Find(Encoding.UTF8.GetBytes(document))!).Shares, policy.Split);
+        Assert.Equal(1, policy.Retries);
+    }
+
+    [Fact]
+    public void No_reader_applies_a_split_with_a_misspelt_share()
+    {
+        const string Document = """{ "services": { "a": { "split": [ { "verison": "2", "weight": 5 } ] } } }""";
+
+        Assert.Empty(DocumentSplits.Find(Encoding.UTF8.GetBytes(Document))!);
+        Assert.Empty(ProxyDocument.Read(new StoredDocument(1, Document)).GetSplits());
     }
 
     [Fact]

@@ -28,7 +28,8 @@ internal static partial class DocumentSplits
         }
     }
 
-    private static IReadOnlyList<SplitShare>? FindShares(ParsedDocument document, JsonElement service)
+    /// <summary>Returns the valid split of one service, whatever errors its other settings have; otherwise null.</summary>
+    public static IReadOnlyList<SplitShare>? FindShares(ParsedDocument document, JsonElement service)
     {
         try
         {
@@ -39,13 +40,15 @@ internal static partial class DocumentSplits
         }
         catch (JsonException)
         {
-            // The proxy ignores the settings of this service too, and reports the error.
+            // The proxy ignores this split too, and reports the error.
             return null;
         }
     }
 
     private sealed record ServicePart(IReadOnlyList<SharePart>? Split);
 
+    /// <summary>With a misspelt version or tag, a share would match all instances.</summary>
+    [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
     private sealed record SharePart(string? Version, string? Tag, int? Weight);
 
     [JsonSerializable(typeof(ServicePart))]

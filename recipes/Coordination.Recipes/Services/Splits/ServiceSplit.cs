@@ -13,6 +13,10 @@ internal sealed class ServiceSplit(IReadOnlyList<SplitShare> shares)
 
     public IReadOnlyList<SplitShare> Shares => shares;
 
+    /// <summary>Returns the weight of the first share that matches an instance; 0 if the instance has no share.</summary>
+    public static int WeightOf(IReadOnlyList<SplitShare> shares, string? version, IReadOnlyList<string> tags) =>
+        shares.FirstOrDefault(share => share.Takes(version, tags))?.Weight ?? 0;
+
     /// <summary>
     /// Divides the traffic among the shares that have a weight and an available instance. An instance belongs to the first share that
     /// matches. Draining instances are used only if these shares have no others. If the result is empty, the split does not apply.
