@@ -20,12 +20,15 @@ internal static class HealthEntries
             return all;
         }
 
-        // Clients never use draining instances, which are in maintenance here.
         Registration[] registered = [.. all];
-        var weighted = split.Weigh([.. registered.Select(static one => one.Instance with { Health = one.Status })]);
-        return CatalogContent.WithWeightUnits(registered.Zip(weighted, static (one, weight) => one with { Weight = WeightOf(weight) }));
+        var weighted = split.Weigh([.. registered.Select(static one => one.Instance with { Health = HealthOf(one) })]);
+        return CatalogContent.WithWeightUnits(registered.Zip(
+            weighted, static (one, copy) => one with { Weight = copy.SplitWeight ?? copy.Weight, HasShare = copy.SplitWeight > 0 }));
 
-        static int WeightOf(ServiceInstance instance) => instance.SplitWeight ?? instance.Weight;
+        // A draining instance is in maintenance here, but keeps its share as it does for the other readers.
+        static InstanceHealth HealthOf(Registration one) => one.Instance.IsDraining
+            ? one.Checks.Where(static check => !IsMaintenance(check)).Select(static check => check.Status).Append(one.Instance.Health).Max()
+            : one.Status;
     }
 
     /// <summary>Returns the entries for the instances that a request selects.</summary>
@@ -36,15 +39,27 @@ internal static class HealthEntries
     public static IEnumerable<JsonObject> List(
         IEnumerable<Registration> selected, CatalogJson json, bool needsPassing, Func<JsonNode, bool>? filter)
     {
-        var matching = selected.Where(Matches).ToList();
-        var worst = needsPassing ? InstanceHealth.Passing : InstanceHealth.Warning;
-        var hasWeighted = matching.Exists(one => one.Weight > 0 && one.Status <= worst);
-        return from one in matching
-               let shown = hasWeighted && one.Weight <= 0 ? one with { Checks = [.. one.Checks, NoTraffic] } : one
-               where (!needsPassing || shown.Status == InstanceHealth.Passing) && (ReferenceEquals(shown, one) || Matches(shown))
+        // A condition on health must not select an instance without a share, so such conditions are ignored here.
+        Registration[] all = [.. selected];
+        var hasWeighted = Array.Exists(all, static one => one.Weight <= 0) && Array.Exists(
+            all,
+            one => (one.HasShare || (one.Weight > 0 && one.Status < InstanceHealth.Critical))
+                && (Matches(one) || Matches(WithStatus(one, InstanceHealth.Passing))));
+        return from one in all
+               let isExcluded = hasWeighted && one.Weight <= 0
+               let shown = isExcluded ? one with { Checks = [.. one.Checks, NoTraffic] } : one
+               where (!needsPassing || shown.Status == InstanceHealth.Passing) && Matches(one)
+                   && (!isExcluded || Matches(WithStatus(shown, InstanceHealth.Critical)))
                select json.HealthEntry(shown);
 
         bool Matches(Registration one) =>
             filter is null || filter(json.HealthEntry(one.Checks.Count == 0 ? one with { Checks = [NodeIsAlive] } : one));
     }
+
+    /// <summary>Sets the status of all checks, because a filter on checks matches if any single check does.</summary>
+    private static Registration WithStatus(Registration one, InstanceHealth status) =>
+        one with { Checks = [.. one.Checks.Select(check => check with { Status = status })] };
+
+    private static bool IsMaintenance(Check check) =>
+        check.Id == Check.NodeMaintenanceId || check.Id.StartsWith(Check.MaintenancePrefix, StringComparison.Ordinal);
 }

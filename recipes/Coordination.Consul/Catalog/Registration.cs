@@ -48,6 +48,9 @@ internal sealed record Registration
     /// <summary>Gets the registered weight, or the one that follows from a split.</summary>
     public int Weight { get; init; }
 
+    /// <summary>Gets a value that indicates whether a split gives it traffic. That can be so while it drains.</summary>
+    public bool HasShare { get; init; }
+
     /// <summary>
     /// Gets the registry weight that Consul's clients see as 1: the greatest common divisor of 100 and the service's weights.
     /// </summary>

@@ -107,6 +107,35 @@ public sealed class AgreementTests : IAsyncLifetime
         Assert.Equal(_instances[2].Port, Assert.Single(chosen).Port);
     }
 
+    [Theory]
+    [InlineData(InstanceHealth.Passing, false, 1)]
+    [InlineData(InstanceHealth.Warning, false, 0)]
+    [InlineData(InstanceHealth.Passing, true, 0)]
+    public async Task A_Consul_query_by_health_never_selects_the_aborted_version(InstanceHealth health, bool isDraining, int count)
+    {
+        var registry = new ServiceRegistry(_client.Root);
+        var old = _instances[0].Of("orders") with { Version = "1", Health = health, IsDraining = isDraining };
+        await registry.RegisterForLeaseAsync(old, LeaseId.None, Token);
+        await registry.RegisterForLeaseAsync(_instances[1].Of("orders") with { Version = "2" }, LeaseId.None, Token);
+        await UntilListedAsync("passing", count + 1);
+
+        var rollout = Rollout.Start("1", "2", RolloutSettings.Default, DateTimeOffset.UtcNow).Abort(DateTimeOffset.UtcNow);
+        await _client.KeyValues.PutAsync("services-rollouts/orders", rollout.Write(), cancellationToken: Token);
+
+        Assert.DoesNotContain(_instances[1].Port, await UntilListedAsync("passing", count));
+        Assert.DoesNotContain(_instances[1].Port, await UntilListedAsync("filter=Checks.Status==passing", isDraining ? 1 : count));
+
+        async Task<int[]> UntilListedAsync(string query, int wanted)
+        {
+            using var http = new HttpClient();
+            var url = new Uri($"http://{_atMember.Consul}/v1/health/service/orders?{query}");
+            var entries = await Eventually.Returns(
+                async () => JsonNode.Parse(await http.GetStringAsync(url, Token))!.AsArray(), found => found.Count == wanted,
+                options: WaitOptions.Despite<HttpRequestException>());
+            return [.. entries.Select(static entry => (int)entry!["Service"]!["Port"]!)];
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _application.DisposeAsync();
