@@ -11,6 +11,9 @@ internal sealed record WorkloadState
     private const int ProxiesMax = 1_000;
     private const int NamedProxiesMax = 3;
 
+    /// <summary>The registry keys that are searched for proxy settings. Protection marks begin with a dot, so they come first.</summary>
+    private const int SampledKeysMax = 100;
+
     /// <summary>Proxies of earlier releases also keep a key here, so it reveals those without a report.</summary>
     private const string RunningPrefix = "services-proxies-draining/";
 
@@ -61,6 +64,12 @@ internal sealed record WorkloadState
                 $"the proxies {string.Join(", ", silent.Take(NamedProxiesMax))}{more}"));
         }
 
+        if (own.Count + earlier.Count + silent.Length == 0 && reports.IsCompletedSuccessfully
+            && await HasProxySettingsAsync(source).ConfigureAwait(false))
+        {
+            gaps.Add(("no proxy reports, although the cluster has proxy settings", "requests through proxies"));
+        }
+
         return state with
         {
             Proxies = [.. own.UnionBy(earlier, static one => one.Proxy)],
@@ -71,6 +80,12 @@ internal sealed record WorkloadState
     /// <summary>Returns the readable reports in some keys, with the names of their proxies.</summary>
     public static List<(string Proxy, ProxyReport Report)> ReadReports(IEnumerable<StoredKey> keys, string prefix) =>
         [.. from key in keys let report = ProxyReport.Find(key.Value) where report is not null select (key.Name[prefix.Length..], report)];
+
+    /// <summary>A stopped proxy leaves no key, so only a document, a protection mark or metadata show that one is expected.</summary>
+    private static async Task<bool> HasProxySettingsAsync(IWorkloadSource source) =>
+        (await TakeAsync(source.ReadAsync("config/proxy/state", 1), "proxies", []).ConfigureAwait(false)).Count > 0
+        || (await TakeAsync(source.ReadAsync("services/", SampledKeysMax), "proxies", []).ConfigureAwait(false)).Any(static key =>
+            key.Name.StartsWith("services/.protected-", StringComparison.Ordinal) || key.Value.AsSpan().IndexOf("\"proxy."u8) >= 0);
 
     private static string Describe(string reason, IEnumerable<string> parts) =>
         $"Not checked, because {reason}: {string.Join(", ", parts)}.";

@@ -30,10 +30,11 @@ internal sealed partial class IssuerKeys(
     private static readonly TimeSpan DownloadMax = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
-    private volatile State _state = new([], null, null, HasFailed: false);
+    private volatile State _state = new([], null, null, Error: null);
     private Task _download = Task.CompletedTask;
     private Task _wait = Task.CompletedTask;
     private volatile Failure? _failure;
+    private volatile Failure? _missed;
     private volatile bool _hasAccepted;
 
     /// <summary>Returns the keys that may have signed a token; null if the issuer's keys are not available.</summary>
@@ -46,14 +47,28 @@ internal sealed partial class IssuerKeys(
         if (keys is not { Length: > 0 } || age >= RefreshAge)
         {
             var wait = RefreshAsync();
-            if (!state.HasFailed && (keys is not { Length: > 0 } || age >= StaleAge))
+            if (state.Error is null && (keys is not { Length: > 0 } || age >= StaleAge))
             {
                 await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                return Select(_state, keyId);
+                keys = Select(_state, keyId);
+            }
+
+            if (keys is not { Length: > 0 })
+            {
+                OnUnknownKey();
             }
         }
 
         return keys;
+    }
+
+    /// <summary>Notes a token that no known key has signed. While downloads fail, the issuer may have rotated its keys.</summary>
+    public void OnUnknownKey()
+    {
+        if (_state.Error is { } error)
+        {
+            _missed = new Failure(error, time.GetTimestamp());
+        }
     }
 
     /// <summary>Notes a valid token, which proves that the issuer is spelt correctly.</summary>
@@ -75,7 +90,9 @@ internal sealed partial class IssuerKeys(
     }
 
     /// <summary>Returns why recent tokens could not be accepted; null if there is no such problem.</summary>
-    public string? FindFailure() => _failure is { } failure && Since(failure.At) < FailureMemory ? failure.Reason : null;
+    public string? FindFailure() => FindRecent(_failure) ?? (_state.Error is null ? null : FindRecent(_missed));
+
+    private string? FindRecent(Failure? failure) => failure is not null && Since(failure.At) < FailureMemory ? failure.Reason : null;
 
     private SecurityKey[]? Select(State state, string keyId) => Since(state.LoadedAt) >= AgeMax
         ? null
@@ -108,26 +125,27 @@ internal sealed partial class IssuerKeys(
         {
             var keys = await download(limit.Token);
             var now = time.GetTimestamp();
-            _failure = null;
-            _state = new State(keys, now, now, HasFailed: false);
+            (_failure, _missed) = (null, null);
+            _state = new State(keys, now, now, Error: null);
         }
         catch (Exception failure)
         {
             // The issuer can send anything, and the parsers throw many types. In every case, the previous keys stay in use.
             var reason = limit.IsCancellationRequested ? "it did not respond in time" : failure.GetBaseException().Message;
+            var error = $"its keys cannot be loaded ({reason.TrimEnd('.')}).";
             if (Since(_state.LoadedAt) >= AgeMax)
             {
-                _failure = new Failure($"its keys cannot be loaded ({reason.TrimEnd('.')}).", time.GetTimestamp());
+                _failure = new Failure(error, time.GetTimestamp());
             }
 
-            _state = _state with { TriedAt = time.GetTimestamp(), HasFailed = true };
+            _state = _state with { TriedAt = time.GetTimestamp(), Error = error };
             Log.Failed(logger, issuer, reason);
         }
     }
 
     private TimeSpan Since(long? timestamp) => timestamp is null ? TimeSpan.MaxValue : time.GetElapsedTime(timestamp.Value);
 
-    private sealed record State(IReadOnlyList<SecurityKey> Keys, long? LoadedAt, long? TriedAt, bool HasFailed);
+    private sealed record State(IReadOnlyList<SecurityKey> Keys, long? LoadedAt, long? TriedAt, string? Error);
 
     private sealed record Failure(string Reason, long At);
 

@@ -66,6 +66,10 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
         {
             _keys[issuer].OnOtherIssuer(claimed);
         }
+        else if (result.Exception is SecurityTokenInvalidSignatureException)
+        {
+            _keys[issuer].OnUnknownKey();
+        }
 
         if (result.IsValid && LoggedResponse.Find(context) is { } logged)
         {

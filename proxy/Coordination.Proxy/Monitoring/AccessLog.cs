@@ -10,6 +10,8 @@ internal sealed partial class AccessLog(ILoggerFactory loggers)
     /// <summary>The value of a missing field.</summary>
     private const string None = "-";
 
+    private const string Abandoned = "The client cancelled the request before the instance responded.";
+
     private readonly ILogger _log = loggers.CreateLogger(ProxyNames.AccessLog);
 
     /// <summary>The middleware of routes. It runs around the error responses, whose body and reason belong in the line.</summary>
@@ -57,7 +59,7 @@ internal sealed partial class AccessLog(ILoggerFactory loggers)
         Log.Request(
             _log, request.Method, host, request.Path.Value, status ?? context.Response.StatusCode, elapsed.TotalMilliseconds,
             route?.Config.RouteId ?? None, proxied?.Cluster.Config.ClusterId ?? None, proxied?.ProxiedDestination?.DestinationId ?? None,
-            trace, client, bytes, user, error?.Text ?? logged?.Reason ?? None);
+            trace, client, bytes, user, error?.Text ?? logged?.Reason ?? (AttemptOutcome.IsAbandoned(context) ? Abandoned : None));
     }
 
     private static partial class Log

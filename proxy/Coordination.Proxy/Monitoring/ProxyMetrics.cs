@@ -40,7 +40,7 @@ internal sealed class ProxyMetrics : IClusterChangeListener
         _requests = meter.CreateCounter<long>("coordination_proxy_requests_total", null, "Completed requests.");
         _hiddenFailures = meter.CreateCounter<long>(
             "coordination_proxy_other_failures_total", null,
-            "Failures without a 5xx status: gRPC server errors, aborted responses, and TCP connections that reached no instance.");
+            "Failures without a 5xx status: gRPC server errors, aborted responses, hung requests, and failed TCP connections.");
         _unrouted = meter.CreateCounter<long>("coordination_proxy_unrouted_total", null, "Requests that reached no route.");
         meter.CreateObservableUpDownCounter("coordination_proxy_requests_under_way", ObservePending, null, "Pending requests.");
         _durations = meter.CreateHistogram(

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
@@ -8,8 +9,11 @@ namespace Coordination.Proxy;
 /// request an allocation. Only the program has <c>edge</c>. Any thread.
 /// </summary>
 internal sealed class RequestObserver(
-    ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ServiceFailures failures, EdgeErrorResponses? edge = null)
+    ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ServiceFailures failures, TimeProvider time,
+    EdgeErrorResponses? edge = null)
 {
+    private readonly ConditionalWeakTable<ClusterState, ResponseWaits> _waits = [];
+
     /// <summary>Returns the middleware around all other steps of a route.</summary>
     public RequestDelegate Wrap(ClusterState cluster, RequestDelegate next)
     {
@@ -42,7 +46,7 @@ internal sealed class RequestObserver(
         var proxied = context.GetReverseProxyFeature();
         var (service, status) = (proxied.Cluster.Config.ClusterId, context.Response.StatusCode);
         metrics.OnEnded(service, status, elapsed);
-        if (HiddenFailure.Find(context) is { } hidden)
+        if ((HiddenFailure.Find(context) ?? (elapsed < ResponseWaits.Min ? null : FindHang(context, proxied, elapsed))) is { } hidden)
         {
             // The console's figures must show the same errors as the verdict.
             status = StatusCodes.Status500InternalServerError;
@@ -58,4 +62,9 @@ internal sealed class RequestObserver(
         history.Count(status);
         ProxyTraces.Describe(context, proxied);
     }
+
+    private HiddenFailure? FindHang(HttpContext context, IReverseProxyFeature proxied, TimeSpan elapsed) =>
+        _waits.GetValue(proxied.Route.Cluster!, _ => new ResponseWaits(time)).Record(context, elapsed)
+            ? HiddenFailure.Abandoned(context)
+            : null;
 }

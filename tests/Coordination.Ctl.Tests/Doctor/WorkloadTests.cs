@@ -107,6 +107,19 @@ public sealed class WorkloadTests
         Assert.Equal(Problem.ProxyRejectsDeclaration, Assert.Single(WorkloadRules.Run(state, Now)).Problem);
     }
 
+    [Theory]
+    [InlineData("config/proxy/state", "{}", 1)]
+    [InlineData("services/.protected-edge", "{}", 1)]
+    [InlineData("services/shop/1", """{"metadata":{"proxy.path":"/"}}""", 1)]
+    [InlineData("services/shop/1", """{"address":"shop"}""", 0)]
+    public async Task A_missing_proxy_is_mentioned_if_the_cluster_has_proxy_settings(string key, string value, int lines)
+    {
+        var state = await WorkloadState.ReadAsync(new Store((key, value)));
+
+        Assert.Equal(lines, state.NotChecked.Count(static line => line.Contains("no proxy reports", StringComparison.Ordinal)));
+        Assert.Empty((await WorkloadState.ReadAsync(new Store((key, value), (Report, "{}")))).NotChecked);
+    }
+
     [Fact]
     public async Task A_failure_is_one_finding_for_all_proxies_and_their_metrics()
     {

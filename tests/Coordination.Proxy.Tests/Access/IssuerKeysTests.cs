@@ -78,6 +78,26 @@ public sealed class IssuerKeysTests
         await Until("a", 1);
     }
 
+    [Fact]
+    public async Task A_failed_download_is_reported_while_tokens_need_an_unknown_key()
+    {
+        await Load("a");
+        _time.Advance(IssuerKeys.StaleAge);
+        var known = _keys.FindAsync("a");
+        (await Next()).SetException(new HttpRequestException("HTML"));
+        await known;
+        Assert.Null(_keys.FindFailure());
+
+        Assert.Empty((await FindAtOnce("b"))!);
+        Assert.Equal("its keys cannot be loaded (HTML).", _keys.FindFailure());
+
+        _time.Advance(IssuerKeys.Pause);
+        await FindAtOnce("b");
+        (await Next()).SetResult([Key("b")]);
+        await Until("b", 1);
+        Assert.Null(_keys.FindFailure());
+    }
+
     private static JsonWebKey Key(string id) => new() { KeyId = id };
 
     private async Task Load(string keyId)
