@@ -26,7 +26,7 @@ internal static class ConfigCommand
             Flag.Text("publish", "a file with the new version; - for the standard input"),
             Flag.Switch("check-proxy", "with --publish: check routes and settings of the proxy; true for the document 'proxy'"),
             Flag.Switch("force", "with --publish: publish a document that the proxy rejects"),
-            Flag.Switch("dry-run", "with --publish: check the document of a proxy, and show what would change"),
+            Flag.Switch("dry-run", "with --publish or --rollback: show what would change for a proxy, and change nothing"),
             Flag.Number("rollback", "the number of an earlier version that shall be in force again"),
         ],
     };
@@ -47,36 +47,58 @@ internal static class ConfigCommand
             return await PublishAsync(invocation, name, DocumentFile.Read(file));
         }
 
-        if (parsed.Is("dry-run"))
-        {
-            throw CommandException.BadArguments("--dry-run needs --publish FILE");
-        }
-
         if (parsed.Number("rollback") is > 0 and var version)
         {
-            await invocation.Connection.CallAsync((server, call) => new Documents(server.Calls)
-                .RollbackAsync(new RollbackRequest { Name = name, Version = version }, call));
-            invocation.Output.Line($"Version {version} of '{name}' is in force.");
-            await MarkProtectedAsync(invocation, name, shown: []);
-            return ExitCode.Success;
+            return await RollBackAsync(invocation, name, version);
+        }
+
+        if (parsed.Is("dry-run"))
+        {
+            throw CommandException.BadArguments("--dry-run needs --publish FILE or --rollback VERSION");
         }
 
         return parsed.Is("history") ? await ShowHistoryAsync(invocation, name) : await ShowAsync(invocation, name);
     }
 
-    private static async Task<int> PublishAsync(Invocation invocation, string name, ByteString content)
+    private static bool IsOfProxy(Invocation invocation, string name) =>
+        name == ProxyDocument.NameDefault || invocation.Parsed.Is("check-proxy") || invocation.Parsed.Is("dry-run");
+
+    private static Task<int> PublishAsync(Invocation invocation, string name, ByteString content)
     {
-        var parsed = invocation.Parsed;
-        var isOfProxy = name == ProxyDocument.NameDefault || parsed.Is("check-proxy") || parsed.Is("dry-run");
-        if (isOfProxy && !parsed.Is("force"))
+        if (IsOfProxy(invocation, name) && !invocation.Parsed.Is("force"))
         {
             DocumentFile.CheckForProxy(
                 content, static errors => $"Nothing was published, because the proxy would reject{errors}\nCorrect that, or give --force.");
         }
 
-        if (parsed.Is("dry-run"))
+        return ChangeAsync(invocation, name, () => Task.FromResult(content), async () => (await invocation.Connection.CallAsync(
+            (server, call) => new Documents(server.Calls).PutDocumentAsync(new() { Name = name, Body = content }, call))).Version);
+    }
+
+    private static Task<int> RollBackAsync(Invocation invocation, string name, long version)
+    {
+        return ChangeAsync(invocation, name, ReadAsync, async () =>
         {
-            var changes = await DescribeChangesAsync(invocation, name, content);
+            await invocation.Connection.CallAsync((server, call) => new Documents(server.Calls)
+                .RollbackAsync(new RollbackRequest { Name = name, Version = version }, call));
+            return version;
+        });
+
+        async Task<ByteString> ReadAsync()
+        {
+            var history = await invocation.Connection.CallAsync((server, call) =>
+                new Documents(server.Calls).GetHistoryAsync(new GetHistoryRequest { Name = name }, call));
+            return ContentOf(history.Versions.FirstOrDefault(one => one.Version == version) ?? throw new CommandException(
+                ExitCode.Error, $"The document '{name}' has no version {version}. --history lists its versions."));
+        }
+    }
+
+    /// <summary>Puts a version in force, and shows what that changes for a proxy.</summary>
+    private static async Task<int> ChangeAsync(Invocation invocation, string name, Func<Task<ByteString>> read, Func<Task<long>> apply)
+    {
+        if (invocation.Parsed.Is("dry-run"))
+        {
+            var changes = await DescribeChangesAsync(invocation, name, await read());
             invocation.Output.Line(string.Join('\n', changes.DefaultIfEmpty("Nothing would change.")));
             return ExitCode.Success;
         }
@@ -84,7 +106,7 @@ internal static class ConfigCommand
         string[] lines;
         try
         {
-            lines = isOfProxy ? await DescribeChangesAsync(invocation, name, content) : [];
+            lines = IsOfProxy(invocation, name) ? await DescribeChangesAsync(invocation, name, await read()) : [];
         }
         catch (CoordinationException failure)
         {
@@ -94,12 +116,11 @@ internal static class ConfigCommand
 
         // No proxy may have seen the version that this one replaces.
         await UpdateMarkAsync(invocation, name);
-        var response = await invocation.Connection.CallAsync((server, call) =>
-            new Documents(server.Calls).PutDocumentAsync(new PutDocumentRequest { Name = name, Body = content }, call));
+        var version = await apply();
 
         // Scripts read the version from the standard output.
         await Console.Error.WriteAsync(string.Concat(lines.Select(static line => $"{line}\n")));
-        invocation.Output.Line($"Version {response.Version} of '{name}' is in force.");
+        invocation.Output.Line($"Version {version} of '{name}' is in force.");
         await MarkProtectedAsync(invocation, name, lines);
         return ExitCode.Success;
     }

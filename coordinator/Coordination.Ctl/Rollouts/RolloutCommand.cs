@@ -73,7 +73,7 @@ internal static class RolloutCommand
                 await service.AbortAsync();
                 break;
             case "clear":
-                await service.ClearAsync();
+                await service.ClearAsync(Console.Error.WriteLine);
                 invocation.Output.Line($"The rollout of '{service.Name}' was removed. The proxy's configuration document applies again.");
                 return ExitCode.Success;
             default:

@@ -64,8 +64,27 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
 
     public Task PromoteAsync() => EndAsync(100, static rollout => rollout.Promote(DateTimeOffset.UtcNow));
 
-    public Task ClearAsync() => ChangeAsync((_, rollout) =>
-        rollout is { IsRunning: true } ? throw Refuse($"The rollout of '{name}' is running. End it with --abort first.") : null);
+    /// <summary>Removes a rollout that has ended, and warns of the running versions that it has kept from requests.</summary>
+    public async Task ClearAsync(Action<string>? warn = null)
+    {
+        RolloutSplit? removed = null;
+        await ChangeAsync((_, rollout) =>
+        {
+            removed = RolloutSplit.Find(name, rollout);
+            return rollout is { IsRunning: true } ? throw Refuse($"The rollout of '{name}' is running. End it with --abort first.") : null;
+        });
+        if (removed?.GetShares() is not { } shares || warn is null)
+        {
+            return;
+        }
+
+        var instances = await new ServiceRegistry(client.Root).GetInstancesAsync(name, InstanceFilter.All);
+        var excluded = instances.Where(one => ServiceSplit.WeightOf(shares, one.Version, one.Tags) == 0);
+        foreach (var version in excluded.Select(static one => one.Version).OfType<string>().Distinct())
+        {
+            warn($"warning: version {version} of '{name}' still runs. It gets requests again, unless the document's split excludes it.");
+        }
+    }
 
     private static CommandException Refuse(string message) => new(ExitCode.Error, message);
 

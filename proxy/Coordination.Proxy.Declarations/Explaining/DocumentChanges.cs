@@ -37,8 +37,10 @@ internal static class DocumentChanges
             .SelectMany(static route => new[] { route.Service, route.Rules.Access?.Forward?.Service, route.Rules.Mirror?.Service })
             .Concat(settings.Keys.Order(StringComparer.Ordinal)).Concat(settings.Values.Select(static policy => policy.Mirror?.Service));
         var registered = after.Instances.Select(static service => service.Key).ToList();
+        var rejection = after.Sources.Publication.Document.Rejection;
         return
         [
+            .. rejection is null ? [] : new[] { $"the proxies reject this version: {rejection}" },
             .. conflicts.Select(static refusal => $"{refusal.Subject}: {refusal.Reason}"),
             .. FindInheritedRules(after).Except(FindInheritedRules(before)),
             .. routed.Where(static route => route.IsRestricted && LooksLikePattern(route.Path)).Select(static route =>

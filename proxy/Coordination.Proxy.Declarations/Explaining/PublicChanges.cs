@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Coordination.Proxy;
 
 /// <summary>
@@ -45,9 +47,21 @@ internal static class PublicChanges
 
     private static (RouteDeclaration Route, (string Service, string? Port, string Target) Destination)? FindPublic(
         RoutePreview preview, SampleRequest request) =>
-        new RouteChoice(preview, request) is { Route: { } route, InstanceTarget: { } target } && ServiceRoutes.AdmitsStrangers(route)
+        new RouteChoice(preview, request) is { Route: { } route, InstanceTarget: { } target } && IsPublic(route)
             ? (route, (route.Service.ToUpperInvariant(), route.Rules.Port, target))
             : null;
+
+    private static bool IsPublic(RouteDeclaration route) => ServiceRoutes.AdmitsStrangers(route)
+        || (route.Rules.Access is { Jwt: null, Forward: null, Networks: { } networks } && CoverAllAddresses(networks));
+
+    /// <summary>Returns whether networks contain all IPv4 or all IPv6 addresses, as <c>0.0.0.0/0</c> or its two halves do.</summary>
+    private static bool CoverAllAddresses(IReadOnlyList<string> texts)
+    {
+        var all = texts.Select(AccessCheck.FindNetwork).OfType<IPNetwork>().Distinct().ToList();
+        return all.Where(one => !all.Exists(outer => outer.PrefixLength < one.PrefixLength && outer.Contains(one.BaseAddress)))
+            .GroupBy(static one => one.BaseAddress.AddressFamily)
+            .Any(static family => family.Sum(static one => Math.Pow(2, -one.PrefixLength)) >= 1);
+    }
 
     private static string Describe(SampleRequest request) =>
         $"{(request.Method == AnyMethod ? "" : $"{request.Method} ")}{request.Host}{(request.Port == 80 ? "" : $":{request.Port}")}"

@@ -44,6 +44,7 @@ internal sealed class RouteExplanation
         _ when !request.IsHttps && preview.Document.Https is { Port: not null } https && https.Covers(request.Host) =>
             "308, a redirect to HTTPS. The rest applies after it",
         { Rules.Redirect: { } redirect } => Invariant($"{redirect.Status}, a redirect to {redirect.To}"),
+        _ when choice.IsPreflight => "204, the response to a CORS preflight request",
         _ when choice.Refusal is { } refusal => Invariant($"{refusal.Status}. {refusal.Text}"),
         { Rules.SlashPath: { Length: > 1 } path } when request.Path == path && request.Method is "GET" or "HEAD" =>
             "308, a redirect to the same path with a final slash",

@@ -63,6 +63,10 @@ internal sealed record SampleRequest(string Method, string Host, int Port, strin
         method, host.Split(':')[0], host.Split(':') is [_, var port] ? int.Parse(port, CultureInfo.InvariantCulture) : 80,
         new PathString(path).ToUriComponent());
 
+    /// <summary>Returns the value of a header; null if it is missing.</summary>
+    public string? FindHeader(string name) =>
+        Headers.FirstOrDefault(header => header.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Value;
+
     /// <summary>Returns whether a header has a value, also in a list. Like YARP, it ignores case and quotes.</summary>
     public bool HasHeader(string name, string value) => Headers
         .Where(header => header.Key.Equals(name, StringComparison.OrdinalIgnoreCase))

@@ -76,7 +76,7 @@ public sealed class RolloutCommandTests(SharedServer server) : IClassFixture<Sha
         var started = await StartAsync("2", "3");
         Assert.Equal(started.Id, (await StartAsync(null, "3")).Id);
         await RefusedAsync(() => StartAsync(null, "4"), "to version 3 is running");
-        await RefusedAsync(service.ClearAsync, "End it with --abort first");
+        await RefusedAsync(() => service.ClearAsync(), "End it with --abort first");
         await service.AbortAsync();
 
         Assert.Equal("2", (await StartAsync(null, "4")).From);
@@ -97,7 +97,9 @@ public sealed class RolloutCommandTests(SharedServer server) : IClassFixture<Sha
         await service.AbortAsync();
         Assert.StartsWith(
             "carts\tcompleted\t1\t2\t100", await CtlProgram.Run(server.Url, "rollout", "carts", "--promote"), StringComparison.Ordinal);
-        await service.ClearAsync();
+        List<string> warnings = [];
+        await service.ClearAsync(warnings.Add);
+        Assert.StartsWith("warning: version 1 of 'carts' still runs.", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     private static async Task RefusedAsync(Func<Task> change, string reason) =>

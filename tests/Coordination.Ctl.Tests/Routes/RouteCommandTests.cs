@@ -53,6 +53,12 @@ public sealed class RouteCommandTests(SharedServer server) : IClassFixture<Share
         Assert.Equal(Expected, (await RunAsync("route", "explain", Url)).Output);
         var blue = JsonNode.Parse((await RunAsync("route", "explain", Url, "x-env: blue", "-w", "json")).Output)!;
         Assert.Equal(("document/blue", "503"), ((string?)blue["route"], ((string?)blue["response"])?[..3]));
+
+        await CtlProgram.Try(CtlProgram.Path, server.Url, ["config", "proxy", "--publish=-"], "{}");
+        var preview = await RunAsync("config", "proxy", "--rollback=1", "--dry-run");
+        Assert.Contains("becomes public: shop.example.org/ reaches the service pages as /", preview.Output, StringComparison.Ordinal);
+        var rolledBack = await RunAsync("config", "proxy", "--rollback=1");
+        Assert.Equal(("Version 1 of 'proxy' is in force.\n", preview.Output), (rolledBack.Output, rolledBack.Errors));
     }
 
     [Theory]

@@ -21,6 +21,9 @@ public sealed class DocumentChangesTests
     [InlineData(
         """{ "name": "a", "service": "blog", "path": "/a", "strip": false }""", """{ "name": "a", "service": "blog", "path": "/a" }""",
         "*/a reaches the service blog as /,")]
+    [InlineData($"{{ {Admin}, {Office} }}", $$"""{ {{Admin}}, "access": { "networks": ["0.0.0.0/0", "::/0"] } }""", "a.test/admin")]
+    [InlineData($"{{ {Admin}, {Office} }}", $$"""{ {{Admin}}, "access": { "networks": ["::/1", "8000::/1"] } }""", "a.test/admin")]
+    [InlineData($"{{ {Admin}, {Office} }}", $$"""{ {{Admin}}, "access": { "networks": ["::/1", "::/2", "4000::/2"] } }""", null)]
     [InlineData($"{Site}, {{ {Admin}, {Office} }}", Site, null)]
     [InlineData(Site, $"{Site}, {{ {Admin}, {Office} }}", null)]
     [InlineData($"{{ {Admin}, {Office} }}", "", null)]

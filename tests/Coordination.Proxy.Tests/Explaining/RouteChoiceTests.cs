@@ -16,7 +16,7 @@ public sealed class RouteChoiceTests(TestStore store) : IClassFixture<TestStore>
     private static readonly string[] Targets =
     [
         "/", "/app", "/APP/", "/app/admin/a%2Fb?c=%7e", "/app//admin", "/%61pp/x/../admin", "/app/..%2Fopen", "/open/caf%C3%A9", "/opens",
-        "/app/Admin;x",
+        "/app/Admin;x", "/open/100%2541", "/open/a%252Fb%zz",
     ];
 
     [Theory]
@@ -84,6 +84,39 @@ public sealed class RouteChoiceTests(TestStore store) : IClassFixture<TestStore>
 
         static string Route(string name, string hosts) =>
             $$"""{ "name": "{{name}}", "service": "open", "hosts": [{{hosts}}], "requestHeaders": { "set": { "X-Route": "{{name}}" } } }""";
+    }
+
+    [Fact]
+    public async Task Preflights_and_percent_signs_are_explained_as_the_proxy_treats_them()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var site = await ProtectedSite.CreateAsync(store, await Backend.StartAsync("1", static context =>
+        {
+            context.Response.Headers["X-Result"] = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+            return Task.CompletedTask;
+        }));
+        var proxy = await site.StartProxy();
+        await site.Publish(
+            """
+            { "routes": [ { "name": "put", "service": "open", "path": "/put", "methods": "PUT", "cors": { "origins": "*" } },
+              { "name": "any", "service": "open", "path": "/any", "cors": { "origins": "*" } }, { "name": "rest", "service": "open" } ] }
+            """,
+            proxy);
+        var preview = new RoutePreview(await RoutingSources.ReadAsync(store.Client.Root.InNamespace(site.Namespace), "proxy", token));
+
+        foreach (var (target, method) in new[] { ("/put", "PUT"), ("/put", "DELETE"), ("/any", "PUT"), ("/100%2541/a%2Fb%252F", "PUT") })
+        {
+            string[] headers = ["Origin: https://a.test", $"Access-Control-Request-Method: {method}"];
+            var explained = new RouteExplanation(
+                preview, SampleRequest.Read("OPTIONS", target, headers, static (_, reason) => new FormatException(reason)));
+            using var connection = await RawHttp.Open(
+                proxy.Client.BaseAddress!, $"OPTIONS {target} HTTP/1.0\r\nHost: localhost\r\n{string.Join("\r\n", headers)}\r\n\r\n");
+            using var reader = new StreamReader(connection.GetStream());
+
+            Assert.Contains(
+                explained.Response is { } own ? $"HTTP/1.1 {own[..3]}" : $"X-Result: {explained.InstanceTarget}\r",
+                await reader.ReadToEndAsync(token), StringComparison.Ordinal);
+        }
     }
 
     private static string Pick(Random random, params string[] values) => values[random.Next(values.Length)];
