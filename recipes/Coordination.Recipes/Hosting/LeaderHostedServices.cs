@@ -7,7 +7,7 @@ namespace Coordination.Recipes;
 /// <param name="time">The clock of <see cref="OwnedWork.StopTimeout"/>.</param>
 internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IHostedService>> factories, TimeProvider time)
 {
-    private readonly Stack<IHostedService> _started = new();
+    private readonly Stack<(IHostedService Service, Task Start)> _started = new();
 
     /// <summary>Runs the services until the token is cancelled or one of them fails. Returns when all have ended.</summary>
     /// <param name="provider">The services of the leadership's scope.</param>
@@ -15,14 +15,16 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
     /// <param name="cancellationToken">Stops the services.</param>
     public async Task RunAsync(IServiceProvider provider, CancellationToken lost, CancellationToken cancellationToken)
     {
-        using var running = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        // Not linked, because a callback that blocks would hold up the cancellation of the wait below.
+        using var running = new CancellationTokenSource();
         try
         {
             foreach (var create in factories)
             {
-                var service = create(provider);
-                _started.Push(service);
-                await service.StartAsync(running.Token).ConfigureAwait(false);
+                // Code that blocks its thread, here or in a stop, must not keep the other services running.
+                var (service, token) = (create(provider), running.Token);
+                _started.Push((service, Task.Run(() => service.StartAsync(token), CancellationToken.None)));
+                await _started.Peek().Start.WaitAsync(cancellationToken).ConfigureAwait(false);
             }
 
             await WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -30,8 +32,7 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
         finally
         {
             // A background service stops with the token of its start.
-            await running.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await StopAsync(lost).ConfigureAwait(false);
+            await StopAsync(running.CancelAsync(), lost).ConfigureAwait(false);
         }
     }
 
@@ -39,7 +40,7 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
     private async Task WaitAsync(CancellationToken cancellationToken)
     {
         var stopping = Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
-        List<Task> running = [stopping, .. _started.OfType<BackgroundService>().Select(service => service.ExecuteTask).OfType<Task>()];
+        List<Task> running = [stopping, .. _started.Select(static one => (one.Service as BackgroundService)?.ExecuteTask).OfType<Task>()];
         while (true)
         {
             var ended = await Task.WhenAny(running).ConfigureAwait(false);
@@ -49,17 +50,20 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
     }
 
     /// <summary>Stops the services in reverse order while there is time, and then all remaining ones together.</summary>
-    private async Task StopAsync(CancellationToken lost)
+    private async Task StopAsync(Task cancellation, CancellationToken lost)
     {
         using var limit = new Deadline(OwnedWork.StopTimeout, time, lost);
+        await cancellation.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         List<Task> steps = [];
-        while (_started.TryPop(out var service))
+        while (_started.TryPop(out var started))
         {
             // Continue after an exception, because all services must stop before the next leader starts.
-            steps.Add(StopAndDisposeAsync(service));
+            var (service, start) = started;
+            steps.Add(Task.Run(() => StopAndDisposeAsync(service, start), CancellationToken.None));
             await steps[^1].WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
+        await cancellation.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var all = Task.WhenAll(steps);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (all.Exception is { } failures)
@@ -68,8 +72,9 @@ internal sealed class LeaderHostedServices(IEnumerable<Func<IServiceProvider, IH
         }
     }
 
-    private static async Task StopAndDisposeAsync(IHostedService service)
+    private static async Task StopAndDisposeAsync(IHostedService service, Task start)
     {
+        await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
             // With a cancelled token, a service may return while its work still runs, or skip its cleanup.

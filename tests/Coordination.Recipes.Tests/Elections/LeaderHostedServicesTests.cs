@@ -14,12 +14,19 @@ public sealed class LeaderHostedServicesTests
     {
         List<string> steps = [];
         await using var provider = new ServiceCollection().BuildServiceProvider();
-        var services = new LeaderHostedServices([_ => new Service("a", Take), _ => new Service("b", Take)], new FakeTimeProvider());
+        using var stop = new CancellationTokenSource();
+        var services = new LeaderHostedServices([_ => new Service("a", Take), CreateLast], new FakeTimeProvider());
 
-        var failure = await Record.ExceptionAsync(() => services.RunAsync(provider, CancellationToken.None, new(canceled: true)));
+        var failure = await Record.ExceptionAsync(() => services.RunAsync(provider, CancellationToken.None, stop.Token));
 
         Assert.Equal(["stop b", "dispose b", "stop a", "dispose a"], steps);
         Assert.True(isCancellation ? failure is OperationCanceledException : failure?.InnerException is IOException, $"{failure}");
+
+        Service CreateLast(IServiceProvider _)
+        {
+            stop.Cancel();
+            return new Service("b", Take);
+        }
 
         void Take(string step)
         {
@@ -55,6 +62,28 @@ public sealed class LeaderHostedServicesTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
     }
 
+    [Theory]
+    [InlineData("start")]
+    [InlineData("callback")]
+    [InlineData("stop")]
+    public async Task A_service_that_blocks_its_thread_does_not_keep_others_running_after_a_loss(string place)
+    {
+        var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var blocking = new Blocking(place);
+        using var lost = new CancellationTokenSource();
+        await using var provider = new ServiceCollection().BuildServiceProvider();
+        var running = new LeaderHostedServices([_ => new Service("a", _ => stopped.TrySetResult()), _ => blocking], new FakeTimeProvider())
+            .RunAsync(provider, lost.Token, lost.Token);
+        await blocking.Started.Task.WaitAsync(TestContext.Current.CancellationToken);
+
+        await lost.CancelAsync();
+
+        await Eventually.Holds(() => stopped.Task.IsCompleted);
+        Assert.False(running.IsCompleted);
+        blocking.End.SetResult();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
     [Fact]
     public async Task The_stop_of_a_service_is_not_cut_short_after_a_loss()
     {
@@ -86,6 +115,28 @@ public sealed class LeaderHostedServicesTests
         Assert.False(running.IsCompleted);
         end.SetResult();
         Assert.Equal(new WorkResult(IsInterrupted: true, Failure: null), await running);
+    }
+
+    private sealed class Blocking(string place) : IHostedService
+    {
+        public TaskCompletionSource Started { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource End { get; } = new();
+
+        public Task StartAsync(CancellationToken cancellationToken)
+        {
+            cancellationToken.Register(() => Reach("callback"));
+            Started.SetResult();
+            return Reach("start");
+        }
+
+        public Task StopAsync(CancellationToken cancellationToken) => Reach("stop");
+
+        private Task Reach(string reached)
+        {
+            (reached == place ? End.Task : Task.CompletedTask).GetAwaiter().GetResult();
+            return Task.CompletedTask;
+        }
     }
 
     private sealed class Draining : IHostedService
