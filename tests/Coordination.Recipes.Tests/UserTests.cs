@@ -28,6 +28,20 @@ public sealed class UserTests
     }
 
     [Fact]
+    public async Task A_holder_that_may_no_longer_read_its_key_is_lost_before_its_lease_ends()
+    {
+        using var authority = new TestCertificateAuthority();
+        await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled, authority);
+        await using var client = await cluster.ConnectUser("locks/a/", authority, hasNamespace: false);
+        var options = new LockOptions { TimeToLive = TimeSpan.FromHours(1) };
+        await using var held = await new DistributedMutex(client.Root, "locks/a", options).AcquireAsync(Cancelled);
+
+        await cluster.RevokeRole(authority);
+
+        await Eventually.Holds(() => held.LostToken.IsCancellationRequested);
+    }
+
+    [Fact]
     public async Task Leases_that_the_user_may_not_renew_do_not_affect_the_others()
     {
         using var authority = new TestCertificateAuthority();

@@ -8,6 +8,8 @@ internal sealed class DeletionWatches
 {
     private const int WatchBytes = 2048;
 
+    private static readonly WatchCreateRequest.Types.FilterType[] OnlyDeletions = [WatchCreateRequest.Types.FilterType.Noput];
+
     private readonly Dictionary<long, (Acquisition Owner, long Bytes)> _open = [];
 
     /// <summary>A refusal has no id, but creations are answered in order.</summary>
@@ -22,7 +24,10 @@ internal sealed class DeletionWatches
 
     public long Bytes { get; private set; }
 
-    /// <summary>Watches for the deletions after the last revision that an acquisition has seen.</summary>
+    /// <summary>
+    /// Watches for the deletions after the last revision that an acquisition has seen. A single key is also watched for puts, which can
+    /// take its lease away. A whole queue is not, because every entry is a put.
+    /// </summary>
     public void Add(Acquisition owner, ByteString key, ByteString rangeEnd)
     {
         var bytes = WatchBytes + (4L * (key.Length + rangeEnd.Length));
@@ -38,7 +43,7 @@ internal sealed class DeletionWatches
                 Key = key,
                 RangeEnd = rangeEnd,
                 StartRevision = owner.Revision + 1,
-                Filters = { WatchCreateRequest.Types.FilterType.Noput },
+                Filters = { rangeEnd.IsEmpty ? [] : OnlyDeletions },
             },
         });
     }

@@ -119,6 +119,8 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
             return;
         }
 
+        // A deleted key has no lease either.
+        var removals = response.Events.Count(static change => change.Kv.Lease == 0);
         if (response is { Canceled: true, CompactRevision: 0 })
         {
             Fail(acquisition.Number, acquisition, new Status(StatusCode.FailedPrecondition, response.CancelReason));
@@ -127,11 +129,11 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         {
             Read(acquisition, isStale: false);
         }
-        else if (response.Events.Count > 0 && acquisition.IsGranted)
+        else if (removals > 0 && acquisition.IsGranted)
         {
             End(acquisition, Kind.Lost);
         }
-        else if (response.Events.Count > 0 && (acquisition.DeletionsNeeded -= response.Events.Count) <= 0)
+        else if (removals > 0 && (acquisition.DeletionsNeeded -= removals) <= 0)
         {
             acquisition.Revision = response.Events[^1].Kv.ModRevision;
             Read(acquisition, isStale: true);
@@ -221,7 +223,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         {
             ContinueWithoutToken(acquisition, step, result, own);
         }
-        else if (own?.CreateRevision != acquisition.Token)
+        else if (own?.CreateRevision != acquisition.Token || own.Lease == 0)
         {
             End(acquisition, Kind.Lost);
         }

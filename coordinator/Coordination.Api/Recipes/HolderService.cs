@@ -142,7 +142,7 @@ internal sealed class HolderService(CoordinationClient client, LocalPartition ho
             return;
         }
 
-        await KeyWait.UntilAsync(client.Root, holder.Candidate, key => key?.CreateRevision != holder.FencingToken.Value, cancellationToken)
-            .ConfigureAwait(false);
+        var owned = new OwnedKey(holder.Candidate, holder.FencingToken.Value);
+        await KeyWait.UntilAsync(client.Root, owned.Key, key => !owned.IsHeldIn(key), cancellationToken).ConfigureAwait(false);
     }
 }

@@ -206,7 +206,7 @@ public sealed class Election
 
     /// <summary>Commits the transaction of <see cref="ProclaimAsync"/>.</summary>
     internal Task<TransactionResult> CommitProclamationAsync(Leader leader, CancellationToken cancellationToken) => _store.KeyValues
-        .When(KeyOf(leader).ExistsCondition)
+        .When(KeyOf(leader).HeldCondition)
         .Then(Operation.Put(leader.Candidate, leader.Proposal, new PutOptions { KeepLease = true }))
         .CommitAsync(cancellationToken);
 

@@ -28,5 +28,5 @@ public sealed class ScheduledRun
     /// <summary>
     /// Gets the condition that this run has not been lost, for transactions in the namespace of the job. No other run writes under it.
     /// </summary>
-    public Condition HeldCondition => _running.ExistsCondition;
+    public Condition HeldCondition => _running.HeldCondition;
 }

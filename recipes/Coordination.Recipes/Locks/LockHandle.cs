@@ -53,7 +53,7 @@ public sealed class LockHandle : ILockHandle
     /// Gets the condition that this lock is held, for your own transactions in the lock's namespace: a transaction with it fails if the
     /// lock was lost. All its keys must be in the same partition as the lock's.
     /// </summary>
-    public Condition HeldCondition => _ownership.Holder.ExistsCondition;
+    public Condition HeldCondition => _ownership.Holder.HeldCondition;
 
     /// <summary>Gets the condition that this lock is held.</summary>
     [Obsolete("Use HeldCondition, or IsLost for a bool.")]

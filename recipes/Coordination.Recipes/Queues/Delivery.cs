@@ -11,7 +11,7 @@ namespace Coordination.Recipes;
 public sealed class Delivery : IQueueDelivery, IAsyncDisposable
 {
     private readonly QueueClaim _claim;
-    private readonly LeaseSession _session;
+    private readonly KeyOwnership _ownership;
     private readonly QueueOptions _options;
     private readonly QueueClock _clock;
     private int _isSettled;
@@ -20,7 +20,7 @@ public sealed class Delivery : IQueueDelivery, IAsyncDisposable
     {
         _options = options;
         _claim = claimed.Claim;
-        _session = session;
+        _ownership = new KeyOwnership(_claim.Store, session, _claim.Claim, endsSession: false);
         _clock = clock;
         Body = claimed.Body;
         Attempt = claimed.Attempt;
@@ -53,8 +53,11 @@ public sealed class Delivery : IQueueDelivery, IAsyncDisposable
     [EditorBrowsable(EditorBrowsableState.Never)]
     public FencingToken Token => FencingToken;
 
-    /// <summary>Gets a token that is cancelled before the message can be delivered to another consumer.</summary>
-    public CancellationToken LostToken => _session.LostToken;
+    /// <summary>
+    /// Gets a token that is cancelled before the message can be delivered to another consumer. If the claim is deleted by hand or lost in
+    /// a restore, the token is cancelled as soon as a server reports that.
+    /// </summary>
+    public CancellationToken LostToken => _ownership.LostToken;
 
     /// <summary>
     /// Gets the condition that this consumer still holds the message, for transactions in the namespace of the queue. Only one delivery can
@@ -134,6 +137,7 @@ public sealed class Delivery : IQueueDelivery, IAsyncDisposable
         catch (Exception failure) when (failure is LockLostException or CoordinationException or OperationCanceledException)
         {
             // The message is delivered again when the lease expires.
+            _ownership.StopWatching();
         }
     }
 
@@ -173,13 +177,14 @@ public sealed class Delivery : IQueueDelivery, IAsyncDisposable
 
     private async Task SettleAsync(Func<CancellationToken, Task<TransactionResult>> settle, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _session.LostToken);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, LostToken);
+        _ownership.IgnoreRemoval();
         try
         {
             var settled = await Retry.UntilAnsweredAsync(settle, limit.Token).ConfigureAwait(false);
             if (QueueClaim.IsSettled(settled))
             {
-                Volatile.Write(ref _isSettled, 1);
+                MarkSettled();
                 return;
             }
         }
@@ -188,7 +193,13 @@ public sealed class Delivery : IQueueDelivery, IAsyncDisposable
             // The lease was lost.
         }
 
-        Volatile.Write(ref _isSettled, 1);
+        MarkSettled();
         throw new LockLostException("The consumer lost its lease, so the message is delivered again.");
+    }
+
+    private void MarkSettled()
+    {
+        Volatile.Write(ref _isSettled, 1);
+        _ownership.StopWatching();
     }
 }

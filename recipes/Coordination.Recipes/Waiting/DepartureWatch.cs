@@ -42,11 +42,13 @@ internal sealed class DepartureWatch(CoordinationNamespace store, KeyRange ahead
     /// <summary>Waits until fewer than <paramref name="count"/> of the keys are left.</summary>
     private async Task WatchAsync(HashSet<Key> left, int count, long from, CancellationToken cancellationToken)
     {
-        var options = new WatchOptions { StartRevision = from, DeletionsOnly = true, IsUrgent = true };
+        // A key also leaves when it loses its lease. A watch of the whole queue does without that, because every entry is a put.
+        var options = new WatchOptions { StartRevision = from, DeletionsOnly = left.Count > 1, IsUrgent = true };
         var watch = store.Watches.WatchRangeAsync(left.Count == 1 ? KeyRange.Of(left.First()) : ahead, options, cancellationToken);
         await foreach (var batch in watch.ConfigureAwait(false))
         {
-            left.ExceptWith(batch.Events.Where(change => change.Kind == WatchEventKind.Delete).Select(change => change.KeyValue.Key));
+            left.ExceptWith(batch.Events.Select(static change => change.KeyValue)
+                .Where(static key => key.Lease == LeaseId.None).Select(static key => key.Key));
             if (left.Count < count)
             {
                 return;

@@ -34,7 +34,7 @@ internal sealed class HolderDescriptions(CoordinationNamespace store, Key prefix
             await Task.Delay(HeldMin, time, session.LostToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!handle.IsLost)
             {
-                await store.KeyValues.When(holder.ExistsCondition)
+                await store.KeyValues.When(holder.HeldCondition)
                     .Then(Operation.Put(
                         prefix.IsEmpty ? holder.Key : KeyOf(session),
                         HolderDocument.Describe(joined, acquired: acquired),

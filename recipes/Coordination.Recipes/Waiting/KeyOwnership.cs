@@ -37,10 +37,13 @@ internal sealed class KeyOwnership
 
     public TimeSpan Remaining => _session.Remaining;
 
-    /// <summary>Called before the holder deletes the key itself.</summary>
+    /// <summary>Called before the holder tries to delete the key itself. The loss of the session still counts.</summary>
+    public void IgnoreRemoval() => _watching.Cancel();
+
+    /// <summary>Called before the holder gives up the key.</summary>
     public void StopWatching()
     {
-        _watching.Cancel();
+        IgnoreRemoval();
 
         // The callbacks of a lost session may not have run yet.
         if (!_session.IsLost)
@@ -70,6 +73,22 @@ internal sealed class KeyOwnership
         else
         {
             _store.Scope.Cancel(_lost);
+        }
+
+        await DeleteWithoutLeaseAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>A key that has lost its lease would block etcd's clients forever.</summary>
+    private async Task DeleteWithoutLeaseAsync()
+    {
+        try
+        {
+            await _store.KeyValues.When(Holder.ExistsCondition, Condition.Lease(Holder.Key, LeaseId.None))
+                .Then(Operation.Delete(Holder.Key)).CommitAsync().ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is CoordinationException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The key then stays until an operator deletes it, as after a crash of its holder.
         }
     }
 }

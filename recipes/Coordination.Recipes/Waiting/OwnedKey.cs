@@ -10,4 +10,10 @@ internal readonly record struct OwnedKey(Key Key, long Revision)
 {
     /// <summary>Gets the condition that the key still exists and was not created again.</summary>
     public Condition ExistsCondition => Condition.CreateRevision(Key, Comparison.Equal, Revision);
+
+    /// <summary>Gets the condition that the key exists and still has a lease. Waiters ignore a key without one.</summary>
+    public Condition HeldCondition => ExistsCondition.AndLeased();
+
+    /// <summary>Returns whether a version of the key meets <see cref="HeldCondition"/>.</summary>
+    public bool IsHeldIn(KeyValue? version) => version?.CreateRevision == Revision && version.Lease != LeaseId.None;
 }

@@ -1,6 +1,9 @@
 namespace Coordination.Recipes;
 
-/// <summary>Notices that the key of a holder is gone while its lease lives, because it was deleted or the store was restored.</summary>
+/// <summary>
+/// Notices that a holder has lost its key while its lease lives: the key was deleted or overwritten without a lease, or the store was
+/// restored. A key that the user may no longer read counts as lost, because its removal would go unnoticed.
+/// </summary>
 internal static class RemovalWatch
 {
     /// <summary>The time before the watch begins. Busy locks are released earlier, and a watch would cost more than they do.</summary>
@@ -22,9 +25,13 @@ internal static class RemovalWatch
         {
             // Each attempt reads the key first, so a user whose watches are refused still notices the removal.
             await new Backoff(RetryDelay, TimeProvider.System).RetryAsync(
-                token => KeyWait.UntilAsync(store, holder.Key, key => key?.CreateRevision != holder.Revision, token),
-                static failure => failure is CoordinationException,
+                token => KeyWait.UntilAsync(store, holder.Key, key => !holder.IsHeldIn(key), token),
+                static failure => failure is CoordinationException { Error: not CoordinationError.PermissionDenied },
                 released).ConfigureAwait(false);
+            return !released.IsCancellationRequested;
+        }
+        catch (CoordinationException denial) when (denial.Error == CoordinationError.PermissionDenied)
+        {
             return !released.IsCancellationRequested;
         }
         catch (Exception end) when (end is CoordinationException or OperationCanceledException or ObjectDisposedException)

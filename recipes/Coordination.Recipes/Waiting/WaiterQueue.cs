@@ -176,7 +176,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
 
         var waiter = new OwnedKey(key, existing?.CreateRevision ?? entered.Revision);
         var before = ((RangeResult)entered.Results[1]).KeyValues.Where(other => other.CreateRevision < waiter.Revision).ToList();
-        var isKnown = before.TrueForAll(IsWaiter);
+        var isKnown = before.TrueForAll(IsWaiter) && (existing is null || IsQueued(waiter, existing));
         var status = new WaiterStatus(isKnown && before.Count < permits, FindDelayMarker(entered), entered.Revision, !isKnown);
         return (waiter, existing, status);
     }
@@ -205,7 +205,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     {
         var read = store.KeyValues.When().Then(CreateStatusReads(waiter, range, limit));
         var answer = await Retry.SendAsync(retriesOutages, read.CommitAsync, cancellationToken).ConfigureAwait(false);
-        return ((GetResult)answer.Results[0]).KeyValue is { } own && own.CreateRevision == waiter.Revision
+        return ((GetResult)answer.Results[0]).KeyValue is { } own && IsQueued(waiter, own)
             ? (((RangeResult)answer.Results[1]).KeyValues, answer.Revision, FindDelayMarker(answer))
             : throw new LockLostException("The waiter's key does not exist any more: its lease ended, or it was deleted.");
     }
@@ -213,7 +213,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     /// <summary>Returns the reads of a waiter's own key, of the keys ahead with the last one first, and of the delay marker.</summary>
     private Operation[] CreateStatusReads(OwnedKey waiter, KeyRange range, int limit)
     {
-        var own = Operation.Get(waiter.Key, WithoutValues);
+        var own = Operation.Get(waiter.Key);
         var before = Operation.GetRange(range, new RangeOptions
         {
             Read = WithoutValues,
@@ -224,6 +224,8 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         });
         return delayMarker.IsEmpty ? [own, before] : [own, before, Operation.Get(delayMarker)];
     }
+
+    private bool IsQueued(OwnedKey waiter, KeyValue own) => CountsAllKeys ? own.CreateRevision == waiter.Revision : waiter.IsHeldIn(own);
 
     private bool IsWaiter(KeyValue key) => CountsAllKeys || WaiterKeys.IsWaiter(ahead.Start, key);
 

@@ -8,11 +8,13 @@ public sealed class Condition
 {
     private readonly KeyRange _range;
     private readonly Etcd.Compare _compare;
+    private readonly bool _needsLease;
 
-    private Condition(KeyRange range, Etcd.Compare compare)
+    private Condition(KeyRange range, Etcd.Compare compare, bool needsLease = false)
     {
         _range = range;
         _compare = compare;
+        _needsLease = needsLease;
     }
 
     /// <summary>The key exists.</summary>
@@ -66,11 +68,25 @@ public sealed class Condition
     internal static Condition NoLeaseIn(KeyRange range) => new(
         range, new Etcd.Compare { Target = Etcd.Compare.Types.CompareTarget.Lease, Lease = 0 });
 
-    internal Etcd.Compare ToProtocol(KeyPrefix prefix)
+    /// <summary>This condition holds, and the key has a lease.</summary>
+    internal Condition AndLeased() => new(_range, _compare, needsLease: true);
+
+    internal Etcd.Compare[] ToProtocol(KeyPrefix prefix)
     {
         var compare = _compare.Clone();
         (compare.Key, compare.RangeEnd) = prefix.Add(_range);
-        return compare;
+        if (!_needsLease)
+        {
+            return [compare];
+        }
+
+        var leased = new Etcd.Compare(compare)
+        {
+            Target = Etcd.Compare.Types.CompareTarget.Lease,
+            Result = Etcd.Compare.Types.CompareResult.NotEqual,
+            Lease = 0,
+        };
+        return [compare, leased];
     }
 
     private static Condition On(Key key, Comparison comparison, Etcd.Compare compare)

@@ -70,7 +70,7 @@ public sealed class Transaction
 
     internal Etcd.TxnRequest ToProtocol(KeyPrefix prefix) => new()
     {
-        Compare = { _conditions.Select(condition => condition.ToProtocol(prefix)) },
+        Compare = { _conditions.SelectMany(condition => condition.ToProtocol(prefix)) },
         Success = { _then.Select(operation => operation.ToProtocol(prefix)) },
         Failure = { _else.Select(operation => operation.ToProtocol(prefix)) },
     };

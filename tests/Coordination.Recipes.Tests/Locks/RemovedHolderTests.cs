@@ -42,6 +42,43 @@ public sealed class RemovedHolderTests(SharedServers servers)
         await next.ProclaimAsync("still b", Cancelled);
     }
 
+    [Theory, EveryServer(AndGrains = true)]
+    public async Task A_put_that_takes_the_lease_away_ends_the_hold_and_the_wait_for_it(ServerKind kind)
+    {
+        await using var client = servers.Connect(kind);
+        var mutex = new DistributedMutex(client.Root, "lock", Long);
+        await using var old = await mutex.AcquireAsync(Cancelled);
+        var waiting = mutex.AcquireAsync(Cancelled);
+        await Eventually.Holds(async () => (await ReadQueueAsync()).Count == 2);
+
+        await client.KeyValues.PutAsync(old.Key, "note", cancellationToken: Cancelled);
+
+        await Assert.ThrowsAsync<LockLostException>(() => old.PutAsync("resource", "old", Cancelled));
+        await using var next = await waiting;
+        await Eventually.Holds(() => old.LostToken.IsCancellationRequested);
+        await Eventually.Holds(async () => await ReadQueueAsync() is [var only] && only.Key == next.Key);
+
+        async Task<IReadOnlyList<KeyValue>> ReadQueueAsync() =>
+            (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("lock/"), cancellationToken: Cancelled)).KeyValues;
+    }
+
+    [Theory, EveryServer]
+    public async Task A_delivery_is_lost_with_its_claim_but_not_by_its_acknowledgement(ServerKind kind)
+    {
+        await using var client = servers.Connect(kind);
+        var queue = new DistributedQueue(client.Root, "queue", new QueueOptions { ConsumerTimeToLive = Long.TimeToLive });
+        await queue.EnqueueAsync("a", cancellationToken: Cancelled);
+        await using var consumer = queue.OpenConsumer();
+        await using var first = await consumer.ReceiveAsync(Cancelled);
+
+        await client.KeyValues.DeleteRangeAsync(KeyRange.Prefix("queue/claims/"), cancellationToken: Cancelled);
+
+        await using var second = await consumer.ReceiveAsync(Cancelled);
+        await Eventually.Holds(() => first.LostToken.IsCancellationRequested);
+        await second.AcknowledgeAsync(Cancelled);
+        Assert.False(second.LostToken.IsCancellationRequested);
+    }
+
     [Theory, EveryServer]
     public async Task A_revoked_lease_is_noticed_before_its_next_renewal(ServerKind kind)
     {

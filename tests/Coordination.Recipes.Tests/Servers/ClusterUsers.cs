@@ -15,11 +15,7 @@ public static class ClusterUsers
         this ServerCluster cluster, string prefix, TestCertificateAuthority authority, bool hasNamespace = true, TimeProvider? time = null)
     {
         var cancelled = TestContext.Current.CancellationToken;
-        using var channel = GrpcChannel.ForAddress(cluster.Urls[0], new GrpcChannelOptions
-        {
-            HttpHandler = new SocketsHttpHandler { SslOptions = cluster.ClientTls ?? authority.ClientOptions() },
-            DisposeHttpClient = true,
-        });
+        using var channel = OpenChannel(cluster, authority);
         var auth = new Auth.AuthClient(channel);
         foreach (var user in new[] { "root", Name })
         {
@@ -49,4 +45,22 @@ public static class ClusterUsers
     /// <summary>Returns a client of the administrator that <see cref="ConnectUser"/> has created.</summary>
     public static CoordinationClient ConnectRoot(this ServerCluster cluster) =>
         cluster.ConnectWith(new CoordinationClientOptions { UserName = "root", Password = Password });
+
+    /// <summary>Takes all permissions from the user that <see cref="ConnectUser"/> has created.</summary>
+    public static async Task RevokeRole(this ServerCluster cluster, TestCertificateAuthority authority)
+    {
+        var cancelled = TestContext.Current.CancellationToken;
+        using var channel = OpenChannel(cluster, authority);
+        var auth = new Auth.AuthClient(channel);
+        var root = await auth.AuthenticateAsync(new() { Name = "root", Password = Password }, cancellationToken: cancelled);
+        await auth.UserRevokeRoleAsync(
+            new AuthUserRevokeRoleRequest { Name = Name, Role = Name }, new() { { "token", root.Token } }, cancellationToken: cancelled);
+    }
+
+    private static GrpcChannel OpenChannel(ServerCluster cluster, TestCertificateAuthority authority) =>
+        GrpcChannel.ForAddress(cluster.Urls[0], new GrpcChannelOptions
+        {
+            HttpHandler = new SocketsHttpHandler { SslOptions = cluster.ClientTls ?? authority.ClientOptions() },
+            DisposeHttpClient = true,
+        });
 }
