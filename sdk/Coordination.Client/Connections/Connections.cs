@@ -12,6 +12,8 @@ internal sealed class Connections : IAsyncDisposable
         Leaders = options.PreferLeader ? new LeaderTracker(Endpoints, Authenticator, options, Telemetry) : null;
         Zone = string.IsNullOrWhiteSpace(options.Zone) ? null : options.Zone.Trim();
         Zones = Zone is not null && Endpoints.All.Count > 1 ? new ZoneLocator(Endpoints, Authenticator, Zone, options) : null;
+        LockLeaders = Leaders
+            ?? (Zone is null && Endpoints.All.Count > 1 ? new LeaderTracker(Endpoints, Authenticator, options, telemetry: null) : null);
         UnaryCaller = new UnaryCaller(Endpoints, Authenticator, Leaders, Zones, options, Telemetry);
         Keeper = new LeaseKeeper(Endpoints, Authenticator, Zones, options, Telemetry);
         Spares = new SpareLeases(Keeper.Time);
@@ -28,6 +30,9 @@ internal sealed class Connections : IAsyncDisposable
 
     /// <summary>Gets the leader tracker; null unless writes prefer the leader.</summary>
     public LeaderTracker? Leaders { get; }
+
+    /// <summary>Gets the leader tracker for the lock stream; null if a zone has precedence, or there is no choice.</summary>
+    public LeaderTracker? LockLeaders { get; }
 
     /// <summary>Gets the client's zone; null for none.</summary>
     public string? Zone { get; }
@@ -48,9 +53,9 @@ internal sealed class Connections : IAsyncDisposable
         await Spares.DisposeAsync().ConfigureAwait(false);
         await Keeper.DisposeAsync().ConfigureAwait(false);
         await Locks.DisposeAsync().ConfigureAwait(false);
-        if (Leaders is not null)
+        if (LockLeaders is not null)
         {
-            await Leaders.DisposeAsync().ConfigureAwait(false);
+            await LockLeaders.DisposeAsync().ConfigureAwait(false);
         }
 
         if (Zones is not null)

@@ -17,12 +17,12 @@ internal sealed class LeaderTracker : IAsyncDisposable
     private readonly Authenticator _authenticator;
     private readonly TimeSpan _interval;
     private readonly Refresher _refresher;
-    private readonly Telemetry _telemetry;
+    private readonly Telemetry? _telemetry;
     private volatile RouteTable _routes = RouteTable.Unknown;
     private Endpoint? _logged;
 
     public LeaderTracker(
-        EndpointPool endpoints, Authenticator authenticator, CoordinationClientOptions options, Telemetry telemetry)
+        EndpointPool endpoints, Authenticator authenticator, CoordinationClientOptions options, Telemetry? telemetry)
     {
         _telemetry = telemetry;
         _endpoints = endpoints;
@@ -70,7 +70,7 @@ internal sealed class LeaderTracker : IAsyncDisposable
 
         if (found is not null && hasChanged)
         {
-            _telemetry.LeaderChanged(found.Address);
+            _telemetry?.LeaderChanged(found.Address);
         }
     }
 

@@ -15,6 +15,7 @@ internal sealed class LockStream : IAsyncDisposable
     /// <summary>The bytes that a retry and its number add to an acquisition, at most.</summary>
     private const int RetryBytes = 64;
     private const int IdleTicksMax = 120;
+    private const int BusyAcquisitionsPerTick = 25;
 
     /// <summary>Ticks and pauses use the system clock, because tests can stop the injected one.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
@@ -25,6 +26,7 @@ internal sealed class LockStream : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly Connections _connections;
     private readonly LockStreamClient _client;
+    private readonly LockStreamPlacement<Endpoint> _placement;
     private readonly CancellationTokenSource _stop = new();
     private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(1);
     private Task? _loop;
@@ -44,6 +46,7 @@ internal sealed class LockStream : IAsyncDisposable
         _connections = connections;
         _client = new LockStreamClient(
             (int)Math.Clamp(Math.Ceiling(options.AttemptTimeout / Tick), 1, int.MaxValue / 2), pings: connections.Endpoints.All.Count > 1);
+        _placement = new(key => connections.LockLeaders?.Find(key), options.PreferLeader ? 1 : BusyAcquisitionsPerTick);
         _isOff = options.CallInvokers is not null && !options.CallInvokersServeExtensions;
     }
 
@@ -69,6 +72,7 @@ internal sealed class LockStream : IAsyncDisposable
 
             _client.Acquire(ticket);
             _isUsedSinceTick = true;
+            _placement.OnAcquisition(acquisition.Key.Memory);
             if (_loop is null)
             {
                 // The loop belongs neither to the trace nor to the request context of this caller.
@@ -232,7 +236,7 @@ internal sealed class LockStream : IAsyncDisposable
         {
             stopping.ThrowIfCancellationRequested();
             await (_connections.Zones?.WaitAsync(stopping) ?? Task.CompletedTask).ConfigureAwait(false);
-            endpoint = endpoints.Choose(preferred: _connections.Leaders?.Find());
+            endpoint = endpoints.Choose(preferred: _placement.Preferred ?? _connections.Leaders?.Find());
             headers = await authenticator.HeadersAsync(endpoint, stopping).ConfigureAwait(false);
             await ServeAsync(endpoint, headers, stopping).ConfigureAwait(false);
             return true;
@@ -250,7 +254,8 @@ internal sealed class LockStream : IAsyncDisposable
         {
             var waited = broken is TimeoutException ? _connections.Options.AttemptTimeout : default;
             endpoints.ReportFailure(endpoint!, broken is TimeoutException ? "no response in time" : CallFailure.ReasonOf(broken), waited);
-            _connections.Leaders?.Forget(endpoint!);
+            _connections.LockLeaders?.Forget(endpoint!);
+            _placement.OnFailure();
 
             // A member with a stalled disk or little memory serves no stream, but still forwards writes.
             _declines = broken is RpcException refusal && CallFailure.IsDeclined(refusal.Status) ? _declines + 1 : 0;
@@ -365,19 +370,18 @@ internal sealed class LockStream : IAsyncDisposable
         for (var idleTicks = 0; idleTicks < IdleTicksMax;)
         {
             await Task.Delay(Tick, TimeProvider.System, ended).ConfigureAwait(false);
-            bool isInUse;
             lock (_lock)
             {
-                (isInUse, _isUsedSinceTick) = (_isUsedSinceTick, false);
-                idleTicks = _client.IsEmpty && !isInUse ? idleTicks + 1 : 0;
+                idleTicks = _client.IsEmpty && !_isUsedSinceTick ? idleTicks + 1 : 0;
+                _isUsedSinceTick = false;
+                _placement.OnTick();
                 if (!_client.Tick())
                 {
                     throw new TimeoutException();
                 }
             }
 
-            if (isInUse && _connections.Leaders?.Find() is { } leader && leader != endpoint
-                && _connections.Endpoints.Choose(preferred: leader) == leader)
+            if (_placement.Preferred is { } leader && leader != endpoint && _connections.Endpoints.Choose(preferred: leader) == leader)
             {
                 return;
             }
