@@ -22,8 +22,12 @@ internal static class HealthEntries
 
         Registration[] registered = [.. all];
         var weighted = split.Weigh([.. registered.Select(static one => one.Instance with { Health = HealthOf(one) })]);
-        return CatalogContent.WithWeightUnits(registered.Zip(
-            weighted, static (one, copy) => one with { Weight = copy.SplitWeight ?? copy.Weight, HasShare = copy.SplitWeight > 0 }));
+        return CatalogContent.WithWeightUnits(registered.Zip(weighted, (one, copy) => one with
+        {
+            Weight = copy.SplitWeight ?? copy.Weight,
+            HasShare = copy.SplitWeight > 0,
+            IsOutsideSplit = ServiceSplit.WeightOf(split.Shares, copy.Version, copy.Tags) == 0,
+        }));
 
         // A draining instance is in maintenance here, but keeps its share as it does for the other readers.
         static InstanceHealth HealthOf(Registration one) => one.Instance.IsDraining
@@ -39,14 +43,14 @@ internal static class HealthEntries
     public static IEnumerable<JsonObject> List(
         IEnumerable<Registration> selected, CatalogJson json, bool needsPassing, Func<JsonNode, bool>? filter)
     {
-        // A condition on health must not select an instance without a share, so such conditions are ignored here.
         Registration[] all = [.. selected];
-        var hasWeighted = Array.Exists(all, static one => one.Weight <= 0) && Array.Exists(
-            all,
-            one => (one.HasShare || (one.Weight > 0 && one.Status < InstanceHealth.Critical))
-                && (Matches(one) || Matches(WithStatus(one, InstanceHealth.Passing))));
+        var worst = needsPassing ? InstanceHealth.Passing : InstanceHealth.Warning;
+        var hasWeighted = Array.Exists(all, one => one.Weight > 0 && one.Status <= worst && Matches(one));
+
+        // A condition on health can select a standby with the weight 0, but never a version that a split excludes.
+        var hasShare = Array.Exists(all, one => one.HasShare && (Matches(one) || Matches(WithStatus(one, InstanceHealth.Passing))));
         return from one in all
-               let isExcluded = hasWeighted && one.Weight <= 0
+               let isExcluded = (hasWeighted && one.Weight <= 0) || (hasShare && one.IsOutsideSplit)
                let shown = isExcluded ? one with { Checks = [.. one.Checks, NoTraffic] } : one
                where (!needsPassing || shown.Status == InstanceHealth.Passing) && Matches(one)
                    && (!isExcluded || Matches(WithStatus(shown, InstanceHealth.Critical)))

@@ -51,6 +51,9 @@ internal sealed record Registration
     /// <summary>Gets a value that indicates whether a split gives it traffic. That can be so while it drains.</summary>
     public bool HasShare { get; init; }
 
+    /// <summary>Gets a value that indicates whether a split gives its version and tags no traffic.</summary>
+    public bool IsOutsideSplit { get; init; }
+
     /// <summary>
     /// Gets the registry weight that Consul's clients see as 1: the greatest common divisor of 100 and the service's weights.
     /// </summary>
