@@ -12,7 +12,8 @@ internal static class FolderChecks
 
     /// <summary>Returns a line that describes a member, so that members on different machines can be compared.</summary>
     public static string Describe(string folder, StoredMember member) =>
-        $"{folder}: {member.Identity.Self.Name} of cluster {member.Identity.ClusterId:x}, " + (
+        $"{folder}: {(member.Identity.Self.Name is [_, ..] name ? name : $"member {member.Identity.MemberId:x}")} "
+        + $"of cluster {member.Identity.ClusterId:x}, " + (
             member.Identity.IsWitness ? "a witness without data"
             : member.Logs.Count == 0 ? "without data"
             : string.Join("; ", member.Logs.OrderBy(static log => log.Key).Select(

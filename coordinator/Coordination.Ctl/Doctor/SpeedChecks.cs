@@ -63,11 +63,21 @@ internal static class SpeedChecks
     private static IEnumerable<Finding> FindBehind(Examination cluster) =>
         from leader in cluster.Responding
         from lag in leader.Now["coordination_partition_lag_entries"]
-        where lag.Value > LagEntries && cluster.Responding.Any(member => member.Id == lag["To"])
+        where cluster.Responding.Any(member => member.Id == lag["To"]
+            && (lag.Value > LagEntries || (lag.Value > 0 && StaysBehind(member, leader, lag["partition"]))))
         let name = cluster.NameOf(lag["To"])
         select Finding.Warning(
             Problem.CoordinatorMemberIsSlow, name, $"{name} is {(long)lag.Value} changes behind in partition {lag["partition"]}.",
             "Wait if it has just started. Otherwise check its disk, processors and network.");
+
+    /// <summary>Returns whether a member still lacks what the leader had a second ago. A few large entries can take long.</summary>
+    private static bool StaysBehind(ObservedServer member, ObservedServer leader, string partition)
+    {
+        return member.Interval >= TimeSpan.FromSeconds(1) && FindApplied(member.Now) < FindApplied(leader.Before);
+
+        double? FindApplied(ServerMetrics metrics) => metrics["coordination_partition_applied_index"]
+            .Where(one => one["partition"] == partition).Select(static one => (double?)one.Value).FirstOrDefault();
+    }
 
     /// <summary>Reports more than twice the busy partitions that <see cref="ReplicaSets"/> recommends.</summary>
     private static IEnumerable<Finding> FindCrowdedPartitions(Examination cluster)

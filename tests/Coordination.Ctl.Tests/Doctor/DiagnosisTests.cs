@@ -99,6 +99,17 @@ public sealed partial class DiagnosisTests
         Assert.Equal([Problem.MemberIsDown], ProblemsOf(Down(1), Member(2), Member(3, Leader)));
     }
 
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(60, false)]
+    public void A_replica_that_stays_a_few_entries_behind_is_named(int applied, bool isNamed)
+    {
+        const string Applied = """coordination_partition_applied_index{partition="2"}""";
+        var leader = Member(1, $$"""coordination_partition_lag_entries{partition="2",To="2"} 50{{'\n'}}{{Applied}} 60""");
+
+        Assert.Equal(isNamed ? [Problem.CoordinatorMemberIsSlow] : [], ProblemsOf(leader, Member(2, $"{Applied} {applied}"), Member(3)));
+    }
+
     [Fact]
     public void A_stalled_disk_is_named() => Assert.Contains(
         "The disk of a is stalled", Print(Member(1, "coordination_disk_stalled 1"), Member(2), Member(3)), StringComparison.Ordinal);
