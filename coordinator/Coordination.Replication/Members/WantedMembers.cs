@@ -63,9 +63,11 @@ public sealed record WantedMembers(IReadOnlyList<ulong> Voters, IReadOnlyList<ul
         ulong[] ready = [.. group.Learners.Where(id => Voters.Contains(id) && HasCaughtUp(group, id))];
         if (ready.Length > 0)
         {
-            // With a witness, a group that is full can only exchange a voter for another one.
+            // With a witness, a group that is full can only exchange a voter for another one. A removed voter that is down is exchanged,
+            // too: as long as it counts, the group would stop if the new voter failed.
             var isFull = group.Witnesses.Count > 0 && group.Voters.Except(group.Witnesses).Count() >= Membership.FullVotersMax;
-            return new MembersChange { Promote = [ready[0]], Remove = isFull ? [.. group.Voters.Except(Voters).Take(1)] : [] };
+            var exchanged = group.Voters.Except(Voters).Where(id => isFull || (!Learners.Contains(id) && !IsActive(group, id)));
+            return new MembersChange { Promote = [ready[0]], Remove = [.. exchanged.OrderBy(id => IsActive(group, id)).Take(1)] };
         }
 
         // With a witness, the removal of a running member can have to wait for a member that is down, so that one is removed first.

@@ -38,6 +38,19 @@ public sealed class WantedMembersTests
     }
 
     [Fact]
+    public void Voter_that_is_down_leaves_in_the_step_in_which_its_successor_gets_the_vote()
+    {
+        var group = Group([1, 2, 3], [4], match: 10, commit: 10);
+        var wanted = new WantedMembers([1, 2, 4], []);
+
+        var step = wanted.FindStep(group with { Progress = [.. group.Progress, new(3, 0, IsRecentlyActive: false, IsLearner: false)] })!;
+
+        Assert.Equal([4UL], step.Promote);
+        Assert.Equal([3UL], step.Remove);
+        Assert.Empty(wanted.FindStep(group)!.Remove);
+    }
+
+    [Fact]
     public void Nothing_changes_while_a_change_is_pending()
     {
         var group = Group([1, 2, 3], []) with { IsCommitted = false };
