@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Coordination.Api.Requests;
-using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
@@ -17,7 +16,7 @@ namespace Coordination.Api.Etcd;
 /// <summary>etcd's Cluster service. Thread-safe.</summary>
 internal sealed class ClusterService(
     LocalPartition partition, ClusterMembers members, MemberEditor editor, ReplicaNetwork peers, IReplicaRequests replicas,
-    RespondingMembers responding, PartitionMaps maps, EtcdServiceOptions options, TimeProvider time)
+    RespondingMembers responding, MemberRemoval removal, EtcdServiceOptions options, TimeProvider time)
 {
     /// <summary>The time for which a member must be connected before the members can change, as in etcd.</summary>
     private static readonly TimeSpan ConnectedFor = TimeSpan.FromSeconds(5);
@@ -66,13 +65,8 @@ internal sealed class ClusterService(
             await CheckMajorityWithoutAsync(request.ID, up).ConfigureAwait(false);
         }
 
-        if (!up.Contains(request.ID) && await responding.FindDependentAsync(maps.Current, request.ID).ConfigureAwait(false) is [_, ..] ids)
-        {
-            throw new RefusedException(MemberRefusals.MemberNeeded(ids));
-        }
-
         var working = await FindWorkingAsync(request.ID, up).ConfigureAwait(false);
-        var needing = await editor.RemoveAsync(
+        var needing = await removal.RemoveAsync(
             request.ID, current => _rules.CheckRemoval(current, request.ID, working, up.Contains(request.ID)), up)
             .ConfigureAwait(false);
         await AwaitAsync(

@@ -83,10 +83,14 @@ internal sealed partial class GroupChange(
         return end == ProposalEnd.Applied;
     }
 
-    /// <summary>Returns false after a while, so that the caller checks the leader and the map again.</summary>
+    /// <summary>
+    /// Waits until the learners, and a majority of the future voters, have the entries that are committed now. Otherwise writes would wait
+    /// for a copy. Returns false after a while, so that the caller checks the leader and the map again.
+    /// </summary>
     private async Task<bool> AwaitLearnersAsync(PartitionReplica replica, PartitionEntry entry)
     {
         var began = time.GetTimestamp();
+        var committed = replica.GetMembers().CommitIndex;
         while (true)
         {
             var members = replica.GetMembers();
@@ -95,7 +99,9 @@ internal sealed partial class GroupChange(
                 return false;
             }
 
-            if (entry.Voters.All(member => members.Voters.Contains(member) || HasCaughtUp(members, member)))
+            var current = members.Progress.Where(one => one.MatchIndex >= committed).Select(static one => one.Member).ToList();
+            if (entry.Voters.All(member => members.Voters.Contains(member) || (HasCaughtUp(members, member) && current.Contains(member)))
+                && MajorityNeeds.HasMajority(entry with { Leaving = null }, current))
             {
                 return true;
             }

@@ -2,7 +2,6 @@ using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
-using Coordination.Silo.Partitions;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -61,11 +60,11 @@ internal sealed class LostPartitions(
             // A repair that cannot end, because its member was lost as well, is given up like this, too.
             var lost = map.Find(partition) is { Repair: not null } repairing
                 ? repairing
-                : PartitionChanges.CheckDroppable(partition, map);
+                : PartitionChanges.CheckDroppable(partition, map, isLost: true);
             if (lost.Stage != PartitionStage.Retired)
             {
                 var remaining = await FindRemainingAsync(lost).ConfigureAwait(false);
-                var revision = Math.Max(stores.DefaultRevision, await FindRevisionAsync(lost, remaining).ConfigureAwait(false));
+                var revision = Math.Max(stores.DefaultRevision, await FindRevisionAsync(remaining).ConfigureAwait(false));
                 var retired = lost with
                 {
                     Stage = PartitionStage.Retired,
@@ -105,46 +104,26 @@ internal sealed class LostPartitions(
     }
 
     /// <summary>
-    /// Returns the members whose replicas respond, if the partition is lost. A late report does not prove that: the partition must also
+    /// Returns the reports of the remaining replicas, if the partition is lost. A late report does not prove that: the partition must also
     /// fail a read, and the silent replicas must miss a second report after it.
     /// </summary>
-    private async Task<IReadOnlyList<ulong>> FindRemainingAsync(PartitionEntry entry)
+    private async Task<GroupReports> FindRemainingAsync(PartitionEntry entry)
     {
-        var reports = new SortedDictionary<ulong, ReplicaReport>();
-        if (entry.Repair is null)
+        if (entry.Repair is not null)
         {
-            var reading = CanReadAsync(entry);
-            await AddReportsAsync(entry, reports).ConfigureAwait(false);
-            if (HasMajority() || await reading.ConfigureAwait(false))
-            {
-                throw PartitionRefusals.HasMajority(entry.Id);
-            }
+            return await GroupReports.ReadAsync(replicas, entry, static _ => true).ConfigureAwait(false);
         }
 
-        await AddReportsAsync(entry, reports).ConfigureAwait(false);
-        return entry.Repair is null && HasMajority()
-            ? throw PartitionRefusals.HasMajority(entry.Id)
-            : [.. reports.Where(each => each.Key != entry.Witness && !each.Value.IsLearner).Select(static each => each.Key)];
-
-        // A witness that has cut its log cannot bring a replica up to date, so it counts only while a replica leads.
-        bool HasMajority() =>
-            entry.Voters.Count(voter => reports.ContainsKey(voter) && (voter != entry.Witness || HasLeader())) > entry.Voters.Count / 2;
-
-        bool HasLeader() => reports.Any(each => each.Key != entry.Witness && each.Value.Leader == each.Key);
-    }
-
-    /// <summary>Requests the reports that are still missing.</summary>
-    private async Task AddReportsAsync(PartitionEntry entry, SortedDictionary<ulong, ReplicaReport> reports)
-    {
-        ulong[] silent = [.. entry.Voters.Union(entry.Leaving ?? []).Except(reports.Keys)];
-        var answers = await Task.WhenAll(silent.Select(member => FindReportAsync(entry.Id, member))).ConfigureAwait(false);
-        foreach (var (member, report) in silent.Zip(answers))
+        var reading = CanReadAsync(entry);
+        var first = await GroupReports.ReadAsync(replicas, entry, static _ => true).ConfigureAwait(false);
+        if (first.HasMajority() || await reading.ConfigureAwait(false))
         {
-            if (report is not null)
-            {
-                reports[member] = report;
-            }
+            throw PartitionRefusals.HasMajority(entry.Id);
         }
+
+        var second = await GroupReports.ReadAsync(replicas, entry, static _ => true).ConfigureAwait(false);
+        var both = second with { ByMember = second.ByMember.UnionBy(first.ByMember, static one => one.Key).ToDictionary() };
+        return both.HasMajority() ? throw PartitionRefusals.HasMajority(entry.Id) : both;
     }
 
     /// <summary>
@@ -163,21 +142,9 @@ internal sealed class LostPartitions(
         }
     }
 
-    private async Task<ReplicaReport?> FindReportAsync(uint partition, ulong member)
+    private async Task<ulong> ChooseAsync(PartitionEntry lost, GroupReports remaining, ulong wanted)
     {
-        try
-        {
-            return await replicas.GetReportAsync(new ReplicaAddress(partition, member)).ConfigureAwait(false);
-        }
-        catch (MemberUnreachableException)
-        {
-            return null;
-        }
-    }
-
-    private async Task<ulong> ChooseAsync(PartitionEntry lost, IReadOnlyList<ulong> remaining, ulong wanted)
-    {
-        ulong[] sources = [.. remaining.Where(member => wanted == 0 || member == wanted)];
+        ulong[] sources = [.. remaining.FullVoters.Where(member => wanted == 0 || member == wanted).Order()];
         if (sources.Length == 0)
         {
             throw wanted == 0 ? PartitionRefusals.NoReplicaLeft(lost.Id) : PartitionRefusals.HasNoReplica(lost, wanted);
@@ -194,7 +161,13 @@ internal sealed class LostPartitions(
     }
 
     /// <summary>Returns the last revision that a remaining replica knows; 0 without one.</summary>
-    private async Task<long> FindRevisionAsync(PartitionEntry lost, IReadOnlyList<ulong> remaining) => remaining.Count == 0
-        ? 0
-        : (await stores.For(lost with { Replicas = remaining }).ReadAlarmsAsync().ConfigureAwait(false)).Header.Revision;
+    private async Task<long> FindRevisionAsync(GroupReports remaining)
+    {
+        // The reports of earlier releases have no revision.
+        var reported = remaining.ByMember.Values.Select(static report => report.Revision).DefaultIfEmpty().Max();
+        var known = remaining.Entry with { Replicas = [.. remaining.FullVoters] };
+        return reported > 0 || known.Replicas.Count == 0
+            ? reported
+            : (await stores.For(known).ReadAlarmsAsync().ConfigureAwait(false)).Header.Revision;
+    }
 }

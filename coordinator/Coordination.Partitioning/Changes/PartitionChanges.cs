@@ -231,9 +231,9 @@ internal sealed class PartitionChanges(
         }
     }
 
-    /// <summary>Checks what does not depend on the keys of a partition.</summary>
+    /// <summary>Checks what does not depend on the keys of a partition. A lost one never ends the move of a replica.</summary>
     /// <exception cref="RefusedException">The partition cannot be dropped now.</exception>
-    internal static PartitionEntry CheckDroppable(uint partition, PartitionMap map)
+    internal static PartitionEntry CheckDroppable(uint partition, PartitionMap map, bool isLost = false)
     {
         var entry = map.Find(partition) ?? throw PartitionRefusals.NotFound(partition);
         if (entry.Id == 0)
@@ -241,7 +241,7 @@ internal sealed class PartitionChanges(
             throw PartitionRefusals.IsDefault();
         }
 
-        if (entry.Stage == PartitionStage.Creating || entry.IsChanging)
+        if (entry.Stage == PartitionStage.Creating || (entry.IsChanging && !isLost))
         {
             throw PartitionRefusals.Changing(entry);
         }

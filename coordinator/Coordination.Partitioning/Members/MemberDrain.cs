@@ -14,19 +14,19 @@ internal sealed partial class MemberDrain : IAsyncDisposable
 
     private readonly PartitionHost _host;
     private readonly ClusterMembers _members;
-    private readonly MemberEditor _editor;
+    private readonly MemberRemoval _removal;
     private readonly RespondingMembers _responding;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly BackgroundTask _task;
 
     public MemberDrain(
-        PartitionHost host, ClusterMembers members, MemberEditor editor, RespondingMembers responding, TimeProvider time,
+        PartitionHost host, ClusterMembers members, MemberRemoval removal, RespondingMembers responding, TimeProvider time,
         ILogger<MemberDrain> logger)
     {
         _host = host;
         _members = members;
-        _editor = editor;
+        _removal = removal;
         _responding = responding;
         _time = time;
         _logger = logger;
@@ -49,10 +49,9 @@ internal sealed partial class MemberDrain : IAsyncDisposable
         if (_host.Default.IsLeader)
         {
             var responding = await _responding.FindAsync().WaitAsync(stopping).ConfigureAwait(false);
-            var drained = members.FirstOrDefault(member => _editor.IsDrained(known, members, member, responding));
-            if (drained is not null)
+            var drained = members.FirstOrDefault(member => _removal.IsDrained(known, members, member, responding));
+            if (drained is not null && await _removal.RemoveDrainedAsync(drained.Id, responding).WaitAsync(stopping).ConfigureAwait(false))
             {
-                await _editor.RemoveDrainedAsync(responding).WaitAsync(stopping).ConfigureAwait(false);
                 LogRemoved(drained.Id, drained.Name);
             }
         }

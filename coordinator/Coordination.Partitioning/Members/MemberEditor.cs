@@ -1,5 +1,3 @@
-using Coordination.Partitioning.Changes;
-using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
 using Coordination.Replication.Metadata;
@@ -66,89 +64,16 @@ internal sealed class MemberEditor(PartitionReplica replica, ClusterMembers memb
         }).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Removes a member permanently. If partitions need it for their majority, it is marked instead. Its replicas then go to other members,
-    /// or are removed from their groups, and <see cref="MemberDrain"/> removes it afterwards.
-    /// </summary>
-    /// <param name="member">The id.</param>
-    /// <param name="check">Throws if the member may not be removed from the current list.</param>
-    /// <param name="responding">The members that respond.</param>
-    /// <returns>The partitions that still need the member; none if it was removed.</returns>
-    /// <exception cref="RefusedException">It is refused, it was not written, or that is unknown.</exception>
-    public async Task<IReadOnlyList<uint>> RemoveAsync(
-        ulong member, Action<IReadOnlyList<ClusterMember>> check, IReadOnlySet<ulong> responding)
-    {
-        IReadOnlyList<uint> needing = [];
-        await ChangeAsync((known, current) =>
-        {
-            check(current);
-            needing = FindNeeding(known, current, member, responding);
-            if (needing.Count == 0)
-            {
-                return [.. Remove(current, member, responding), PartitionMapRows.Confirm(known)];
-            }
-
-            // Without a majority, a partition cannot move its replicas, and the removal would never end.
-            var lost = PartitionMapRows.Decode(known)
-                .Where(entry => needing.Contains(entry.Id) && !entry.IsChanging && !MajorityNeeds.HasMajority(entry, [.. responding]))
-                .Select(static entry => entry.Id).ToList();
-            return lost.Count > 0 ? throw new RefusedException(MemberRefusals.MajorityLost(lost))
-                : responding.Contains(member) && members.CanDrain(known) ? [MemberRows.WriteDraining(member, isDraining: true)]
-                : throw new RefusedException(MemberRefusals.MemberNeeded(needing));
-        }, member).ConfigureAwait(false);
-        return needing;
-    }
-
-    /// <summary>Removes the members that are marked for it and that no partition needs any more.</summary>
-    /// <param name="responding">The members that respond.</param>
-    /// <exception cref="RefusedException">They were not removed, or that is unknown.</exception>
-    public Task RemoveDrainedAsync(IReadOnlySet<ulong> responding) => ChangeAsync((known, current) =>
-    [
-        // One at a time: without the first one, partitions may need the next one.
-        .. current.Where(member => IsDrained(known, current, member, responding)).Take(1)
-            .SelectMany(member => Remove(current, member.Id, responding)),
-        PartitionMapRows.Confirm(known),
-    ]);
-
-    /// <summary>Returns whether a marked member can leave now. Partition 0 can need it again, if a member has failed since.</summary>
-    public bool IsDrained(
-        MetadataSnapshot known, IReadOnlyList<ClusterMember> current, ClusterMember member, IReadOnlySet<ulong> responding) =>
-        member.IsDraining && FindNeeding(known, current, member.Id, responding).Count == 0
-        && MajorityNeeds.CanDoWithout(replica.GetMembers().Voters, member.Id, responding, replica.FindWorking);
-
-    /// <summary>Returns the partitions that need a member for their majority.</summary>
-    public IReadOnlyList<uint> FindNeeding(
-        MetadataSnapshot known, IReadOnlyList<ClusterMember> current, ulong member, IReadOnlySet<ulong> responding) =>
-        MajorityNeeds.Find(
-            PartitionMapRows.Decode(known), [.. current.Select(static other => other.Id).Where(responding.Contains)], member,
-            replica.FindWorking);
-
-    /// <summary>Removes a lost member, and gives a learner its vote. Returns false if one of them is not a member any more.</summary>
-    /// <exception cref="RefusedException">It was not written, or that is unknown.</exception>
-    public async Task<bool> ReplaceAsync(ulong lost, ulong standby)
-    {
-        var isPossible = false;
-        await ChangeAsync((known, current) =>
-        {
-            var learner = current.FirstOrDefault(member => member.Id == standby);
-            isPossible = learner is { IsLearner: true } && current.Any(member => member.Id == lost);
-            return isPossible ? [.. MemberRows.Remove(lost), MemberRows.Write(known, learner! with { IsLearner = false })] : [];
-        }, lost).ConfigureAwait(false);
-        return isPossible;
-    }
-
     /// <summary>Gives a non-voting member a vote in partition 0. <see cref="VoterKeeper"/> takes one away some seconds later.</summary>
     /// <exception cref="RefusedException">It was not written, or that is unknown.</exception>
     public Task GiveVoteAsync(ulong member) => ChangeAsync((_, _) => [MemberRows.WriteNonVoting(member, isNonVoting: false)]);
 
-    /// <summary>Returns the writes that remove a member and pass its vote on, so that quick removals leave enough voters.</summary>
-    private static IEnumerable<MetadataWrite> Remove(IReadOnlyList<ClusterMember> current, ulong member, IReadOnlySet<ulong> responding) =>
-        VoterChoice.FindSuccessor(current, member, responding) is { } successor
-            ? [.. MemberRows.Remove(member), MemberRows.WriteNonVoting(successor, isNonVoting: false)]
-            : MemberRows.Remove(member);
-
-    private async Task ChangeAsync(
-        Func<MetadataSnapshot, IReadOnlyList<ClusterMember>, IReadOnlyList<MetadataWrite>> change, ulong? leaving = null)
+    /// <summary>Writes a change, unless the members have changed while it was computed. Then it is computed again.</summary>
+    /// <param name="change">Returns the writes for the metadata and their members.</param>
+    /// <param name="leaving">A member that the change removes, so that its release does not matter.</param>
+    /// <exception cref="RefusedException">It was not written, or that is unknown.</exception>
+    public async Task WriteAsync(
+        Func<MetadataSnapshot, IReadOnlyList<ClusterMember>, Task<IReadOnlyList<MetadataWrite>>> change, ulong? leaving)
     {
         var isWritten = false;
         while (!isWritten)
@@ -157,7 +82,7 @@ internal sealed class MemberEditor(PartitionReplica replica, ClusterMembers memb
             var known = read.IsConfirmed ? read.Snapshot : throw new RefusedException(Refusals.Of(read.End));
             members.RequireMemberChanges(known, leaving);
             var current = members.Read(known);
-            var writes = change(known, current);
+            var writes = await change(known, current).ConfigureAwait(false);
 
             // Initial members that have not started yet have no row. Members that are added later know them only from the metadata.
             var missing = current.Select(member => MemberRows.Write(known, member))
@@ -168,4 +93,7 @@ internal sealed class MemberEditor(PartitionReplica replica, ClusterMembers memb
                 .ConfigureAwait(false);
         }
     }
+
+    private Task ChangeAsync(Func<MetadataSnapshot, IReadOnlyList<ClusterMember>, IReadOnlyList<MetadataWrite>> change) =>
+        WriteAsync((known, current) => Task.FromResult(change(known, current)), leaving: null);
 }

@@ -57,7 +57,7 @@ internal static class MemberRefusals
     public static Refusal MemberNeeded(IEnumerable<uint> partitions) => new(
         RefusalKind.FailedPrecondition,
         $"coordination: without this member, partitions {string.Join(", ", partitions)} lose their majority; start it, and wait until it "
-        + "is connected, so that it can give its replicas away");
+        + "is connected, so that it can give its replicas away. If it is lost, see 'coordctl partitions repair'");
 
     /// <summary>Not one of etcd's, which has no partitions: a removal from partitions that have lost their majority.</summary>
     public static Refusal MajorityLost(IEnumerable<uint> partitions) => new(

@@ -17,9 +17,8 @@ internal sealed partial class MemberReplacement : IAsyncDisposable
 
     private readonly PartitionHost _host;
     private readonly ClusterMembers _members;
-    private readonly MemberEditor _editor;
+    private readonly MemberRemoval _removal;
     private readonly PartitionMaps _maps;
-    private readonly RespondingMembers _responding;
     private readonly TimeSpan? _patience;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -30,14 +29,13 @@ internal sealed partial class MemberReplacement : IAsyncDisposable
     private long _replaced;
 
     public MemberReplacement(
-        PartitionHost host, ClusterMembers members, MemberEditor editor, PartitionMaps maps, RespondingMembers responding,
-        EtcdServiceOptions options, TimeProvider time, ILogger<MemberReplacement> logger)
+        PartitionHost host, ClusterMembers members, MemberRemoval removal, PartitionMaps maps, EtcdServiceOptions options,
+        TimeProvider time, ILogger<MemberReplacement> logger)
     {
         _host = host;
         _members = members;
-        _editor = editor;
+        _removal = removal;
         _maps = maps;
-        _responding = responding;
         _patience = options.ReplaceMembersAfter;
         _time = time;
         _logger = logger;
@@ -75,11 +73,11 @@ internal sealed partial class MemberReplacement : IAsyncDisposable
         Volatile.Write(ref _unreachable, silent.Count);
         HashSet<ulong> working = [.. _presence.PresentFor(TimeSpan.Zero).Where(_host.Default.CanStore)];
         var plan = ReplacementPlan.Find(members, group, _maps.Current, silent, working);
-        if (plan is null || await _responding.FindDependentAsync(_maps.Current, plan.Lost.Id).ConfigureAwait(false) is [_, ..])
+        if (plan is null || !await _removal.ReplaceAsync(plan.Lost.Id, plan.Standby.Id, working).WaitAsync(stopping).ConfigureAwait(false))
         {
             Report(members, silent);
         }
-        else if (await _editor.ReplaceAsync(plan.Lost.Id, plan.Standby.Id).ConfigureAwait(false))
+        else
         {
             Interlocked.Increment(ref _replaced);
             LogReplaced(plan.Lost.Id, plan.Lost.Name, _patience ?? default, plan.Standby.Id, plan.Standby.Name);

@@ -97,9 +97,14 @@ internal static class PartitionCallCodec
         writer.WriteInt64(report.Revision);
         writer.WriteInt64(report.KeyCount);
         writer.WriteInt64(report.SizeBytes);
-        if (report.IsStopping)
+        if (report.IsStopping || report.VoterCount is not null)
         {
-            writer.WriteBool(true);
+            writer.WriteBool(report.IsStopping);
+        }
+
+        if (report.VoterCount is { } voters)
+        {
+            writer.WriteInt64(voters);
         }
 
         writer.Flush();
@@ -175,6 +180,7 @@ internal static class PartitionCallCodec
                 KeyCount = reader.ReadInt64(),
                 SizeBytes = reader.ReadInt64(),
                 IsStopping = reader.Remaining > 0 && reader.ReadBool(),
+                VoterCount = reader.Remaining > 0 ? (int)reader.ReadInt64() : null,
             };
     }
 

@@ -56,12 +56,15 @@ internal sealed class GrainReplicas(PartitionHost store, ReplicaLifecycle replic
     {
         var replica = Find(partition);
         var status = replica.GetStatus();
+        var group = replica.GetMembers();
+        var voters = group.Voters.Union(group.OutgoingVoters).ToList();
         return new ReplicaReport(status.Term, status.Leader, status.AppliedIndex, status.CommittedIndex, status.IsLearner)
         {
             Revision = replica.View.Revision,
             KeyCount = replica.View.KeyCount,
             SizeBytes = replica.SizeBytes,
             IsStopping = IsStopping,
+            VoterCount = voters.Contains(MemberId) ? voters.Count : 0,
         };
     }
 

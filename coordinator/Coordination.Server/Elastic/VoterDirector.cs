@@ -21,6 +21,7 @@ internal sealed partial class VoterDirector : IAsyncDisposable
     private readonly PartitionReplica _home;
     private readonly ClusterMembers _members;
     private readonly MemberEditor _editor;
+    private readonly MemberRemoval _removal;
     private readonly RespondingMembers _responding;
     private readonly ProcessReports _reports;
     private readonly MemberLocations _locations;
@@ -35,6 +36,7 @@ internal sealed partial class VoterDirector : IAsyncDisposable
         _home = node.Foundation.Store.Default;
         _members = node.Foundation.Members;
         _editor = node.Services.GetRequiredService<MemberEditor>();
+        _removal = node.Services.GetRequiredService<MemberRemoval>();
         _responding = node.Services.GetRequiredService<RespondingMembers>();
         _reports = reports;
         _locations = locations;
@@ -120,7 +122,7 @@ internal sealed partial class VoterDirector : IAsyncDisposable
         var staying = seats.Where(static seat => seat is { IsPresent: true, State: not ProcessState.Leaving })
             .Select(static seat => seat.Id).ToHashSet();
         var known = _home.Metadata.Current;
-        return [.. seats.Select(seat => seat with { IsNeeded = _editor.FindNeeding(known, members, seat.Id, staying).Count > 0 })];
+        return [.. seats.Select(seat => seat with { IsNeeded = _removal.FindNeeding(known, members, seat.Id, staying).Count > 0 })];
     }
 
     private async Task TakeAsync(VoterStep step, IReadOnlyList<ClusterMember> seen, Seat[] seats)
@@ -138,7 +140,7 @@ internal sealed partial class VoterDirector : IAsyncDisposable
                 break;
             case VoterStep.Remove(var seat):
                 var present = seats.Where(static other => other.IsPresent).Select(static other => other.Id).ToHashSet();
-                await _editor.RemoveAsync(seat.Id, current => CheckUnchanged(seen, current), present);
+                await _removal.RemoveAsync(seat.Id, current => CheckUnchanged(seen, current), present);
                 LogRemoved(seat.Address, seat.Id, seat.State);
                 break;
             case VoterStep.Release(var seat):

@@ -142,6 +142,8 @@ internal static class NodeServices
         services.AddSingleton<PartitionRouter>();
         services.AddSingleton<AccessCopies>();
         services.AddSingleton<MemberEditor>();
+        services.AddSingleton<MemberRemoval>();
+        services.AddSingleton<DependentPartitions>();
         services.AddSingleton<RespondingMembers>();
         services.AddSingleton<ClusterGroup>();
         services.AddSingleton<VoterKeeper>();

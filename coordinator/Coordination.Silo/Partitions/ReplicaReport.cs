@@ -31,4 +31,8 @@ public sealed record ReplicaReport(
     /// <summary>Gets a value that indicates whether the member has begun to stop, so that it should not become the leader.</summary>
     [Id(8)]
     public bool IsStopping { get; init; }
+
+    /// <summary>Gets the number of voters in the group; 0 if this replica is none of them, and null from an earlier release.</summary>
+    [Id(9)]
+    public int? VoterCount { get; init; }
 }

@@ -49,6 +49,8 @@ public sealed class PartitionCallCodecTests
         Assert.Equal(withSizes, PartitionCallCodec.DecodeReport(bytes));
         Assert.Equal([.. bytes, 1], PartitionCallCodec.Answer(withSizes with { IsStopping = true }));
         Assert.Equal(withSizes with { IsStopping = true }, PartitionCallCodec.DecodeReport((byte[])[.. bytes, 1]));
+        Assert.Equal([.. bytes, 0, 3], PartitionCallCodec.Answer(withSizes with { VoterCount = 3 }));
+        Assert.Equal(withSizes with { VoterCount = 3 }, PartitionCallCodec.DecodeReport((byte[])[.. bytes, 0, 3]));
 
         // Earlier releases send no sizes.
         Assert.Equal(report, PartitionCallCodec.DecodeReport(bytes.AsMemory(..^3)));
