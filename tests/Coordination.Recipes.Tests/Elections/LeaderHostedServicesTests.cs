@@ -127,16 +127,17 @@ public sealed class LeaderHostedServicesTests
         {
             cancellationToken.Register(() => Reach("callback"));
             Started.SetResult();
-            return Reach("start");
-        }
-
-        public Task StopAsync(CancellationToken cancellationToken) => Reach("stop");
-
-        private Task Reach(string reached)
-        {
-            (reached == place ? End.Task : Task.CompletedTask).GetAwaiter().GetResult();
+            Reach("start");
             return Task.CompletedTask;
         }
+
+        public Task StopAsync(CancellationToken cancellationToken)
+        {
+            Reach("stop");
+            return Task.CompletedTask;
+        }
+
+        private void Reach(string reached) => SpinWait.SpinUntil(() => reached != place || End.Task.IsCompleted);
     }
 
     private sealed class Draining : IHostedService
