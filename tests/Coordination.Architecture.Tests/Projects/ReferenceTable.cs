@@ -280,7 +280,7 @@ internal static class ReferenceTable
             "tests",
             [
                 .. ForApplications, "Coordination.Protocol", "Coordination.Processes", "Coordination.Ctl", "Coordination.Proxy",
-                "Coordination.Server", "Coordination.ServiceDiscovery", OrleansClients,
+                "Coordination.Server", "Coordination.ServiceDiscovery", "Coordination.WebConsole", OrleansClients,
             ],
             ["xunit.v3"]),
 

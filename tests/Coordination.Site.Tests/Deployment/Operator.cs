@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Coordination.WebConsole.Components;
 
 namespace Coordination.Site.Tests.Deployment;
 
@@ -64,13 +65,22 @@ internal sealed class Operator(Cluster cluster, Certificates certificates, Journ
             ? null
             : $"the doctor does not say \"{text}\", but: {report}");
 
-    /// <summary>Waits until the doctor, <c>status</c> and the alerts about services and jobs are all quiet.</summary>
+    /// <summary>Waits until the doctor and the console's overview both have a finding with a text.</summary>
+    public async Task DoctorAndOverviewSay(string text)
+    {
+        await DoctorSays(text);
+        await Wait.While(async () => string.Join(' ', (await ReadOverview()).Select(static one => one.Text)) is var shown
+            && shown.Contains(text, StringComparison.Ordinal) ? null : $"the overview does not say \"{text}\", but: {shown}");
+    }
+
+    /// <summary>Waits until the doctor, <c>status</c>, the overview and the alerts about services and jobs are all quiet.</summary>
     public Task DoctorFindsNothing() => Wait.While(async () =>
     {
         var (findings, causes) = await ExamineWithStatus();
         findings.RemoveAll(static finding => Tolerated.Contains($"{finding["problem"]}"));
         return findings.Count > 0 ? $"the doctor reports: {Describe(findings)}"
             : causes.Except(Tolerated).Concat(await FindAlerts()).FirstOrDefault() is { } cause ? $"only the doctor is quiet: {cause}"
+            : (await ReadOverview()).FirstOrDefault(static one => one.Kind == "bad") is { } shown ? $"the overview reports: {shown.Text}"
             : null;
     });
 
@@ -81,6 +91,8 @@ internal sealed class Operator(Cluster cluster, Certificates certificates, Journ
         var lines = (await cluster.ReadMetrics()).SelectMany(static text => text.Split('\n'));
         return [.. gauges.Intersect(lines.Select(static line => line.Split(' ') is [var name, not "0"] ? name : ""))];
     }
+
+    private Task<IReadOnlyList<Concern>> ReadOverview() => Overview.Read(cluster.Machines[0], certificates);
 
     private async Task<(List<JsonNode> Findings, string[] Causes)> ExamineWithStatus()
     {

@@ -59,7 +59,8 @@ internal static class Faults
         await site.Operator.DoctorFinds("ProxyRequestsFail");
         await site.Operator.DoctorFinds("JobFails");
         await Task.WhenAll(
-            site.Operator.DoctorSays("The last one got status 500 from instance a."), site.Operator.DoctorSays("The database is down."));
+            site.Operator.DoctorAndOverviewSay("The last one got status 500 from instance a."),
+            site.Operator.DoctorAndOverviewSay("The database is down."));
         await Wait.While(async () => await site.Operator.FindAlerts() is ["coordination_jobs_failing"] ? null : "the job causes no alert");
     });
 
