@@ -1,10 +1,14 @@
+using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
+using Coordination.Protocol.Etcd;
 using Coordination.Replication.Hosting;
+using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
 using Coordination.StateMachine.Mvcc.Index;
 using Coordination.StateMachine.Partitions;
+using Google.Protobuf;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -12,7 +16,7 @@ namespace Coordination.Partitioning.Changes;
 /// Moves the keys of a retired partition to its parent. They never change again, so any replica that has retired can do it, and every step
 /// can be repeated. Thread-safe.
 /// </summary>
-internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor editor, PartitionStores stores)
+internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor editor, PartitionStores stores, AccessControl access)
 {
     /// <summary>The size of the largest partition that can be joined. Its keys are one entry in the log of the parent.</summary>
     public const long BytesMax = 8 << 20;
@@ -33,17 +37,20 @@ internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor edito
             return;
         }
 
-        // The large command is sent only to a parent that responds.
+        // The large command is sent only to a parent that has applied everything before. On a slow link, that includes an earlier attempt.
         var parent = map.ParentOf(entry.Prefix);
         var target = stores.For(parent);
-        await target.ReadProgressAsync().ConfigureAwait(false);
+        await MoveSteps.ApplyAsync(target, new LeaseCheckpointCommand([])).ConfigureAwait(false);
         if (view.ReadPart(KeyRange.OfPrefix([]), view.Revision, [], int.MaxValue, long.MaxValue) is not { } keys)
         {
             return;
         }
 
         // One revision after the last one: watches that have missed a change of the keys must be cancelled.
-        await MoveSteps.ApplyAsync(target, new JoinCommand(entry.Prefix, partition, view.Revision + 1, keys)).ConfigureAwait(false);
+        if (!await OwnsAsync(target, entry.Prefix).ConfigureAwait(false))
+        {
+            await MoveSteps.ApplyAsync(target, new JoinCommand(entry.Prefix, partition, view.Revision + 1, keys)).ConfigureAwait(false);
+        }
 
         // 1. A lease that ends from now on ends in the parent after the keys have arrived, once the parent is registered for it.
         // 2. The id of one that has ended before is not granted again, because the retired partition does not confirm the revocation.
@@ -55,6 +62,20 @@ internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor edito
         await editor.ReplaceAsync(
             partition, static entry => entry.Stage == PartitionStage.Joining ? entry with { Stage = PartitionStage.Retired } : null)
             .ConfigureAwait(false);
+    }
+
+    private async Task<bool> OwnsAsync(IPartitionStore parent, byte[] prefix)
+    {
+        try
+        {
+            await parent.RangeAsync(new RangeRequest { Key = ByteString.CopyFrom(prefix), CountOnly = true }, access.Server)
+                .ConfigureAwait(false);
+            return true;
+        }
+        catch (RefusedException refusal) when (refusal.Refusal == Refusals.WrongPartition)
+        {
+            return false;
+        }
     }
 
     private StoreView? FindRetired(uint partition) =>
