@@ -80,7 +80,8 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
         var isLost = entry.Stage != PartitionStage.Retired && host.Find(entry.Id) is null;
         if (isLost)
         {
-            LogLost(entry.Id, System.Text.Encoding.UTF8.GetString(entry.Prefix), string.Join(", ", entry.Replicas.Select(NameOf)));
+            var holders = entry.Replicas.Union(entry.Leaving ?? []).Where(member => member != host.MemberId);
+            LogLost(entry.Id, System.Text.Encoding.UTF8.GetString(entry.Prefix), string.Join(", ", holders.Select(NameOf)));
         }
 
         var changed = entry with

@@ -33,9 +33,9 @@ internal sealed class MemberRemoval(PartitionReplica replica, ClusterMembers mem
         {
             check(current);
 
-            // A member that is down gets no vote, so a move cannot come to need it.
+            // A member that is down gets no vote, so a move cannot come to need it. Only the group knows whether it has one.
             var partitions = PartitionMapRows.Decode(known).ToList();
-            var planned = responding.Contains(member) ? partitions : partitions.ConvertAll(WithoutMove);
+            var planned = responding.Contains(member) ? partitions : partitions.FindAll(static entry => !entry.IsChanging);
             var dependent = await dependents.FindAsync(partitions, FindPresent(current, responding), member).ConfigureAwait(false);
             needing = [.. MajorityNeeds.Find(planned, FindPresent(current, responding), member, replica.FindWorking)
                 .Union(dependent.Select(static one => one.Partition)).Order()];
@@ -53,8 +53,6 @@ internal sealed class MemberRemoval(PartitionReplica replica, ClusterMembers mem
                 : responding.Contains(member) && members.CanDrain(known) ? [MemberRows.WriteDraining(member, isDraining: true)]
                 : throw new RefusedException(MemberRefusals.MemberNeeded(needing));
         }
-
-        static PartitionEntry WithoutMove(PartitionEntry entry) => entry with { Leaving = null };
     }
 
     /// <summary>Removes a member that is marked for it, unless a partition needs it. Returns whether it was removed.</summary>
