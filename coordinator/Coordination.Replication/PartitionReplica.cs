@@ -141,6 +141,9 @@ public sealed class PartitionReplica
     public ulong[] FindWorking(IEnumerable<ulong> members) =>
         (_health?.View ?? HealthView.Empty).FindMostConnected([.. members.Where(CanStore)]);
 
+    /// <summary>Returns whether any member that reports to this one hears from a member. Members report only during a problem.</summary>
+    public bool IsHeardByAnyone(ulong member) => _health?.View.Reports.Values.Any(report => report.Peers.Contains(member)) == true;
+
     /// <summary>Returns false if a member's disk is full or stalled, while a majority continues without it.</summary>
     public bool CanStore(ulong member) =>
         _disks?.IsLeftBehind(member, GetMembers().Voters) != true && _health?.View.HasStalledDisk(member) != true;

@@ -2,6 +2,7 @@ using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
+using Coordination.Replication.Hosting;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -11,8 +12,13 @@ namespace Coordination.Partitioning.Changes;
 /// </summary>
 internal sealed class LostPartitions(
     PartitionMapEditor editor, PartitionMaps maps, PartitionStores stores, ClusterMembers members, IReplicaRequests replicas,
-    RevisionRaise raise, EtcdServiceOptions options, TimeProvider time)
+    RevisionRaise raise, PartitionHost host, EtcdServiceOptions options, TimeProvider time)
 {
+    /// <summary>A partition with a state of this size can always be repaired.</summary>
+    private const long RepairBytesMin = 8 << 20;
+
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
+
     private readonly MapWait _wait = new(maps, options, time);
 
     /// <summary>Replaces a partition by a new one with the keys of a remaining replica; completes when that serves.</summary>
@@ -103,17 +109,23 @@ internal sealed class LostPartitions(
             : entry;
     }
 
-    /// <summary>
-    /// Returns the reports of the remaining replicas, if the partition is lost. A late report does not prove that: the partition must also
-    /// fail a read, and the silent replicas must miss a second report after it.
-    /// </summary>
+    /// <summary>Returns the reports of the remaining replicas, if the partition is lost.</summary>
     private async Task<GroupReports> FindRemainingAsync(PartitionEntry entry)
     {
-        if (entry.Repair is not null)
-        {
-            return await GroupReports.ReadAsync(replicas, entry, static _ => true).ConfigureAwait(false);
-        }
+        var reports = await (entry.Repair is null
+            ? ReadWithoutMajorityAsync(entry)
+            : GroupReports.ReadAsync(replicas, entry, static _ => true)).ConfigureAwait(false);
+        var silent = entry.Voters.Union(entry.Leaving ?? []).Except(reports.ByMember.Keys);
+        await Task.WhenAll(silent.Select(member => CheckGoneAsync(entry, member))).ConfigureAwait(false);
+        return reports;
+    }
 
+    /// <summary>
+    /// Returns the reports, unless the partition has a majority. A late report does not prove its loss: the partition must also fail a
+    /// read, and the silent replicas must miss a second report after it.
+    /// </summary>
+    private async Task<GroupReports> ReadWithoutMajorityAsync(PartitionEntry entry)
+    {
         var reading = CanReadAsync(entry);
         var first = await GroupReports.ReadAsync(replicas, entry, static _ => true).ConfigureAwait(false);
         if (first.HasMajority() || await reading.ConfigureAwait(false))
@@ -124,6 +136,28 @@ internal sealed class LostPartitions(
         var second = await GroupReports.ReadAsync(replicas, entry, static _ => true).ConfigureAwait(false);
         var both = second with { ByMember = second.ByMember.UnionBy(first.ByMember, static one => one.Key).ToDictionary() };
         return both.HasMajority() ? throw PartitionRefusals.HasMajority(entry.Id) : both;
+    }
+
+    /// <summary>Checks that a silent replica is not merely behind a cut link, where it could serve the clients of other members.</summary>
+    private async Task CheckGoneAsync(PartitionEntry entry, ulong member)
+    {
+        // A member that responds has no running replica.
+        if ((await GroupReports.ReadAsync(replicas, maps.Current.Default, id => id == member).ConfigureAwait(false)).ByMember.Count > 0)
+        {
+            return;
+        }
+
+        // The members hear from one that has just stopped until its last report is too old.
+        var began = time.GetTimestamp();
+        while (host.Default.IsHeardByAnyone(member))
+        {
+            if (time.GetElapsedTime(began) > 2 * options.ElectionTimeout)
+            {
+                throw PartitionRefusals.OnlyCutOff(entry.Id, member);
+            }
+
+            await Task.Delay(LookInterval, time).ConfigureAwait(false);
+        }
     }
 
     /// <summary>
@@ -157,7 +191,14 @@ internal sealed class LostPartitions(
 
         var ends = await Task.WhenAll(sources.Select(async member =>
             (Member: member, End: await stores.FindLogEndAsync(lost.Id, member).ConfigureAwait(false)))).ConfigureAwait(false);
-        return ends.OrderByDescending(static each => each.End.Term).ThenByDescending(static each => each.End.Index).First().Member;
+        var chosen = ends.OrderByDescending(static each => each.End.Term).ThenByDescending(static each => each.End.Index).First().Member;
+
+        // The old state and the new one are loaded together. The limit for states leaves room for a part of the second one.
+        var report = remaining.ByMember[chosen];
+        return report.MemoryBytes > RepairBytesMin && report.FreeMemoryBytes is { } free && report.MemoryBytes / 2 > free
+            ? throw PartitionRefusals.NoRoom(
+                chosen, $"has {free >> 20} MiB of memory left for keys, and a repair needs {(report.MemoryBytes >> 21) + 1} MiB")
+            : chosen;
     }
 
     /// <summary>Returns the last revision that a remaining replica knows; 0 without one.</summary>

@@ -14,6 +14,9 @@ internal sealed record MemberStates(IReadOnlyList<ulong> All, IReadOnlySet<ulong
     /// <summary>Gets the members that have responded for a while. Moves that only improve the zones need these.</summary>
     public IReadOnlySet<ulong> Steady { get; init; } = new HashSet<ulong>();
 
+    /// <summary>Gets the members that lack the memory or the disk for a replica of a partition.</summary>
+    public IReadOnlySet<(uint Partition, ulong Member)> Unfit { get; init; } = new HashSet<(uint, ulong)>();
+
     /// <summary>Gets the zones of the members.</summary>
     public MemberZones Zones { get; init; } = MemberZones.None;
 

@@ -16,7 +16,7 @@ namespace Coordination.Partitioning.Changes;
 /// </summary>
 internal sealed class PartitionChanges(
     PartitionMapEditor editor, PartitionMaps maps, PartitionStores stores, RespondingMembers members, AccessControl access,
-    ClusterMembers releases, PartitionHost host, EtcdServiceOptions options, TimeProvider time)
+    ClusterMembers releases, PartitionHost host, ReplicaRoom room, EtcdServiceOptions options, TimeProvider time)
 {
     /// <summary>How many bytes a prefix may have.</summary>
     public const int PrefixBytesMax = 1024;
@@ -37,8 +37,15 @@ internal sealed class PartitionChanges(
         await _memory.CheckCreationAsync(prefix, maps.Current).ConfigureAwait(false);
         var responding = (await members.FindAsync().ConfigureAwait(false)).Where(host.Default.CanStore).ToHashSet();
         var current = await editor.ReadAsync().ConfigureAwait(false);
-        await _disks.CheckAsync(prefix, current.OwnerOf(prefix), Place(prefix, replicaCount, current, responding).Replicas)
-            .ConfigureAwait(false);
+        var (owner, receivers) = (current.OwnerOf(prefix), Place(prefix, replicaCount, current, responding).Replicas);
+
+        // Inside a partition without a majority, the creation would never end, and would block the repair.
+        if (owner.Id != 0)
+        {
+            await stores.For(owner).ReadProgressAsync().ConfigureAwait(false);
+        }
+
+        await _disks.CheckAsync(prefix, owner, receivers).ConfigureAwait(false);
         var added = await editor.AddAsync(map => Place(prefix, replicaCount, map, responding) with { IsAutomatic = isAutomatic })
             .ConfigureAwait(false);
         var map = await _wait.UntilAsync(
@@ -125,6 +132,11 @@ internal sealed class PartitionChanges(
             {
                 // The group could not change again before the member returns.
                 throw PartitionRefusals.NotResponding(to);
+            }
+
+            if (await room.FindShortageAsync(map, entry, to).ConfigureAwait(false) is { } shortage)
+            {
+                throw PartitionRefusals.NoRoom(to, shortage);
             }
 
             if (await editor.TryReplaceAsync(map, entry.WithReplica(from, to)).ConfigureAwait(false))

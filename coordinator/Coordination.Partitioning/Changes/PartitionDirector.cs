@@ -20,19 +20,22 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
     private readonly PartitionHost _host;
     private readonly PartitionMaps _maps;
     private readonly PartitionMapEditor _editor;
+    private readonly ReplicaRoom _room;
     private readonly EtcdServiceOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly MemberPresence _presence;
     private readonly BackgroundTask _task;
+    private IReadOnlySet<(uint Partition, ulong Member)> _unfit = new HashSet<(uint, ulong)>();
 
     public PartitionDirector(
-        PartitionHost host, PartitionMaps maps, PartitionMapEditor editor, EtcdServiceOptions options, TimeProvider time,
+        PartitionHost host, PartitionMaps maps, PartitionMapEditor editor, ReplicaRoom room, EtcdServiceOptions options, TimeProvider time,
         ILogger<PartitionDirector> logger)
     {
         _host = host;
         _maps = maps;
         _editor = editor;
+        _room = room;
         _options = options;
         _time = time;
         _logger = logger;
@@ -90,7 +93,9 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
     /// <summary>Plans each move on the current map, because other members may have changed it since the last one.</summary>
     private async Task MoveAsync(MemberStates members, CancellationToken stopping)
     {
-        for (var i = 0; i < ReplicaPlan.ChangesMax; i++)
+        var (logged, unfit) = (_unfit, new HashSet<(uint Partition, ulong Member)>());
+        members = members with { Unfit = _unfit = unfit };
+        for (var i = 0; i < ReplicaPlan.ChangesMax + unfit.Count; i++)
         {
             stopping.ThrowIfCancellationRequested();
             var map = await _editor.ReadAsync().ConfigureAwait(false);
@@ -99,7 +104,15 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
                 return;
             }
 
-            if (await _editor.TryReplaceAsync(map, move.ApplyTo(entry)).ConfigureAwait(false))
+            if (move is { IsOfWitness: false, To: { } target } && !entry.IsHeldBy(target)
+                && await _room.FindShortageAsync(map, entry, target).WaitAsync(stopping).ConfigureAwait(false) is { } shortage)
+            {
+                if (unfit.Add((entry.Id, target)) && !logged.Contains((entry.Id, target)))
+                {
+                    LogUnfit(entry.Id, target, shortage);
+                }
+            }
+            else if (await _editor.TryReplaceAsync(map, move.ApplyTo(entry)).ConfigureAwait(false))
             {
                 LogMove(move, members);
             }
@@ -135,6 +148,9 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
                 break;
         }
     }
+
+    [LoggerMessage(7702, LogLevel.Warning, "partition {Partition}: member {Member:x16} gets no replica, because it {Shortage}")]
+    private partial void LogUnfit(uint partition, ulong member, string shortage);
 
     [LoggerMessage(3057, LogLevel.Information, "partition {Partition}: with an even number of replicas, witness {Member:x16} gets a vote")]
     private partial void LogWitnessAdded(uint partition, ulong member);

@@ -74,6 +74,14 @@ internal static class PartitionRefusals
         RefusalKind.FailedPrecondition,
         $"partition {partition} has a leader or a majority of its replicas, so nothing has to be lost; retry");
 
+    public static RefusedException OnlyCutOff(uint partition, ulong member) => Refuse(
+        RefusalKind.FailedPrecondition,
+        $"partition {partition} may still serve: its replica on member {NameOf(member)} does not respond to this member, but the cluster "
+        + "is connected to it; repair the network, or stop that member, and retry");
+
+    public static RefusedException NoRoom(ulong member, string shortage) =>
+        Refuse(RefusalKind.ResourceExhausted, $"member {NameOf(member)} {shortage}; give it more, or choose another one");
+
     public static RefusedException NeedsNewCluster() => Refuse(
         RefusalKind.FailedPrecondition,
         "partition 0 is on every member; if they have lost their majority, use --force-new-cluster with --raise-revisions");

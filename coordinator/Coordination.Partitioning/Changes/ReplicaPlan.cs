@@ -81,7 +81,7 @@ internal static class ReplicaPlan
         var lost = entry.Replicas.FirstOrDefault(
             member => members.Lost.Contains(member) || !(load.ContainsKey(member) || members.Draining.Contains(member)));
         var previous = (entry.Leaving ?? []).FirstOrDefault(member => load.ContainsKey(member) && members.Present.Contains(member));
-        var substitute = previous != 0 ? previous : FindRoom(entry, lost, load, members.Present, members.Zones);
+        var substitute = previous != 0 ? previous : FindRoom(entry, lost, load, members.Present, members);
         return lost != 0 && (substitute is not null || entry.Replicas.Count > 1) ? new ReplicaMove(entry.Id, lost, substitute) : null;
     }
 
@@ -91,7 +91,7 @@ internal static class ReplicaPlan
         // Removed members come first. While they count for the majority, it may need the draining ones.
         var lost = entry.Replicas.Where(member => members.Lost.Contains(member) || !load.ContainsKey(member))
             .OrderBy(members.Draining.Contains).FirstOrDefault();
-        var room = FindRoom(entry, lost, load, members.Present, members.Zones);
+        var room = FindRoom(entry, lost, load, members.Present, members);
         if (lost != 0)
         {
             // A replica of a removed member still counts for the majority, so it is removed even without a substitute.
@@ -135,7 +135,7 @@ internal static class ReplicaPlan
             return new ReplicaMove(entry.Id, worst, null) { IsForZones = true };
         }
 
-        return FindRoom(entry, worst, load, members.Steady, zones) is { } better && CompareZones(entry, worst, better, zones) < 0
+        return FindRoom(entry, worst, load, members.Steady, members) is { } better && CompareZones(entry, worst, better, zones) < 0
             ? new ReplicaMove(entry.Id, worst, better) { IsForZones = true }
             : null;
     }
@@ -180,7 +180,7 @@ internal static class ReplicaPlan
             // Replicas that another member leads come first: clients do not notice their move.
             foreach (var entry in placed.Where(entry => entry.Replicas.Contains(fullest)).OrderBy(entry => entry.Replicas[0] == fullest))
             {
-                if (FindRoom(entry, fullest, load, members.Present, members.Zones) is { } emptier && replicas - load[emptier] > 1
+                if (FindRoom(entry, fullest, load, members.Present, members) is { } emptier && replicas - load[emptier] > 1
                     && CompareZones(entry, fullest, emptier, members.Zones) <= 0)
                 {
                     return new ReplicaMove(entry.Id, fullest, emptier);
@@ -196,11 +196,12 @@ internal static class ReplicaPlan
     /// <param name="replaced">The member that gives its replica away; 0 for none.</param>
     /// <param name="load">The number of replicas of each member.</param>
     /// <param name="present">The members to choose from.</param>
-    /// <param name="zones">The zones of the members.</param>
+    /// <param name="members">The zones of the members, and those without room.</param>
     private static ulong? FindRoom(
-        PartitionEntry entry, ulong replaced, Dictionary<ulong, int> load, IReadOnlySet<ulong> present, MemberZones zones) => load
+        PartitionEntry entry, ulong replaced, Dictionary<ulong, int> load, IReadOnlySet<ulong> present, MemberStates members) => load
         .Where(member => present.Contains(member.Key) && !entry.IsHeldBy(member.Key) && !entry.HasLeft(member.Key))
-        .OrderBy(member => zones.Rank(member.Key, entry.Replicas.Where(other => other != replaced)))
+        .Where(member => !members.Unfit.Contains((entry.Id, member.Key)))
+        .OrderBy(member => members.Zones.Rank(member.Key, entry.Replicas.Where(other => other != replaced)))
         .ThenBy(static member => member.Value).ThenBy(static member => member.Key)
         .Select(static member => (ulong?)member.Key)
         .FirstOrDefault();

@@ -105,6 +105,11 @@ internal static class PartitionCallCodec
         if (report.VoterCount is { } voters)
         {
             writer.WriteInt64(voters);
+            if (report.FreeMemoryBytes is { } free)
+            {
+                writer.WriteInt64(report.MemoryBytes);
+                writer.WriteInt64(free);
+            }
         }
 
         writer.Flush();
@@ -181,6 +186,8 @@ internal static class PartitionCallCodec
                 SizeBytes = reader.ReadInt64(),
                 IsStopping = reader.Remaining > 0 && reader.ReadBool(),
                 VoterCount = reader.Remaining > 0 ? (int)reader.ReadInt64() : null,
+                MemoryBytes = reader.Remaining > 0 ? reader.ReadInt64() : 0,
+                FreeMemoryBytes = reader.Remaining > 0 ? reader.ReadInt64() : null,
             };
     }
 

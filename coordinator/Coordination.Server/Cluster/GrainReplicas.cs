@@ -65,6 +65,8 @@ internal sealed class GrainReplicas(PartitionHost store, ReplicaLifecycle replic
             SizeBytes = replica.SizeBytes,
             IsStopping = IsStopping,
             VoterCount = voters.Contains(MemberId) ? voters.Count : 0,
+            MemoryBytes = replica.View.MemoryBytes,
+            FreeMemoryBytes = Math.Max(0, store.StateMemoryBytesMax - store.StateMemoryBytes),
         };
     }
 

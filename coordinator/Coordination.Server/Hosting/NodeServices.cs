@@ -144,6 +144,7 @@ internal static class NodeServices
         services.AddSingleton<MemberEditor>();
         services.AddSingleton<MemberRemoval>();
         services.AddSingleton<DependentPartitions>();
+        services.AddSingleton<ReplicaRoom>();
         services.AddSingleton<RespondingMembers>();
         services.AddSingleton<ClusterGroup>();
         services.AddSingleton<VoterKeeper>();

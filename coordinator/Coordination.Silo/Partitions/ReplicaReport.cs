@@ -35,4 +35,12 @@ public sealed record ReplicaReport(
     /// <summary>Gets the number of voters in the group; 0 if this replica is none of them, and null from an earlier release.</summary>
     [Id(9)]
     public int? VoterCount { get; init; }
+
+    /// <summary>Gets the memory of the replica's state. It is 0 from an earlier release.</summary>
+    [Id(10)]
+    public long MemoryBytes { get; init; }
+
+    /// <summary>Gets the memory that the member has left for states; null from an earlier release.</summary>
+    [Id(11)]
+    public long? FreeMemoryBytes { get; init; }
 }

@@ -94,6 +94,9 @@ public sealed class MemberCalls(CallInvoker channel)
     public async Task DropPartition(uint partition) =>
         await _partitions.DropPartitionAsync(new DropPartitionRequest { PartitionId = partition }, Bounded(PartitionChangeMax));
 
+    public async Task DropLostPartition(uint partition) => await _partitions.DropPartitionAsync(
+        new DropPartitionRequest { PartitionId = partition, Force = true }, Bounded(TimeSpan.FromMinutes(1)));
+
     /// <summary>Returns the revision up to which the history of the keys was compacted, or null if it is complete.</summary>
     public async Task<long?> FindCompacted(KeyRange range)
     {

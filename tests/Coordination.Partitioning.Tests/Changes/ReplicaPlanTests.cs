@@ -118,6 +118,18 @@ public sealed class ReplicaPlanTests
     }
 
     [Fact]
+    public void Member_without_room_gets_no_replica()
+    {
+        var (map, members) = (Map(Entry(1, 10)), Describe(gone: [10], silent: []));
+        string[] DecideWithout(params ulong[] unfit) =>
+            [.. ReplicaPlan.Decide(map, members with { Unfit = unfit.Select(static id => (1U, id)).ToHashSet() }).Select(Describe)];
+
+        Assert.Equal(["1: 10 to 20"], DecideWithout());
+        Assert.Equal(["1: 10 to 30"], DecideWithout(20));
+        Assert.Empty(DecideWithout(Members));
+    }
+
+    [Fact]
     public void Witness_replaces_a_vote_and_no_copy()
     {
         PartitionEntry[] partitions = [Entry(1, 10, 20) with { Witness = 90 }, Entry(2, 10, 20), Entry(3, 10) with { Witness = 90 }];

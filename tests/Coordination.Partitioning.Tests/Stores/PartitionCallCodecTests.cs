@@ -51,6 +51,9 @@ public sealed class PartitionCallCodecTests
         Assert.Equal(withSizes with { IsStopping = true }, PartitionCallCodec.DecodeReport((byte[])[.. bytes, 1]));
         Assert.Equal([.. bytes, 0, 3], PartitionCallCodec.Answer(withSizes with { VoterCount = 3 }));
         Assert.Equal(withSizes with { VoterCount = 3 }, PartitionCallCodec.DecodeReport((byte[])[.. bytes, 0, 3]));
+        var withMemory = withSizes with { VoterCount = 3, MemoryBytes = 4, FreeMemoryBytes = 5 };
+        Assert.Equal([.. bytes, 0, 3, 4, 5], PartitionCallCodec.Answer(withMemory));
+        Assert.Equal(withMemory, PartitionCallCodec.DecodeReport((byte[])[.. bytes, 0, 3, 4, 5]));
 
         // Earlier releases send no sizes.
         Assert.Equal(report, PartitionCallCodec.DecodeReport(bytes.AsMemory(..^3)));

@@ -1,0 +1,48 @@
+using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Members;
+using Coordination.Partitioning.Stores;
+using Coordination.Replication.Hosting;
+using Coordination.Silo.Partitions;
+
+namespace Coordination.Partitioning.Changes;
+
+/// <summary>
+/// Finds out whether a member has the memory and the disk for another replica. A member that gets more than it can load does not start
+/// again. Members that do not answer, and earlier releases, are assumed to have the room. Thread-safe.
+/// </summary>
+internal sealed class ReplicaRoom(PartitionHost host, PartitionStores stores, IReplicaRequests replicas)
+{
+    /// <summary>A replica of this size always fits, so that a partition of locks can still move among members that are full.</summary>
+    private const long SmallBytes = 1 << 20;
+
+    /// <summary>Returns what a member lacks for a replica of a partition, as the end of a sentence about it; null if nothing.</summary>
+    public async Task<string?> FindShortageAsync(PartitionMap map, PartitionEntry entry, ulong target)
+    {
+        if (!host.Default.CanStore(target))
+        {
+            return "has a full or stalled disk";
+        }
+
+        // Copies that are on their way to the member count, too.
+        var arriving = await Task.WhenAll(
+            from other in map.All
+            where other.Id == entry.Id || (other.IsChanging && other.Replicas.Contains(target))
+            select GroupReports.ReadAsync(replicas, other, static _ => true)).ConfigureAwait(false);
+        var (memory, disk) = (SumMissing(static one => one.MemoryBytes), SumMissing(static one => one.SizeBytes));
+        if (memory > SmallBytes
+            && (await GroupReports.ReadAsync(replicas, map.Default with { Replicas = [target] }, member => member == target)
+                .ConfigureAwait(false)).ByMember.GetValueOrDefault(target)?.FreeMemoryBytes is { } free && free < memory)
+        {
+            return $"has {free >> 20} MiB of memory left for keys, and needs {(memory >> 20) + 1} MiB";
+        }
+
+        return disk > SmallBytes
+            && await stores.MeasureMoveAsync(entry.Id, entry.Prefix, target).ConfigureAwait(false) is { UsableBytes: var usable }
+            && usable < disk
+                ? $"has {usable >> 20} MiB of disk space to spare, and needs {(disk >> 20) + 1} MiB"
+                : null;
+
+        long SumMissing(Func<ReplicaReport, long> size) => arriving.Sum(group =>
+            group.ByMember.Values.Select(size).DefaultIfEmpty().Max() - (group.ByMember.TryGetValue(target, out var own) ? size(own) : 0));
+    }
+}
