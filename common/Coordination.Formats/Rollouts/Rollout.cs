@@ -36,6 +36,10 @@ internal sealed record Rollout(
         _ => 0,
     };
 
+    /// <summary>Gets the version that gets all requests; null while the rollout runs, or if the configuration document decides.</summary>
+    [JsonIgnore]
+    public string? Winner => Percent switch { 0 => From, 100 => To, _ => null };
+
     /// <summary>Creates a rollout at its first step.</summary>
     /// <param name="from">The old version.</param>
     /// <param name="to">The new version.</param>
@@ -55,16 +59,19 @@ internal sealed record Rollout(
             ? found
             : null;
 
-    /// <summary>Returns the versions that a new rollout can start from. The user must choose if there are several.</summary>
+    /// <summary>
+    /// Returns the versions that a new rollout can start from, unless the user names one. The old version gets most requests, so only
+    /// versions that already have a share qualify. The user must choose if there are several.
+    /// </summary>
     /// <param name="previous">The last rollout of the service; null for none.</param>
-    /// <param name="versions">The versions of the instances.</param>
+    /// <param name="instances">The version of each instance, and whether the document gives the instance a share.</param>
     /// <param name="to">The new version.</param>
-    public static IReadOnlyList<string> FindOldVersions(Rollout? previous, IEnumerable<string> versions, string to)
-    {
-        string[] others = [.. versions.Where(version => version.Length > 0 && version != to).Distinct().Order(StringComparer.Ordinal)];
-        var serving = previous?.Percent switch { 0 => previous.From, 100 => previous.To, _ => null };
-        return serving is not null && others.Contains(serving) ? [serving] : others;
-    }
+    public static IReadOnlyList<string> FindOldVersions(
+        Rollout? previous, IEnumerable<(string Version, bool HasShare)> instances, string to) =>
+    [
+        .. instances.Where(one => previous?.Winner is { } winner ? one.Version == winner : one.HasShare).Select(static one => one.Version)
+            .Where(version => version.Length > 0 && version != to).Distinct().Order(StringComparer.Ordinal),
+    ];
 
     public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, RolloutJson.Default.Rollout);
 

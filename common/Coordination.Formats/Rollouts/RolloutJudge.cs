@@ -48,11 +48,11 @@ internal static class RolloutJudge
 
         var refusals = SequentialTest.Compare(
             counts.Old.Refused(), counts.New.Refused(), Math.Max(ClientErrorMargin, settings.ErrorMargin / 100));
-        var refused = $"Version {rollout.To} responded with a status from 400 to 499 to {counts.New.Refused()}, "
-            + $"and version {rollout.From} to {counts.Old.Refused()}.";
+        var refused = $"Version {rollout.To} responded with a status from 400 to 499, or not before the client cancelled, "
+            + $"to {counts.New.Refused()}, and version {rollout.From} to {counts.Old.Refused()}.";
         if (refusals.Evidence >= evidenceMin + Math.Log(VersionCounts.Buckets))
         {
-            return new(RolloutAction.RollBack, $"The new version refuses more requests. {refused}");
+            return new(RolloutAction.RollBack, $"The new version refuses or misses more requests. {refused}");
         }
 
         var latency = counts.Seconds >= settings.StepSeconds * LatencyBegin ? CompareLatency(rollout, counts) : default;

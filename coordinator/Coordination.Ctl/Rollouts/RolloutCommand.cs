@@ -63,6 +63,12 @@ internal static class RolloutCommand
                 var from = parsed.Has("from") ? ReadVersion(parsed, "from") : null;
                 var (to, settings) = (ReadVersion(parsed, "to"), ReadSettings(parsed));
                 var started = await service.StartAsync(from, to, settings, Console.Error.WriteLine, ReadDeadline(parsed, settings));
+                if (started is null)
+                {
+                    invocation.Output.Line($"Version {to} of '{service.Name}' already gets all requests. Nothing was changed.");
+                    return ExitCode.Success;
+                }
+
                 return parsed.Is("detach") ? await ShowAsync(invocation, [service.Name]) : await WaitAsync(invocation, service, started);
             case "wait":
                 return await WaitAsync(invocation, service, await service.GetAsync());

@@ -1,5 +1,6 @@
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
+using Coordination.Proxy;
 using Coordination.Recipes;
 
 namespace Coordination.Ctl.Rollouts;
@@ -29,7 +30,8 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
     }
 
     /// <summary>Starts a rollout. One to the same version that is running or completed is kept, so that scripts can be repeated.</summary>
-    public async Task<Rollout> StartAsync(string? from, string to, RolloutSettings settings, Action<string> warn, TimeSpan? limit = null)
+    /// <returns>Null if the version already gets all requests without such a rollout. Then nothing was changed.</returns>
+    public async Task<Rollout?> StartAsync(string? from, string to, RolloutSettings settings, Action<string> warn, TimeSpan? limit = null)
     {
         var instances = name.Length == 0 || name.Contains('/', StringComparison.Ordinal)
             ? []
@@ -39,7 +41,19 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
             throw Refuse($"The service '{name}' has no instances. 'coordctl services' lists all services.");
         }
 
-        string[] versions = [.. instances.Select(static instance => instance.Version).OfType<string>()];
+        var last = (await ReadAsync()).Rollout;
+        var split = last?.Percent is null ? await FindDocumentSplitAsync(warn) : null;
+        if (last is { Percent: 0 } ? last.From == to : split?.Where(static share => share.Weight > 0).ToList() is [_, ..] weighted
+            && weighted.TrueForAll(share => share.Version == to))
+        {
+            return null;
+        }
+
+        (string Version, bool HasShare)[] versions =
+        [
+            .. instances.Select(one => (
+                one.Version ?? string.Empty, split is null or [] || ServiceSplit.WeightOf(split, one.Version, one.Tags) > 0)),
+        ];
         var started = await ChangeAsync((_, previous) =>
         {
             if (previous is { Percent: > 0 } && previous.To == to)
@@ -52,12 +66,12 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
                 ? throw Refuse($"A rollout of '{name}' to version {previous.To} is running. Wait for it, or end it with --abort.")
                 : Rollout.Start(ChooseOld(previous, versions, from, to), to, settings, DateTimeOffset.UtcNow, limit);
         });
-        if (!versions.Contains(to))
+        if (!instances.Any(instance => instance.Version == to))
         {
             warn($"No instance of '{name}' has the version '{to}' yet. The rollout waits for one.");
         }
 
-        return started!;
+        return started;
     }
 
     public Task AbortAsync() => EndAsync(0, static rollout => rollout.Abort(DateTimeOffset.UtcNow));
@@ -100,12 +114,33 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
         ? $"The service '{name}' has no rollout. 'coordctl rollout' lists all rollouts."
         : $"The rollout in {_key} cannot be read. Remove it with --clear.");
 
-    private string ChooseOld(Rollout? previous, string[] versions, string? from, string to)
+    /// <summary>Returns the split of the service in the proxy's document; null if there is none, or the user may not read it.</summary>
+    private async Task<IReadOnlyList<SplitShare>?> FindDocumentSplitAsync(Action<string> warn)
     {
-        var choices = Rollout.FindOldVersions(from is null ? previous : null, versions, to);
+        try
+        {
+            var found = await NamedConfiguration.FollowAsync(client.Root, ProxyDocument.NameDefault, CancellationToken.None).FirstAsync();
+            var publication = await Publication.ReadAsync(client.Root, found, CancellationToken.None);
+            var document = ProxyDocument.ReadInForce(publication.Accepted ?? publication.InForce);
+            return ServiceSplits.None.With(document.GetSplits(), []).Find(name)?.Shares;
+        }
+        catch (RequestRefusedException denied) when (denied.Error == CoordinationError.PermissionDenied)
+        {
+            warn("warning: you may not read the proxy's document, so its split is not considered in the choice of the old version.");
+            return null;
+        }
+    }
+
+    private string ChooseOld(Rollout? previous, (string Version, bool HasShare)[] versions, string? from, string to)
+    {
+        var all = Rollout.FindOldVersions(previous: null, versions.Select(static one => (one.Version, true)), to);
+        var choices = from is null ? Rollout.FindOldVersions(previous, versions, to) : all;
         var names = string.Join(", ", choices);
         return (choices, from) switch
         {
+            ([], _) when all.Count > 0 => throw Refuse(
+                $"No other running version of '{name}' has a share of the requests. Start an instance of the version that has one, "
+                + $"or use --from to send most requests to one of these: {string.Join(", ", all)}."),
             ([], _) => throw Refuse($"No instance of '{name}' has a version other than '{to}'. A rollout compares two versions."),
             ([var only], null) => only,
             (_, null) => throw Refuse($"The service '{name}' has several other versions: {names}. Choose the old one with --from."),

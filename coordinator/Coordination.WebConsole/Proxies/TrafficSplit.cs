@@ -33,6 +33,10 @@ public sealed record TrafficSplit(string Service, IReadOnlyList<TrafficShare> Sh
         ", ",
         Shares.Zip(weights, (share, weight) => FormattableString.Invariant($"{share.Name}: {Percent(weight, weights.Sum()):0.##} %")));
 
+    /// <summary>Returns whether the first share that matches an instance has a weight.</summary>
+    public bool HasShare(string version, IEnumerable<string> tags) => Shares.FirstOrDefault(share => tags.Append(null).Any(
+        tag => share.Name == SplitText.Name(version, tag) || share.Name == SplitText.Name(null, tag))) is { Weight: > 0 };
+
     private static decimal Percent(long weight, long sum) => sum == 0 ? 0 : 100m * weight / sum;
 }
 

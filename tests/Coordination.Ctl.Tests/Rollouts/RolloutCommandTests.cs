@@ -2,6 +2,7 @@ using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Rollouts;
 using Coordination.Formats;
+using Coordination.Recipes;
 
 namespace Coordination.Ctl.Tests.Rollouts;
 
@@ -69,17 +70,17 @@ public sealed class RolloutCommandTests(SharedServer server) : IClassFixture<Sha
         await using var client = new CoordinationClient(server.Url);
         var service = await RegisterAsync(client, "shop", "1", "2", "3");
         List<string> warnings = [];
-        Task<Rollout> StartAsync(string? from, string to) => service.StartAsync(from, to, RolloutSettings.Default, warnings.Add);
+        Task<Rollout?> StartAsync(string? from, string to) => service.StartAsync(from, to, RolloutSettings.Default, warnings.Add);
 
         await RefusedAsync(() => StartAsync(null, "3"), "several other versions: 1, 2");
         await RefusedAsync(() => StartAsync("3", "3"), "--from must be one of");
         var started = await StartAsync("2", "3");
-        Assert.Equal(started.Id, (await StartAsync(null, "3")).Id);
+        Assert.Equal(started!.Id, (await StartAsync(null, "3"))?.Id);
         await RefusedAsync(() => StartAsync(null, "4"), "to version 3 is running");
         await RefusedAsync(() => service.ClearAsync(), "End it with --abort first");
         await service.AbortAsync();
 
-        Assert.Equal("2", (await StartAsync(null, "4")).From);
+        Assert.Equal("2", (await StartAsync(null, "4"))?.From);
         Assert.Equal("No instance of 'shop' has the version '4' yet. The rollout waits for one.", warnings[^1]);
     }
 
@@ -100,6 +101,35 @@ public sealed class RolloutCommandTests(SharedServer server) : IClassFixture<Sha
         List<string> warnings = [];
         await service.ClearAsync(warnings.Add);
         Assert.StartsWith("warning: version 1 of 'carts' still runs.", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("aborted")]
+    [InlineData("excluded")]
+    public async Task A_version_without_a_share_becomes_the_old_one_only_by_name(string name)
+    {
+        await using var client = new CoordinationClient(server.Url);
+        var service = await RegisterAsync(client, name, "1", "2");
+        Task<Rollout?> StartAsync(string? from, string to) => service.StartAsync(from, to, RolloutSettings.Default, static _ => { });
+        if (name == "aborted")
+        {
+            await StartAsync(null, "2");
+            await service.AbortAsync();
+        }
+        else
+        {
+            await new ConfigurationDocument(client.Root, "config/proxy").PublishAsync(
+                """{"services":{"excluded":{"split":[{"version":"1","weight":1}]}}}""", Token);
+        }
+
+        var before = (await service.ReadAsync()).Key?.ModRevision;
+        Assert.Null(await StartAsync(null, "1"));
+        await client.KeyValues.DeleteAsync($"services/{name}/1", cancellationToken: Token);
+        await RefusedAsync(() => StartAsync(null, "3"), "use --from to send most requests to one of these: 2.");
+        Assert.Equal(before, (await service.ReadAsync()).Key?.ModRevision);
+        Assert.Equal("2", (await StartAsync("2", "3"))?.From);
+        await service.AbortAsync();
+        await service.ClearAsync();
     }
 
     private static async Task RefusedAsync(Func<Task> change, string reason) =>
