@@ -58,7 +58,7 @@ internal sealed class ReservedPaths(IEnumerable<string> prefixes, string? exactP
         _prefixes.Any(prefix => segments.Take(prefix.Count).SequenceEqual(prefix, StringComparer.OrdinalIgnoreCase));
 
     /// <summary>Returns the segments as the most lenient server reads them. Windows ignores final dots and spaces.</summary>
-    private static List<string> Normalize(string path)
+    public static List<string> Normalize(string path)
     {
         List<string> segments = [];
         foreach (var segment in Uri.UnescapeDataString(Uri.UnescapeDataString(path)).Split('/', '\\'))

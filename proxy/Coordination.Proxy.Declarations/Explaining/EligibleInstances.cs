@@ -53,4 +53,15 @@ internal static class EligibleInstances
                 ? $"the {(preview.FindRollout(route.Service) is null ? "split" : "rollout")} gives it no share"
                 : instance.IsDraining ? "it is draining" : "its weight is 0";
     }
+
+    /// <summary>Returns whether an authentication service has an instance for checks. Checks need an instance with a share.</summary>
+    public static bool CanCheck(RoutePreview preview, string service)
+    {
+        var policy = preview.GetPolicy(service);
+        ServiceInstance[] all = [.. preview.Instances[service]];
+        var (isForLeader, leader) = ((policy.Reads ?? policy.Role) == InstanceRole.Leader, ServiceLeader.Find(all));
+        var shares = policy.Split is null or [] || (isForLeader && policy.OldVersion is null) ? NoSplit.Shares : policy.Split;
+        return all.Any(one => one.Health < InstanceHealth.Critical && InstanceAddress.Find(one, out _) is not null
+            && (!isForLeader || one == leader) && ServiceSplit.WeightOf(shares, one.Version, one.Tags) > 0);
+    }
 }

@@ -46,6 +46,8 @@ internal sealed class RouteExplanation
         { Rules.Redirect: { } redirect } => Invariant($"{redirect.Status}, a redirect to {redirect.To}"),
         _ when choice.IsPreflight => "204, the response to a CORS preflight request",
         _ when choice.Refusal is { } refusal => Invariant($"{refusal.Status}. {refusal.Text}"),
+        { Rules.Access.Forward.Service: { } service } when !EligibleInstances.CanCheck(preview, service) =>
+            $"503, because no instance of the authentication service {service} can check the request",
         { Rules.SlashPath: { Length: > 1 } path } when request.Path == path && request.Method is "GET" or "HEAD" =>
             "308, a redirect to the same path with a final slash",
         _ when Instances.All(static one => one.Part == 0) => "503, because no instance can take the request",

@@ -37,12 +37,17 @@ internal sealed class AuthenticationInstances(
         }
 
         var candidates = InstanceSelection.Select(cluster, role, leaderId, port: null);
-        if (policy.Split is { Count: > 0 } shares)
+        if (candidates.Count > 0 && policy.Split is { Count: > 0 } shares)
         {
             // Routed requests use instances without a share as a last resort. Here, a faulty version could admit everyone.
             candidates = split.WithShare(shares, candidates) is { Count: > 0 } healthy
                 ? healthy
                 : split.WithShare(shares, InstanceSelection.Filter(cluster.DestinationsState.AllDestinations, role, leaderId, port: null));
+            if (candidates.Count == 0)
+            {
+                throw new HttpRequestException(
+                    $"none of its instances has a share. Change its split, or use 'coordctl rollout {service} --clear' after a rollout");
+            }
         }
 
         for (var attempt = 1; picker.Pick(cluster, policy, candidates, policy.FindHashKey(context)) is { } instance; attempt++)
@@ -67,6 +72,12 @@ internal sealed class AuthenticationInstances(
         var search = new LeaderSearch(leaders, cluster, policy.LeaderWait ?? ServiceLeader.WaitDefault);
         while (await search.NextAsync(cancellationToken) is var (leader, token))
         {
+            // After a completed rollout, the old version may still lead. A version that was rolled back must not decide.
+            if (policy.OldVersion is not null && !TrafficSplit.HasShare(policy, leader))
+            {
+                throw new HttpRequestException("its leader has a version to which the rollout gives no share. Stop that instance");
+            }
+
             try
             {
                 var response = await SendAsync(cluster, leader, token, context, create, cancellationToken);
@@ -110,6 +121,11 @@ internal sealed class AuthenticationInstances(
         catch (OperationCanceledException)
         {
             var waited = time.GetElapsedTime(begin);
+            if (waited >= ResponseWaits.Min)
+            {
+                outliers.Count(cluster, instance, isFailed: true);
+            }
+
             rollouts.Count(cluster.ClusterId, instance, RolloutCounters.ResultOfAbandoned(waited), waited);
             throw;
         }

@@ -45,11 +45,30 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         }
 
         HttpResponseMessage? response = null;
+        HttpResponseMessage? other = null;
+        var begin = time.GetTimestamp();
         try
         {
             using var timeout = new CancellationTokenSource(_timeout, time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
-            response = await service.SendAsync(context, authority => CreateRequest(context, authority), either.Token);
+
+            // The normalized path: otherwise "/public/../admin" or "/%61dmin" could pass a rule of the authentication service.
+            var (path, prefixLength) = GetMatchedPath(context);
+            var uri = RequestTarget.Normalize(new PathString(path), context.Request);
+            response = await service.SendAsync(context, authority => CreateRequest(context, authority, uri), either.Token);
+
+            // The instance may read "//admin" as "/admin", so the service must admit that path as well.
+            foreach (var spelling in response.IsSuccessStatusCode ? PathSpellings.FindOthers(path, prefixLength) : [])
+            {
+                other?.Dispose();
+                other = await service.SendAsync(context, authority => CreateRequest(context, authority, spelling), either.Token);
+                if (!other.IsSuccessStatusCode)
+                {
+                    (response, other) = (other, response);
+                    break;
+                }
+            }
+
             if (response.IsSuccessStatusCode)
             {
                 Admit(context, response.Headers.NonValidated);
@@ -67,17 +86,18 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
         {
             return context.RequestAborted.IsCancellationRequested
-                ? new AccessRefusal(StatusCodes.Status400BadRequest, "The client has disconnected.")
+                ? Abandon(context, time.GetElapsedTime(begin))
                 : Fail(failure is OperationCanceledException ? "it did not respond in time" : failure.GetBaseException().Message);
         }
         finally
         {
             response?.Dispose();
+            other?.Dispose();
             service.Places.Leave();
         }
     }
 
-    private HttpRequestMessage CreateRequest(HttpContext context, string authority)
+    private HttpRequestMessage CreateRequest(HttpContext context, string authority, string path)
     {
         var original = context.Request;
         var request = new HttpRequestMessage(HttpMethod.Get, authority + _path);
@@ -98,9 +118,6 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         // A WebSocket over HTTP/2 is routed and forwarded as GET.
         var isWebSocket = context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true };
         request.Headers.TryAddWithoutValidation("X-Forwarded-Method", isWebSocket ? HttpMethods.Get : original.Method);
-
-        // The normalized path: otherwise "/public/../admin" or "/%61dmin" could pass a rule of the authentication service.
-        var path = RequestTarget.Normalize(new PathString(original.PathBase.Value + GetMatchedPath(context).Value), original);
         request.Headers.TryAddWithoutValidation("X-Forwarded-Uri", path + RequestTarget.Escape(original.QueryString.ToUriComponent()));
         return request;
     }
@@ -110,11 +127,14 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         host.ToUriComponent().Replace(".:", ":", StringComparison.Ordinal).TrimEnd('.').ToLowerInvariant();
 
     /// <summary>Returns the path with its prefix as the route spells it, because the instance may not see the prefix.</summary>
-    private static PathString GetMatchedPath(HttpContext context)
+    private static (string Path, int PrefixLength) GetMatchedPath(HttpContext context)
     {
         var pattern = context.GetEndpoint()?.Metadata.GetMetadata<RouteModel>()?.Config.Match.Path ?? "/";
         var prefix = new PathString(pattern[..pattern.LastIndexOf('/')]);
-        return context.Request.Path.StartsWithSegments(prefix, out var rest) ? new(prefix.Value + rest.Value) : context.Request.Path;
+        var (start, path) = (context.Request.PathBase.Value ?? string.Empty, context.Request.Path);
+        return path.StartsWithSegments(prefix, out var rest)
+            ? (start + prefix.Value + rest.Value, start.Length + (prefix.Value?.Length ?? 0))
+            : (start + path.Value, start.Length);
     }
 
     private void Admit(HttpContext context, HttpHeadersNonValidated headers)
@@ -131,8 +151,9 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
 
         if (forward.Cookies is { } names && headers.TryGetValues(HeaderNames.SetCookie, out var cookies))
         {
-            var copied = cookies.Where(cookie => names.Contains(cookie.Split('=', 2)[0].Trim()));
-            context.Response.Headers.Append(HeaderNames.SetCookie, new StringValues([.. copied]));
+            string[] copied = [.. cookies.Where(cookie => names.Contains(cookie.Split('=', 2)[0].Trim()))];
+            context.Features.Set(new AuthenticationCookies(copied));
+            context.Response.Headers.Append(HeaderNames.SetCookie, new StringValues(copied));
         }
     }
 
@@ -157,6 +178,18 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         }
 
         return new AccessRefusal(status, Text: null) { Body = body };
+    }
+
+    /// <summary>A check is never a long poll, so a client that has waited long shows that the service hangs.</summary>
+    private AccessRefusal Abandon(HttpContext context, TimeSpan waited)
+    {
+        if (waited >= ResponseWaits.Min)
+        {
+            service.ReportFailure("it did not respond before the client cancelled the request");
+            context.Features.Set(HiddenFailure.AbandonedCheck);
+        }
+
+        return new(StatusCodes.Status400BadRequest, "The client cancelled the request before the authentication service responded.");
     }
 
     private AccessRefusal Fail(string reason)

@@ -117,9 +117,11 @@ internal sealed class ServiceBalancer(
             (_zone is not null && traits.Zone == _zone ? near : far).Add((destination, traits.Weight * factor));
         }
 
-        // Weights without slow start, so that a starting instance does not count as unhealthy.
+        // Weights without slow start, so that a starting instance does not count as unhealthy. Nor do the instances of other shares.
+        var shares = chosen.Select(destination => TrafficSplit.FindShare(policy, destination)).ToHashSet();
         var nearWeight = near.Count == 0 ? 0 : cluster.DestinationsState.AllDestinations
             .Where(destination => RemoteInstances.SiteOf(destination) == RemoteInstances.SiteOf(chosen[0]))
+            .Where(destination => shares.Contains(TrafficSplit.FindShare(policy, destination)))
             .Select(destination => DestinationTraits.Read(destination.Model.Config.Metadata))
             .Where(traits => traits.Zone == _zone && traits.IsDraining == isReserve)
             .Sum(traits => (double)traits.Weight);

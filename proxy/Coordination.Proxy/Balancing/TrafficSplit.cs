@@ -32,6 +32,14 @@ internal sealed class TrafficSplit(Random random)
         return next(context);
     }
 
+    /// <summary>Returns the share that a destination belongs to; null for none.</summary>
+    public static SplitShare? FindShare(ServicePolicy policy, DestinationState destination) =>
+        policy.Split?.FirstOrDefault(DestinationTraits.Read(destination.Model.Config.Metadata).IsIn);
+
+    /// <summary>Returns whether the split gives requests to a destination. Without a split, all destinations get them.</summary>
+    public static bool HasShare(ServicePolicy policy, DestinationState destination) =>
+        policy.Split is null or [] || FindShare(policy, destination) is { Weight: > 0 };
+
     /// <summary>Returns the destinations of each share that gets requests; if none does, those that get them instead.</summary>
     public static IEnumerable<IReadOnlyList<DestinationState>> GroupsOf(
         IReadOnlyList<SplitShare> shares, IReadOnlyList<DestinationState> available)

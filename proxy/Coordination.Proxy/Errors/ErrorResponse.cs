@@ -13,6 +13,13 @@ internal sealed record ErrorResponse(int Status, string Error, string Text)
         context.Features.Set(new ErrorResponse(status, error, text));
     }
 
+    /// <summary>Returns the response that was set for a request, even if the client has left and cannot get it; otherwise null.</summary>
+    public static ErrorResponse? FindSet(HttpContext context) =>
+        context.Features.Get<ErrorResponse>() is { } answer && answer.Status == context.Response.StatusCode
+        && InstanceResponse.Find(context) is null
+            ? answer
+            : null;
+
     /// <summary>Returns the proxy's own response to a request; null if an instance responded, or if the response has started.</summary>
     public static ErrorResponse? Find(HttpContext context)
     {

@@ -56,7 +56,8 @@ internal sealed class ResponseRewriting : ITransformFactory
             headers[name] = Map(headers[name], urls.RewriteUrl);
         }
 
-        headers.SetCookie = Map(headers.SetCookie, urls.RewriteCookie);
+        var kept = context.HttpContext.Features.Get<AuthenticationCookies>();
+        headers.SetCookie = Map(headers.SetCookie, cookie => kept?.Contains(cookie) is true ? cookie : urls.RewriteCookie(cookie));
     }
 
     private static StringValues Map(StringValues values, Func<string, string> rewrite) => new([.. values.OfType<string>().Select(rewrite)]);

@@ -6,8 +6,8 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// Selects the instances that get requests: the healthy ones. If their share falls below the panic threshold, all instances are used: a
-/// wrong result is then more likely than so many failures, and the few healthy ones would be overloaded. Draining instances do not count
-/// for the threshold. Healthy draining instances are still preferred over failed ones. Any thread.
+/// wrong result is then more likely than so many failures, and the few healthy ones would be overloaded. Draining instances and instances
+/// without a share do not count for the threshold. Healthy draining instances are still preferred over failed ones. Any thread.
 /// </summary>
 internal sealed class UsableDestinations : IAvailableDestinationsPolicy
 {
@@ -41,8 +41,10 @@ internal sealed class UsableDestinations : IAvailableDestinationsPolicy
             return allDestinations;
         }
 
-        var healthyActive = healthy.Count(IsActive);
-        return healthyActive > 0 && healthyActive < (ClusterPolicy.Of(config).Panic ?? 0) * allDestinations.Count(IsActive)
+        var policy = ClusterPolicy.Of(config);
+        var active = allDestinations.Where(IsActive).ToList();
+        var counted = active.FindAll(one => TrafficSplit.HasShare(policy, one)) is { Count: > 0 } withShare ? withShare : active;
+        return active.Exists(IsHealthy) && counted.Count(IsHealthy) < (policy.Panic ?? 0) * counted.Count
             ? [.. allDestinations.Where(destination => IsActive(destination) || IsHealthy(destination))]
             : healthy;
     }

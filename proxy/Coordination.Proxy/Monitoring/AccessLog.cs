@@ -59,8 +59,11 @@ internal sealed partial class AccessLog(ILoggerFactory loggers)
         Log.Request(
             _log, request.Method, host, request.Path.Value, status ?? context.Response.StatusCode, elapsed.TotalMilliseconds,
             route?.Config.RouteId ?? None, proxied?.Cluster.Config.ClusterId ?? None, proxied?.ProxiedDestination?.DestinationId ?? None,
-            trace, client, bytes, user, error?.Text ?? logged?.Reason ?? (AttemptOutcome.IsAbandoned(context) ? Abandoned : None));
+            trace, client, bytes, user, error?.Text ?? logged?.Reason ?? FindUnsentReason(context));
     }
+
+    private static string FindUnsentReason(HttpContext context) =>
+        AttemptOutcome.IsAbandoned(context) ? Abandoned : ErrorResponse.FindSet(context)?.Text ?? None;
 
     private static partial class Log
     {

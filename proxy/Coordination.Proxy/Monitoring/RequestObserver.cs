@@ -64,7 +64,8 @@ internal sealed class RequestObserver(
     }
 
     private HiddenFailure? FindHang(HttpContext context, IReverseProxyFeature proxied, TimeSpan elapsed) =>
-        _waits.GetValue(proxied.Route.Cluster!, _ => new ResponseWaits(time)).Record(context, elapsed)
+        context.Features.Get<HiddenFailure>()
+        ?? (_waits.GetValue(proxied.Route.Cluster!, _ => new ResponseWaits(time)).Record(context, elapsed)
             ? HiddenFailure.Abandoned(context)
-            : null;
+            : null);
 }

@@ -12,6 +12,10 @@ internal sealed record HiddenFailure(string Kind, string Cause)
 
     public static HiddenFailure TcpLimit { get; } = new("tcp", "a TCP reset from the proxy: It cannot open another connection now.");
 
+    /// <summary>Gets the failure of a request whose forward authentication hung. The check sets it as a feature.</summary>
+    public static HiddenFailure AbandonedCheck { get; } =
+        new("abandoned", "no response from the authentication service before the client cancelled it");
+
     /// <summary>Returns the failure of a request that hung; see <see cref="ResponseWaits"/>.</summary>
     public static HiddenFailure Abandoned(HttpContext context) =>
         new("abandoned", $"no response from instance {InstanceOf(context)} before the client cancelled it");

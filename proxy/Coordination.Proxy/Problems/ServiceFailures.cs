@@ -65,7 +65,7 @@ internal sealed class ServiceFailures
     private static string CauseOf(HttpContext context)
     {
         var instance = context.Features.Get<IReverseProxyFeature>()?.ProxiedDestination?.DestinationId;
-        return ErrorResponse.Find(context) is { } own
+        return (ErrorResponse.Find(context) ?? ErrorResponse.FindSet(context)) is { } own
             ? $"status {own.Status} from the proxy: {own.Text}"
             : $"status {context.Response.StatusCode} from {(instance is null ? "the proxy" : $"instance {instance}")}";
     }

@@ -1,3 +1,5 @@
+using Yarp.ReverseProxy.Model;
+
 namespace Coordination.Proxy;
 
 /// <summary>
@@ -29,12 +31,18 @@ internal sealed class SignInAffinity
         return known is null && !hasToken ? next(context) : ForwardAsync(context, next, client, known ?? new SignIn(service));
     }
 
+    /// <summary>Returns whether a client stays with its instance. It leaves one that drains or has lost its share, if it can.</summary>
+    public static bool MayStay(ServicePolicy policy, DestinationState instance, IReadOnlyList<DestinationState> available) =>
+        DrainingReserve.Preferred(available).Contains(instance)
+        && (TrafficSplit.HasShare(policy, instance) || !available.Any(other => TrafficSplit.HasShare(policy, other)));
+
     private static async Task ForwardAsync(HttpContext context, RequestDelegate next, ClientSignIns? client, SignIn signIn)
     {
         try
         {
             var proxied = context.GetReverseProxyFeature();
-            if (signIn.Destination is { } instance && DrainingReserve.Preferred(proxied.AvailableDestinations).Contains(instance))
+            if (signIn.Destination is { } instance
+                && MayStay(ClusterPolicy.Of(proxied.Cluster.Config), instance, proxied.AvailableDestinations))
             {
                 proxied.AvailableDestinations = instance;
             }

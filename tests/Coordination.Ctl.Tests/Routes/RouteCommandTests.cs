@@ -61,6 +61,16 @@ public sealed class RouteCommandTests(SharedServer server) : IClassFixture<Share
         Assert.Equal(("Version 1 of 'proxy' is in force.\n", preview.Output), (rolledBack.Output, rolledBack.Errors));
     }
 
+    [Fact]
+    public async Task A_missing_authentication_service_is_explained()
+    {
+        var explained = await CtlProgram.Try(
+            CtlProgram.Path, server.Url, ["route", "explain", "http://wiki.test/w", "--file=-"],
+            """{ "routes": [ { "name": "w", "service": "wiki", "path": "/w", "access": { "forward": { "service": "login" } } } ] }""");
+
+        Assert.Contains("503, because no instance of the authentication service login", explained.Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("The URL is missing")]
     [InlineData("is not a URL", "ftp://a.test/")]

@@ -58,6 +58,26 @@ public sealed class ForwardTests(GuardedSite site)
     public async Task The_service_gets_a_path_that_decodes_like_that_of_the_instance(string sent, string expected) =>
         Assert.Contains($"X-Forwarded-Uri: {expected}", (await site.Get(sent)).Body.Split('\n'));
 
+    [Theory]
+    [InlineData("/portal//admin/x")]
+    [InlineData("/portal/%2Fadmin/x")]
+    [InlineData("/portal/admin%5Cx")]
+    [InlineData("/portal/admin;a/x")]
+    [InlineData("/portal/admin;a%2Fb/x")]
+    [InlineData("/portal/admin./x")]
+    [InlineData("/portal/%2561dmin/x")]
+    [InlineData("/portal//host/admin/x")]
+    public async Task An_ambiguous_path_is_admitted_only_if_its_other_spellings_are(string path)
+    {
+        Assert.Equal(403, (await site.Get(path, "Cookie: session=200; refused=/portal/admin/x")).Status);
+        Assert.Equal(200, (await site.Get(path, "Cookie: session=200; refused=/portal/other")).Status);
+    }
+
+    [Fact]
+    public async Task Only_the_cookies_of_the_instance_get_the_prefix_of_the_route() => Assert.Equal(
+        "session=; Path=/ | a=1; Path=/portal",
+        (await site.Get("/portal/x?h.Set-Cookie=a%3D1%3B%20Path%3D/", "Cookie: session=200; path=1"))["Set-Cookie"]);
+
     [Fact]
     public async Task A_refusal_without_a_body_stays_as_it_is_and_gRPC_clients_get_a_status()
     {

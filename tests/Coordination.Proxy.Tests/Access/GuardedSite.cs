@@ -156,8 +156,13 @@ public sealed class GuardedSite : IAsyncLifetime
         Task Verify()
         {
             response.StatusCode = int.TryParse(request.Cookies["session"], out var status) ? status : 302;
+            if (request.Cookies["refused"] is { } refused && request.Headers["X-Forwarded-Uri"] == refused)
+            {
+                response.StatusCode = 403;
+            }
+
             response.Headers.Location = "https://login.test/";
-            response.Headers.SetCookie = new(["session=renewed", "other=1"]);
+            response.Headers.SetCookie = new([request.Cookies["path"] is null ? "session=renewed" : "session=; Path=/", "other=1"]);
             response.Headers["X-User"] = "ada";
             response.Headers["X-Unlisted"] = "1";
             return request.Cookies["body"] is "none" ? Task.CompletedTask : Write(request.Cookies["body"] is null ? echo : Huge);

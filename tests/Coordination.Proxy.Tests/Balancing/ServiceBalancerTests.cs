@@ -23,6 +23,23 @@ public sealed class ServiceBalancerTests
     }
 
     [Fact]
+    public void Instances_without_a_share_do_not_weaken_their_zone_and_lose_their_sign_ins()
+    {
+        var balancer = Make("west");
+        var aborted = Destinations.Make("c", zone: "west", version: "2");
+        DestinationState[] share = [Destinations.Make("a", zone: "west", version: "1"), Destinations.Make("b", zone: "east", version: "1")];
+        var policy = new ServicePolicy().With(new RolloutSplit("a", "1", "2", 0));
+        var cluster = Cluster(policy, [.. share, aborted]);
+
+        var counts = Destinations.Count(100, _ => balancer.PickDestination(new DefaultHttpContext(), cluster, share)!);
+
+        Assert.Equal(["a"], counts.Keys);
+        Assert.False(SignInAffinity.MayStay(policy, aborted, [.. share, aborted]));
+        Assert.True(SignInAffinity.MayStay(policy, aborted, [aborted]));
+        Assert.True(SignInAffinity.MayStay(policy, share[0], [.. share, aborted]));
+    }
+
+    [Fact]
     public void Excess_requests_of_a_zone_go_to_other_zones()
     {
         var balancer = Make("west");

@@ -26,4 +26,21 @@ public sealed class UsableDestinationsTests
 
         Assert.Equal(usable, Policy.GetAvailalableDestinations(config, destinations).Count);
     }
+
+    [Theory]
+    [InlineData("1", 5)]
+    [InlineData("2", 3)]
+    public void Instances_without_a_share_do_not_count_for_the_panic_threshold(string illVersion, int usable)
+    {
+        var destinations = "11122".Select((version, place) => Destinations.Make($"d{place}", version: $"{version}")).ToArray();
+        foreach (var ill in destinations.Where(one => DestinationTraits.FindVersion(one) == illVersion).Take(2))
+        {
+            ill.Health.Passive = DestinationHealth.Unhealthy;
+        }
+
+        var policy = new ServicePolicy { Panic = illVersion == "1" ? 0.5 : 0.9 }.With(new RolloutSplit("a", "1", "2", 0));
+        var config = new ClusterConfig { ClusterId = "a", Metadata = ClusterPolicy.Write(policy) };
+
+        Assert.Equal(usable, Policy.GetAvailalableDestinations(config, destinations).Count);
+    }
 }

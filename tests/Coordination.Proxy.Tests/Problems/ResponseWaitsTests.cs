@@ -44,6 +44,15 @@ public sealed class ResponseWaitsTests
         Assert.Equal(AttemptResult.Failed, RolloutCounters.ResultOf(Cancelled(), TimeSpan.FromSeconds(1)));
     }
 
+    [Fact]
+    public void A_refusal_keeps_its_reason_after_the_client_has_left()
+    {
+        var context = new DefaultHttpContext { RequestAborted = new CancellationToken(canceled: true) };
+        ErrorResponse.Set(context, StatusCodes.Status503ServiceUnavailable, ProxyError.LimitReached, "Full.");
+
+        Assert.Equal("Full.", ErrorResponse.FindSet(context)?.Text);
+    }
+
     private static DefaultHttpContext Cancelled()
     {
         var context = new DefaultHttpContext();

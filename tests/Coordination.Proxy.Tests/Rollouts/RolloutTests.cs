@@ -69,7 +69,7 @@ public sealed class RolloutTests(SharedProxy shared) : IClassFixture<SharedProxy
         var ended = await rollout.SendUntil(() => shared.Proxy.GetStatus("/empty"), static current => !current.IsRunning);
 
         Assert.Equal(RolloutState.RolledBack, ended.State);
-        Assert.StartsWith("The new version refuses more requests.", ended.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("The new version refuses or misses more requests.", ended.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -161,6 +161,30 @@ public sealed class RolloutTests(SharedProxy shared) : IClassFixture<SharedProxy
         }
 
         Assert.Equal(0, admitting.Requests);
+    }
+
+    [Theory]
+    [InlineData(RolloutState.Aborted, StatusCodes.Status503ServiceUnavailable, "2")]
+    [InlineData(RolloutState.Completed, StatusCodes.Status200OK, "1")]
+    public async Task Forward_authentication_asks_a_leader_without_a_share_only_after_a_completed_rollout(
+        string state, int status, string version)
+    {
+        var ended = Rollout.Start("1", "2", Half, DateTimeOffset.UtcNow) with { State = state };
+        await shared.Store.Client.KeyValues.PutAsync($"services-rollouts/{state}", ended.Write(), cancellationToken: Token);
+        await shared.Store.Put(state, "1", $$"""
+            { "metadata": { "proxy.role": "leader" }, "address": "127.0.0.1", "port": {{shared.Backend.Port}},
+              "version": "{{version}}", "leaderToken": 5 }
+            """);
+        await shared.Store.Put($"{state}-site", "1", shared.Registration);
+        await new ConfigurationDocument(shared.Store.Client.Root, $"config/{state}").PublishAsync(
+            $$"""
+            { "routes": [ { "name": "l", "service": "{{state}}-site", "path": "/{{state}}-site",
+                "access": { "forward": { "service": "{{state}}", "timeout": "1m" } } } ] }
+            """,
+            Token);
+        await using var proxy = await TestProxy.StartAsync(shared.Store.Url, settings => settings.Proxy.ConfigurationName = state);
+
+        await Eventually.Holds(async () => await proxy.GetStatus($"/{state}-site/x") == status);
     }
 
     [Fact]
