@@ -39,7 +39,7 @@ internal static class ElectCommand
             throw CommandException.BadArguments($"--priority must be between {int.MinValue} and {int.MaxValue}");
         }
 
-        using var signals = new ProcessSignals();
+        using var signals = new QueueSignals();
         var election = new Election(invocation.Client.Root, parsed[0], Options with { Priority = (int)priority });
         try
         {
@@ -69,7 +69,8 @@ internal static class ElectCommand
     {
         using var log = new RunLog();
         _ = election.WarnOfNamesakeAsync(log, stop);
-        await using var leadership = await election.CampaignAsync(proposal, stop);
+        await using var leadership = await BlockingKeys.ExplainAsync(
+            invocation.Client.Root, invocation.Parsed[0], log, () => election.CampaignAsync(proposal, stop));
         await ShowAsync(invocation, leadership.Candidate);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leadership.LostToken, leadership.HandoverToken);
         await Task.Delay(Timeout.Infinite, end.Token).ContinueWith(static _ => { }, TaskScheduler.Default);

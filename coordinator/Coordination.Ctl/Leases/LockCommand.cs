@@ -19,14 +19,15 @@ internal static class LockCommand
     private static async Task<int> RunAsync(Invocation invocation)
     {
         var parsed = invocation.Parsed.Require(1, int.MaxValue, "lock takes a lock name argument and an optional command to execute");
-        using var signals = new ProcessSignals();
+        using var signals = new QueueSignals();
         var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(Math.Max(1, parsed.Number("ttl"))), CountsAllKeys = true };
         using var log = new RunLog();
         try
         {
             _ = ShortNames.WarnOfNamesakeAsync(invocation.Client.Root, ShortNames.Locks, parsed[0], log, signals.Stopping);
-            await using var handle = await new DistributedMutex(invocation.Client.Root, parsed[0], options)
-                .AcquireAsync(signals.Stopping);
+            var mutex = new DistributedMutex(invocation.Client.Root, parsed[0], options);
+            await using var handle = await BlockingKeys.ExplainAsync(
+                invocation.Client.Root, parsed[0], log, () => mutex.AcquireAsync(signals.Stopping));
             return parsed.Count == 1
                 ? await HoldAsync(invocation, handle, signals.Stopping)
                 : await LockedProgram.RunAsync([.. parsed.Arguments.Skip(1)], handle, signals.Stopping);

@@ -12,6 +12,7 @@ internal sealed class LockSignals : IDisposable
 {
     private readonly TaskCompletionSource _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<int> _program = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<PosixSignalRegistration> _registrations = [];
 
     public LockSignals()
@@ -21,6 +22,11 @@ internal sealed class LockSignals : IDisposable
         Handle(PosixSignal.SIGQUIT, () => Receive(stops: Console.IsInputRedirected));
         Handle(PosixSignal.SIGTERM, () => Receive(stops: true));
         Handle(PosixSignal.SIGHUP, () => Receive(stops: true));
+        if (OperatingSystem.IsLinux())
+        {
+            Forward(Libc.SIGUSR1);
+            Forward(Libc.SIGUSR2);
+        }
     }
 
     /// <summary>Gets a task that completes at the first signal that can end the program.</summary>
@@ -33,8 +39,7 @@ internal sealed class LockSignals : IDisposable
     [SupportedOSPlatform("linux")]
     public void Attach(int program)
     {
-        Handle((PosixSignal)Libc.SIGUSR1, () => _ = Libc.kill(program, Libc.SIGUSR1));
-        Handle((PosixSignal)Libc.SIGUSR2, () => _ = Libc.kill(program, Libc.SIGUSR2));
+        _program.SetResult(program);
         _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => ProcessTree.ReapChildren(except: program)));
         ProcessTree.ReapChildren(except: program);
     }
@@ -46,6 +51,13 @@ internal sealed class LockSignals : IDisposable
         context.Cancel = true;
         handler();
     }));
+
+    /// <summary>A signal can arrive between the start of the program and <see cref="Attach"/>.</summary>
+    [SupportedOSPlatform("linux")]
+    private void Forward(int signal) => Handle((PosixSignal)signal, () => _ = ForwardAsync(signal));
+
+    [SupportedOSPlatform("linux")]
+    private async Task ForwardAsync(int signal) => _ = Libc.kill(await _program.Task.WaitAsync(CancellationToken.None), signal);
 
     private void Receive(bool stops)
     {

@@ -25,7 +25,9 @@ internal static class LocksCommand
         {
             listing.Add(
                 waiter.Queue,
-                waiter.Position == 0 ? new Cell("held", CellColor.Green) : new Cell("waiting", CellColor.Yellow),
+                waiter.Position > 0 ? new Cell("waiting", CellColor.Yellow)
+                    : FindBlockingKey(waiter, keys) is { } blocking ? new Cell($"blocked by {blocking}", CellColor.Yellow)
+                    : new Cell("held", CellColor.Green),
                 waiter.Description?.Host,
                 waiter.Description?.Process,
                 new Cell(waiter.Description?.Pid),
@@ -36,4 +38,10 @@ internal static class LocksCommand
         invocation.Output.Write(listing.ToReply($"No lock below '{prefix}' is held. For other names, use: coordctl locks PREFIX"));
         return ExitCode.Success;
     }
+
+    /// <summary>Unlike the SDKs, <c>coordctl lock</c> waits for every older key below the name.</summary>
+    private static string? FindBlockingKey(Waiter first, IEnumerable<StoredKey> keys) => first.Description?.Process == "coordctl"
+        ? keys.Where(key => key.CreateRevision < first.Key.CreateRevision).Select(static key => key.Name)
+            .FirstOrDefault(name => name.StartsWith($"{first.Queue}/", StringComparison.Ordinal))
+        : null;
 }

@@ -92,9 +92,7 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
     [Fact]
     public async Task Nohup_keeps_its_effect_and_SIGUSR1_reaches_the_program()
     {
-        // The first signal can arrive before coordctl forwards it, so the program waits until coordctl has the handler.
-        const string Handled = "until grep -q '^SigCgt:.*[2367abef]..$' /proc/$PPID/status; do sleep 0.05; done";
-        await using var run = Run("nohup", $"trap 'sleep 1 && exit 0' USR1; {Handled}; echo holds; while :; do sleep 0.05; done", "nohup");
+        await using var run = Run("nohup", "trap 'sleep 1 && exit 0' USR1; echo holds; while :; do sleep 0.05; done", "nohup");
         await run.Prints("holds");
 
         run.Send(Signal.Hangup);
@@ -115,6 +113,44 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
         Assert.Equal(1, await run.Stop());
 
         await run.Prints("the program was not started");
+    }
+
+    [Fact]
+    public async Task A_waiter_names_a_data_key_that_blocks_it_survives_SIGUSR1_and_leaves_the_queue_at_SIGHUP()
+    {
+        await using var client = new CoordinationClient(server.Url);
+        await client.KeyValues.PutAsync("locks/data/state", "", cancellationToken: Token);
+        await using var run = Run("locks/data", "true");
+        await run.Prints("waiting until the key 'locks/data/state' is deleted");
+        await Eventually.Holds(async () => await CountKeys() == 2);
+        await using var listing = new RunningProgram(CtlProgram.Path, [$"--endpoints={server.Url}", .. CtlProgram.Patience, "locks"]);
+        await listing.Prints("blocked by locks/data/state");
+
+        run.Send(Signal.User1);
+        run.Send(Signal.Hangup);
+
+        Assert.Equal(1, await run.Exits());
+        Assert.Equal(1, await CountKeys());
+
+        async Task<int> CountKeys() =>
+            (await client.KeyValues.GetRangeAsync(KeyRange.Prefix("locks/data/"), cancellationToken: Token)).KeyValues.Count;
+    }
+
+    [Fact]
+    public async Task A_lost_lock_kills_an_orphan_whose_main_thread_has_exited()
+    {
+        const string Threads = "import ctypes, threading, time; threading.Thread(target=time.sleep, args=[600]).start(); "
+            + "ctypes.CDLL(None).pthread_exit(0)";
+        const string Exited = "until grep -q ') Z ' /proc/$!/stat; do sleep 0.05; done";
+        await using var client = new CoordinationClient(server.Url);
+        await using var run = Run(
+            "threads", $"(exec 9>{_lockFile}; flock 9; python3 -c '{Threads}' & {Exited}); echo holds; {Script.Idle}");
+        await run.Prints("holds");
+
+        await client.KeyValues.DeleteRangeAsync(KeyRange.Prefix("threads/"), cancellationToken: Token);
+
+        await run.Prints("the lock was lost");
+        await ExpectNoWorker();
     }
 
     private async Task<RunningProgram> Start(string name, string onTermination)

@@ -12,6 +12,9 @@ namespace Coordination.Ctl.Running.Processes;
 [SupportedOSPlatform("linux")]
 internal sealed class ProcessTree
 {
+    /// <summary>The position of <c>num_threads</c> in <c>/proc/PID/stat</c>, counted from the state.</summary>
+    private const int ThreadCountField = 17;
+
     /// <summary>The wait for killed processes is limited, because they can hang in the kernel.</summary>
     private static readonly TimeSpan KillMax = TimeSpan.FromSeconds(5);
 
@@ -72,7 +75,10 @@ internal sealed class ProcessTree
             foreach (var id in ReadChildren(parent).Where(seen.Add))
             {
                 // The state, the parent and the group follow the name, which can contain any character (proc(5)).
-                if (ReadOr("", () => File.ReadAllText($"/proc/{id}/stat")).Split(") ")[^1].Split(' ') is [not "Z", _, var group, ..])
+                var fields = ReadOr("", () => File.ReadAllText($"/proc/{id}/stat")).Split(") ")[^1].Split(' ');
+
+                // The state is that of the main thread, which can exit before the other threads.
+                if (fields is [var state, _, var group, ..] && (state != "Z" || fields[ThreadCountField] is not ("0" or "1")))
                 {
                     running.Add((id, int.Parse(group, CultureInfo.InvariantCulture)));
                 }
