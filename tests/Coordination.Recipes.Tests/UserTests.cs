@@ -41,6 +41,24 @@ public sealed class UserTests
         await Eventually.Holds(() => held.LostToken.IsCancellationRequested);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_holder_that_can_no_longer_sign_in_is_lost_when_its_key_is_deleted(bool isDeleted)
+    {
+        using var authority = new TestCertificateAuthority();
+        await using var cluster = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled, authority);
+        await using var client = await cluster.ConnectUser("locks/a/", authority, hasNamespace: false);
+        var options = new LockOptions { TimeToLive = TimeSpan.FromHours(1) };
+        await using var held = await new DistributedMutex(client.Root, "locks/a", options).AcquireAsync(Cancelled);
+
+        await cluster.LockOutUser(authority, isDeleted);
+        await using var root = cluster.ConnectRoot();
+        await root.KeyValues.DeleteAsync(held.Key, cancellationToken: Cancelled);
+
+        await Eventually.Holds(() => held.LostToken.IsCancellationRequested);
+    }
+
     [Fact]
     public async Task Leases_that_the_user_may_not_renew_do_not_affect_the_others()
     {

@@ -12,8 +12,10 @@ internal static class KeyWait
     /// <param name="isReached">The condition.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <param name="seen">The revision up to which the condition is known not to be met; 0 to read the key first.</param>
+    /// <param name="onRead">Called after each read, for a caller that polls while servers decline the watch. The wait then throws.</param>
     public static async Task<KeyValue?> UntilAsync(
-        CoordinationNamespace store, Key key, Predicate<KeyValue?> isReached, CancellationToken cancellationToken, long seen = 0)
+        CoordinationNamespace store, Key key, Predicate<KeyValue?> isReached, CancellationToken cancellationToken, long seen = 0,
+        Action? onRead = null)
     {
         // Unknown if the caller has read the key.
         IReadOnlyList<KeyValue>? known = null;
@@ -28,6 +30,7 @@ internal static class KeyWait
                     return found.KeyValue;
                 }
 
+                onRead?.Invoke();
                 seen = found.Revision;
                 known = found.KeyValue is null ? [] : [found.KeyValue];
             }
@@ -37,6 +40,7 @@ internal static class KeyWait
                 var options = new WatchOptions
                 {
                     StartRevision = seen + 1,
+                    EndsWhenDeclined = onRead is not null,
                     HasHistory = known is null
                         ? null
                         : (revision, token) => KnownHistory.IsSameAsync(store.KeyValues, KeyRange.Of(key), known, revision, token),

@@ -26,7 +26,8 @@ internal sealed class KeyOwnership
         (_store, _session, Holder) = (store, session, holder);
         _lost = endsSession ? null : new CancellationTokenSource();
         _sessionLoss = session.LostToken.UnsafeRegister(static ownership => ((KeyOwnership)ownership!).OnSessionLost(), this);
-        _ = WatchAsync(entry?.WaitForRemovalAsync(_watching.Token) ?? RemovalWatch.WaitAsync(store, holder, _watching.Token));
+        _ = WatchAsync(entry?.WaitForRemovalAsync(_watching.Token)
+            ?? RemovalWatch.WaitAsync(store, holder, session.TimeToLive, _watching.Token));
     }
 
     public OwnedKey Holder { get; }

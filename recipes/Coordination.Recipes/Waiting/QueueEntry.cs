@@ -86,7 +86,7 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     public async Task<bool> WaitForRemovalAsync(CancellationToken released) =>
         _streamed is not null && await _streamed.Ended.ConfigureAwait(false) is not LockOutcome.Refused and var end
             ? end == LockOutcome.Lost && !released.IsCancellationRequested
-            : await RemovalWatch.WaitAsync(store, Waiter, released).ConfigureAwait(false);
+            : await RemovalWatch.WaitAsync(store, Waiter, session.TimeToLive, released).ConfigureAwait(false);
 
     /// <inheritdoc cref="WaiterQueue.LeaveAsync"/>
     public async Task LeaveAsync(CancellationToken cancellationToken)

@@ -2,7 +2,8 @@ namespace Coordination.Recipes;
 
 /// <summary>
 /// Notices that a holder has lost its key while its lease lives: the key was deleted or overwritten without a lease, or the store was
-/// restored. A key that the user may no longer read counts as lost, because its removal would go unnoticed.
+/// restored. A key also counts as lost when its removal would go unnoticed: the client has lost its access, or servers have answered
+/// all reads with errors for the session's time to live.
 /// </summary>
 internal static class RemovalWatch
 {
@@ -12,7 +13,7 @@ internal static class RemovalWatch
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns true when the key is gone, and false when the token is cancelled or the client is disposed.</summary>
-    public static async Task<bool> WaitAsync(CoordinationNamespace store, OwnedKey holder, CancellationToken released)
+    public static async Task<bool> WaitAsync(CoordinationNamespace store, OwnedKey holder, TimeSpan timeToLive, CancellationToken released)
     {
         // Use the system clock, because tests can stop the injected one.
         await Task.Delay(StartDelay, TimeProvider.System, released).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -21,22 +22,39 @@ internal static class RemovalWatch
             return false;
         }
 
+        using var unconfirmed = CancellationTokenSource.CreateLinkedTokenSource(released);
+        var (isRead, isFailing) = (false, false);
         try
         {
             // Each attempt reads the key first, so a user whose watches are refused still notices the removal.
             await new Backoff(RetryDelay, TimeProvider.System).RetryAsync(
-                token => KeyWait.UntilAsync(store, holder.Key, key => !holder.IsHeldIn(key), token),
-                static failure => failure is CoordinationException { Error: not CoordinationError.PermissionDenied },
-                released).ConfigureAwait(false);
-            return !released.IsCancellationRequested;
-        }
-        catch (CoordinationException denial) when (denial.Error == CoordinationError.PermissionDenied)
-        {
+                token => KeyWait.UntilAsync(store, holder.Key, key => !holder.IsHeldIn(key), token, onRead: OnRead),
+                Retries,
+                unconfirmed.Token).ConfigureAwait(false);
             return !released.IsCancellationRequested;
         }
         catch (Exception end) when (end is CoordinationException or OperationCanceledException or ObjectDisposedException)
         {
-            return false;
+            return (end is CoordinationException || unconfirmed.IsCancellationRequested) && !released.IsCancellationRequested;
+        }
+
+        void OnRead()
+        {
+            (isRead, isFailing) = (true, false);
+            unconfirmed.CancelAfter(Timeout.InfiniteTimeSpan);
+        }
+
+        // An outage does not arrive here, because the wait retries it.
+        bool Retries(Exception failure)
+        {
+            if (!isRead && !isFailing)
+            {
+                isFailing = true;
+                unconfirmed.CancelAfter(Durations.TimerDue(timeToLive));
+            }
+
+            isRead = false;
+            return failure is CoordinationException refusal && !store.Watches.IsAccessLost(refusal);
         }
     }
 }

@@ -11,6 +11,10 @@ internal sealed class Authenticator
     /// <summary>The message of a server without authentication. It can be enabled later.</summary>
     private const string NotEnabled = "etcdserver: authentication is not enabled";
 
+    /// <summary>Servers delay all sign-ins of an address that has more than one failure in 10 seconds.</summary>
+    private static readonly TimeSpan RejectedPauseMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RejectedPauseMin = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new();
     private readonly Etcd.AuthenticateRequest? _request;
     private readonly TimeSpan _answerMax;
@@ -19,6 +23,9 @@ internal sealed class Authenticator
     private readonly CallHeaders _withoutUser;
     private CallHeaders? _headers;
     private Task<CallHeaders>? _requesting;
+
+    /// <summary>The last of the consecutive rejections of the password.</summary>
+    private (Status Status, long At, int Count) _rejection;
 
     public Authenticator(CoordinationClientOptions options, Telemetry telemetry)
     {
@@ -49,6 +56,12 @@ internal sealed class Authenticator
             if (_headers is { } known)
             {
                 return known;
+            }
+
+            if (_rejection.Count > 1
+                && _time.GetElapsedTime(_rejection.At) < Backoff.GetLimit(RejectedPauseMin, RejectedPauseMax, _rejection.Count - 2))
+            {
+                throw new RpcException(_rejection.Status);
             }
 
             // Not cancelled with this caller, since other callers may wait for the same request.
@@ -94,11 +107,21 @@ internal sealed class Authenticator
         {
             return headers = _withoutUser;
         }
+        catch (RpcException error) when (error.Status.Detail == CallFailure.PasswordRejected)
+        {
+            lock (_lock)
+            {
+                _rejection = (error.Status, _time.GetTimestamp(), _rejection.Count + 1);
+            }
+
+            throw;
+        }
         finally
         {
             lock (_lock)
             {
                 _headers = headers;
+                _rejection = headers is null ? _rejection : default;
                 _requesting = null;
             }
         }

@@ -12,12 +12,14 @@ namespace Coordination.Client;
 internal sealed class Endpoint : IDisposable
 {
     private readonly GrpcChannel? _channel;
+    private readonly CoordinationClientOptions _options;
     private readonly bool _servesBatches;
     private readonly ConcurrentDictionary<uint, WriteBatcher> _writes = new(concurrencyLevel: 1, capacity: 1);
 
     public Endpoint(Uri address, CoordinationClientOptions options)
     {
         Address = address;
+        _options = options;
         CallInvoker calls;
         if (options.CallInvokers is { } invokers)
         {
@@ -62,6 +64,12 @@ internal sealed class Endpoint : IDisposable
     /// <summary>Returns the sender of a partition's writes, which may share a call.</summary>
     public WriteBatcher WritesOf(uint partition) =>
         _writes.GetOrAdd(partition, static (_, self) => new WriteBatcher(self.Calls, self._servesBatches), this);
+
+    /// <summary>
+    /// Returns a new connection for one stream, or null if the endpoint uses no network. When a NAT gateway drops its state, the shared
+    /// connection is silent until its ping times out. Closing that connection earlier would break the calls to a server that is only slow.
+    /// </summary>
+    public GrpcChannel? ConnectSeparately() => _channel is null ? null : Connect(Address, _options);
 
     public void Dispose() => _channel?.Dispose();
 

@@ -11,6 +11,9 @@ internal static class CallFailure
     /// <summary>The message for a call that the server has not accepted, because it was closing the connection.</summary>
     public const string NotAccepted = "The server closed the connection before it accepted the call.";
 
+    /// <summary>The message for a sign-in with a wrong password or an unknown user.</summary>
+    public const string PasswordRejected = "etcdserver: authentication failed, invalid user ID or password";
+
     /// <summary>The HTTP/2 error code for a request that the server did not process (RFC 9113, section 8.7).</summary>
     private const long RefusedStream = 7;
 
@@ -114,7 +117,7 @@ internal static class CallFailure
         (_, "etcdserver: requested lease not found") => CoordinationError.LeaseNotFound,
         (_, "etcdserver: lease already exists") => CoordinationError.LeaseExists,
         (_, "etcdserver: mvcc: database space exceeded") => CoordinationError.QuotaExceeded,
-        (_, "etcdserver: authentication failed, invalid user ID or password") => CoordinationError.Unauthenticated,
+        (_, PasswordRejected) => CoordinationError.Unauthenticated,
         _ when IsTokenRejected(status) => CoordinationError.Unauthenticated,
         (StatusCode.Unauthenticated, _) => CoordinationError.Unauthenticated,
         (StatusCode.PermissionDenied, _) => CoordinationError.PermissionDenied,

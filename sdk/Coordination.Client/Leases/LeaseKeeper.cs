@@ -33,6 +33,9 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     private ThreadPoolWatchdog? _watchdog;
     private bool _isStopped;
 
+    /// <summary>Whether a renewal has timed out, so that each further stream gets a new connection. Only the loop uses the field.</summary>
+    private bool _hasTimedOut;
+
     public LeaseKeeper(
         EndpointPool endpoints, Authenticator authenticator, ZoneLocator? zones, CoordinationClientOptions options, Telemetry telemetry)
     {
@@ -147,6 +150,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                 !cancellationToken.IsCancellationRequested
                 && (broken is TimeoutException || CallFailure.IsBrokenStream(broken)))
             {
+                _hasTimedOut |= broken is TimeoutException;
                 _endpoints.ReportFailure(endpoint, CallFailure.ReasonOf(broken));
                 delay = broken is RpcException error && CallFailure.KindOf(error) == FailureKind.Refused ? RefusedDelay : ReconnectDelay;
             }
@@ -164,7 +168,9 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     private async Task KeepAsync(Endpoint endpoint, CallHeaders headers, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var stream = endpoint.Leases.LeaseKeepAlive(headers.LeaderRequired, cancellationToken: ended.Token);
+        using var separate = _hasTimedOut ? endpoint.ConnectSeparately() : null;
+        var leases = separate is null ? endpoint.Leases : new Etcd.Lease.LeaseClient(separate);
+        using var stream = leases.LeaseKeepAlive(headers.LeaderRequired, cancellationToken: ended.Token);
         var answered = stream.ResponseStream.MoveNext(ended.Token);
         var changed = _changed.WaitAsync(ended.Token);
         Restart();
@@ -172,6 +178,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         {
             while (true)
             {
+                // An open stream outlives its token. A client that cannot sign in cannot watch its keys, so its sessions must expire.
+                await _authenticator.HeadersAsync(endpoint, ended.Token).ConfigureAwait(false);
                 var wait = await SendDueAsync(stream.RequestStream, ended.Token).ConfigureAwait(false);
                 using var timer = CancellationTokenSource.CreateLinkedTokenSource(ended.Token);
                 await Task.WhenAny(answered, changed, Task.Delay(wait, Time, timer.Token)).ConfigureAwait(false);

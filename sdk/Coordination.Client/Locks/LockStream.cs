@@ -40,6 +40,9 @@ internal sealed class LockStream : IAsyncDisposable
     /// <summary>The number of members in a row that have declined the stream. Only the loop uses it.</summary>
     private int _declines;
 
+    /// <summary>Whether a stream has timed out, so that each further stream gets a new connection. Only the loop uses the field.</summary>
+    private bool _hasTimedOut;
+
     public LockStream(Connections connections)
     {
         var options = connections.Options;
@@ -252,6 +255,7 @@ internal sealed class LockStream : IAsyncDisposable
         catch (Exception broken) when (
             !stopping.IsCancellationRequested && (broken is TimeoutException || CallFailure.IsBrokenStream(broken)))
         {
+            _hasTimedOut |= broken is TimeoutException;
             var waited = broken is TimeoutException ? _connections.Options.AttemptTimeout : default;
             endpoints.ReportFailure(endpoint!, broken is TimeoutException ? "no response in time" : CallFailure.ReasonOf(broken), waited);
             _connections.LockLeaders?.Forget(endpoint!);
@@ -272,7 +276,9 @@ internal sealed class LockStream : IAsyncDisposable
     private async Task ServeAsync(Endpoint endpoint, CallHeaders headers, CancellationToken stopping)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        using var call = new V1.LockStreams.LockStreamsClient(endpoint.Calls).Attach(headers.LeaderRequired, null, ended.Token);
+        using var separate = _hasTimedOut ? endpoint.ConnectSeparately() : null;
+        var calls = separate?.CreateCallInvoker() ?? endpoint.Calls;
+        using var call = new V1.LockStreams.LockStreamsClient(calls).Attach(headers.LeaderRequired, null, ended.Token);
         Task[] parts = [OpenAsync(call, ended.Token)];
         try
         {

@@ -72,6 +72,12 @@ public sealed class WatchClient
         KeyRange range, WatchOptions? options = null, CancellationToken cancellationToken = default) =>
         _scope.LimitAsync(FollowAsync(range, options, cancellationToken));
 
+    /// <summary>Returns whether a failure means that the client has no access, and that a new sign-in cannot change that.</summary>
+    internal bool IsAccessLost(CoordinationException failure) =>
+        failure.Error == CoordinationError.PermissionDenied
+        || (failure.Error == CoordinationError.Unauthenticated
+            && !(_authenticator.HasUser && CallFailure.IsTokenRejected(new Status(StatusCode.Unauthenticated, failure.Message))));
+
     private async IAsyncEnumerable<WatchBatch> FollowAsync(
         KeyRange range, WatchOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -153,6 +159,11 @@ public sealed class WatchClient
             isBroken = true;
             _endpoints.ReportFailure(endpoint, reason ?? stream!.Failure);
             _telemetry.WatchBroke(endpoint.Address, progress.NextRevision);
+            if (options.EndsWhenDeclined && (stream is { IsDeclined: true } || IsOutOfMemory(reason)))
+            {
+                throw new RequestRefusedException(CoordinationError.Failed, reason ?? stream!.Failure, cause: null);
+            }
+
             await backoff.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
@@ -195,6 +206,8 @@ public sealed class WatchClient
     /// </summary>
     private static bool IsAboutTheUser(WatchConnection stream, CoordinationException? refusal) =>
         stream.IsTokenRejected || refusal?.Error is CoordinationError.PermissionDenied or CoordinationError.Unauthenticated;
+
+    private static bool IsOutOfMemory(string? reason) => reason is not null && CallFailure.IsOutOfWatchMemory(reason.Split(" desc = ")[^1]);
 
     /// <summary>Returns the exception for a watch that the server refused permanently; null when a retry may succeed.</summary>
     private static CoordinationException? FindRefusal(Etcd.WatchResponse response)

@@ -37,6 +37,9 @@ internal sealed class WatchConnection : IDisposable
     /// <summary>Gets a value that indicates whether the server rejected the token.</summary>
     public bool IsTokenRejected { get; private set; }
 
+    /// <summary>Gets a value that indicates whether the server ended the stream with an error that is no outage.</summary>
+    public bool IsDeclined { get; private set; }
+
     /// <summary>
     /// Requests the watch and waits until the server has created it. After the timeout the stream is cancelled and has no response.
     /// </summary>
@@ -113,6 +116,8 @@ internal sealed class WatchConnection : IDisposable
             _cancellationToken.ThrowIfCancellationRequested();
             Failure = _isAbandoned ? "no response in time" : CallFailure.ReasonOf(broken);
             IsTokenRejected = broken is RpcException error && CallFailure.IsTokenRejected(error.Status);
+            IsDeclined = broken is RpcException end
+                && (CallFailure.IsDeclined(end.Status) || CallFailure.KindOf(end) is FailureKind.Refused or FailureKind.Faulted);
             return false;
         }
     }

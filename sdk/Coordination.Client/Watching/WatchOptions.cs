@@ -36,4 +36,7 @@ public sealed record WatchOptions
     /// for a watch that begins immediately after the read.
     /// </summary>
     internal long ReadTimestamp { get; init; }
+
+    /// <summary>Gets a value that indicates whether the watch throws, instead of retrying, when a server cannot take it now.</summary>
+    internal bool EndsWhenDeclined { get; init; }
 }

@@ -149,6 +149,19 @@ public sealed class LeaseSessionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_renewal_without_a_response_is_repeated_on_a_new_connection()
+    {
+        await Open(Server);
+        _time.Advance(Third);
+        var silent = await Server.Leases.NextCall();
+        await silent.NextRequest();
+        _time.Advance(await _time.NextTimer(due => due == AnswerMax));
+        _time.Advance(await _time.NextTimer(due => due.TotalMilliseconds is >= 50 and <= 100));
+
+        Assert.NotEqual(silent.Peer, (await Server.Leases.NextCall()).Peer);
+    }
+
+    [Fact]
     public async Task Sessions_end_with_their_client()
     {
         var session = await Open(Server);

@@ -27,7 +27,7 @@ public sealed class FakeLeases(FakeUsers users) : Etcd.Lease.LeaseBase
         ServerCallContext context)
     {
         users.Check(context);
-        var call = new KeepAliveCall(requestStream);
+        var call = new KeepAliveCall(requestStream) { Peer = context.Peer };
         _calls.Writer.TryWrite(call);
         await call.Serve(responseStream, context.CancellationToken);
     }

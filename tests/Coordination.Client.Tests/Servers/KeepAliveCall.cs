@@ -4,6 +4,9 @@ namespace Coordination.Client.Tests.Servers;
 public sealed class KeepAliveCall(IAsyncStreamReader<Etcd.LeaseKeepAliveRequest> requests)
     : StreamCall<Etcd.LeaseKeepAliveRequest, Etcd.LeaseKeepAliveResponse>(requests)
 {
+    /// <summary>Gets the address and port of the client's connection.</summary>
+    public string Peer { get; init; } = "";
+
     /// <summary>Returns the lease of the next renewal that the client sends.</summary>
     public async Task<long> NextRequest() => (await Read()).ID;
 

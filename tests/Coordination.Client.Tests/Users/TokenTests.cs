@@ -110,6 +110,50 @@ public sealed class TokenTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_password_that_was_rejected_twice_is_sent_again_only_after_a_pause()
+    {
+        var signIns = 0;
+        _server.Users.OnAuthenticate = (_, _) =>
+        {
+            signIns++;
+            throw new RpcException(new Status(StatusCode.InvalidArgument, CallFailure.PasswordRejected));
+        };
+
+        for (var call = 0; call < 5; call++)
+        {
+            await Assert.ThrowsAsync<RequestRefusedException>(() => _client.KeyValues.GetAsync("k", cancellationToken: Cancelled));
+        }
+
+        Assert.Equal(2, signIns);
+        _server.Users.OnAuthenticate = null;
+        _time.Advance(TimeSpan.FromSeconds(2));
+        await _client.KeyValues.GetAsync("k", cancellationToken: Cancelled);
+    }
+
+    [Fact]
+    public async Task A_client_that_cannot_sign_in_ends_its_open_renewal_stream()
+    {
+        var third = TimeSpan.FromSeconds(4);
+        await _client.Leases.OpenSessionAsync(3 * third, Cancelled);
+        await _time.NextTimer(due => due == third);
+        await _time.NextTimer(due => due == third);
+        _server.Users.Expire();
+        var signIns = 0;
+        _server.Users.OnAuthenticate = (_, _) =>
+        {
+            Interlocked.Increment(ref signIns);
+            throw new RpcException(new Status(StatusCode.ResourceExhausted, "too many sign-ins"));
+        };
+        await Assert.ThrowsAsync<RequestRefusedException>(() => _client.KeyValues.GetAsync("k", cancellationToken: Cancelled));
+
+        _time.Advance(third);
+
+        // The pause before the next stream.
+        await _time.NextTimer(due => due.TotalMilliseconds is >= 500 and <= 1000);
+        Assert.Equal(2, signIns);
+    }
+
+    [Fact]
     public async Task A_server_without_users_is_called_without_a_token_until_it_has_some()
     {
         _server.Users.Token = null;
@@ -176,6 +220,19 @@ public sealed class TokenTests : IAsyncLifetime
         }
 
         await Assert.ThrowsAsync<RequestRefusedException>(() => moving);
+    }
+
+    [Fact]
+    public async Task The_watch_of_a_holder_ends_when_a_member_has_no_memory_for_it()
+    {
+        const string Reason = "rpc error: code = ResourceExhausted desc = coordination: this member has no memory for more watches";
+        var first = _client.Watches.WatchAsync("k", new WatchOptions { EndsWhenDeclined = true }, Cancelled).FirstAsync(Cancelled).AsTask();
+        var call = await _server.Watches.NextCall();
+        await call.NextRequest();
+
+        await call.Send(new Etcd.WatchResponse { Created = true, Canceled = true, WatchId = -1, CancelReason = Reason });
+
+        await Assert.ThrowsAsync<RequestRefusedException>(() => first);
     }
 
     [Fact]

@@ -57,6 +57,24 @@ public static class ClusterUsers
             new AuthUserRevokeRoleRequest { Name = Name, Role = Name }, new() { { "token", root.Token } }, cancellationToken: cancelled);
     }
 
+    /// <summary>Changes the password of the user, or deletes the user.</summary>
+    public static async Task LockOutUser(this ServerCluster cluster, TestCertificateAuthority authority, bool deletes)
+    {
+        var cancelled = TestContext.Current.CancellationToken;
+        using var channel = OpenChannel(cluster, authority);
+        var auth = new Auth.AuthClient(channel);
+        var root = await auth.AuthenticateAsync(new() { Name = "root", Password = Password }, cancellationToken: cancelled);
+        var call = new Grpc.Core.CallOptions(new() { { "token", root.Token } }, cancellationToken: cancelled);
+        if (deletes)
+        {
+            await auth.UserDeleteAsync(new() { Name = Name }, call);
+        }
+        else
+        {
+            await auth.UserChangePasswordAsync(new() { Name = Name, Password = "another password" }, call);
+        }
+    }
+
     private static GrpcChannel OpenChannel(ServerCluster cluster, TestCertificateAuthority authority) =>
         GrpcChannel.ForAddress(cluster.Urls[0], new GrpcChannelOptions
         {
