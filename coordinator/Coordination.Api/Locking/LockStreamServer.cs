@@ -131,7 +131,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         }
         else if (removals > 0 && acquisition.IsGranted)
         {
-            End(acquisition, Kind.Lost);
+            Lose(acquisition, response.Events[^1].Kv);
         }
         else if (removals > 0 && (acquisition.DeletionsNeeded -= removals) <= 0)
         {
@@ -225,7 +225,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         }
         else if (own?.CreateRevision != acquisition.Token || own.Lease == 0)
         {
-            End(acquisition, Kind.Lost);
+            Lose(acquisition, own);
         }
         else if (acquisition.IsGranted)
         {
@@ -376,6 +376,16 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         {
             failure.FencingToken = acquisition.Token;
             Remove(acquisition);
+        }
+    }
+
+    /// <summary>Reports a loss. A key that has only lost its lease is deleted, because it would block etcd's clients forever.</summary>
+    private void Lose(Acquisition acquisition, KeyValue? left)
+    {
+        End(acquisition, Kind.Lost);
+        if (left?.CreateRevision == acquisition.Token)
+        {
+            _steps.Add(LockStep.CreateRelease(acquisition.Number, new() { Key = left.Key, FencingToken = acquisition.Token }));
         }
     }
 

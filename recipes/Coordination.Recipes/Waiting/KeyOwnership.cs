@@ -75,21 +75,5 @@ internal sealed class KeyOwnership
         {
             _store.Scope.Cancel(_lost);
         }
-
-        await DeleteWithoutLeaseAsync().ConfigureAwait(false);
-    }
-
-    /// <summary>A key that has lost its lease would block etcd's clients forever.</summary>
-    private async Task DeleteWithoutLeaseAsync()
-    {
-        try
-        {
-            await _store.KeyValues.When(Holder.ExistsCondition, Condition.Lease(Holder.Key, LeaseId.None))
-                .Then(Operation.Delete(Holder.Key)).CommitAsync().ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is CoordinationException or OperationCanceledException or ObjectDisposedException)
-        {
-            // The key then stays until an operator deletes it, as after a crash of its holder.
-        }
     }
 }

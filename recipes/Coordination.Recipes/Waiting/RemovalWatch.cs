@@ -27,10 +27,11 @@ internal static class RemovalWatch
         try
         {
             // Each attempt reads the key first, so a user whose watches are refused still notices the removal.
-            await new Backoff(RetryDelay, TimeProvider.System).RetryAsync(
+            var left = await new Backoff(RetryDelay, TimeProvider.System).RetryAsync(
                 token => KeyWait.UntilAsync(store, holder.Key, key => !holder.IsHeldIn(key), token, onRead: OnRead),
                 Retries,
                 unconfirmed.Token).ConfigureAwait(false);
+            _ = left?.CreateRevision == holder.Revision ? DeleteAsync(store, holder) : null;
             return !released.IsCancellationRequested;
         }
         catch (Exception end) when (end is CoordinationException or OperationCanceledException or ObjectDisposedException)
@@ -55,6 +56,19 @@ internal static class RemovalWatch
 
             isRead = false;
             return failure is CoordinationException refusal && !store.Watches.IsAccessLost(refusal);
+        }
+    }
+
+    /// <summary>Deletes a key that has lost its lease, and would block etcd's clients forever.</summary>
+    private static async Task DeleteAsync(CoordinationNamespace store, OwnedKey holder)
+    {
+        try
+        {
+            await store.KeyValues.When(holder.ExistsCondition).Then(Operation.Delete(holder.Key)).CommitAsync().ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is CoordinationException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The key then stays until an operator deletes it, as after a crash of its holder.
         }
     }
 }
