@@ -56,10 +56,11 @@ internal sealed partial class AccessLog(ILoggerFactory loggers)
         var user = logged?.User is { Length: > 0 } name ? RequestTarget.Escape(name) : None;
         var (trace, client) = (ProxyTraces.FindTraceId(context) ?? None, ClientAddress.Find(context)?.ToString() ?? None);
         var (host, status) = (route is null ? request.Headers.Host.ToString() : request.Host.Value, error?.Status);
+        var reason = error?.Text ?? logged?.Reason ?? FindUnsentReason(context);
         Log.Request(
             _log, request.Method, host, request.Path.Value, status ?? context.Response.StatusCode, elapsed.TotalMilliseconds,
             route?.Config.RouteId ?? None, proxied?.Cluster.Config.ClusterId ?? None, proxied?.ProxiedDestination?.DestinationId ?? None,
-            trace, client, bytes, user, error?.Text ?? logged?.Reason ?? FindUnsentReason(context));
+            trace, client, bytes, user, reason);
     }
 
     private static string FindUnsentReason(HttpContext context) =>
