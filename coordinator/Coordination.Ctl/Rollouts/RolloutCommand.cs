@@ -73,10 +73,10 @@ internal static class RolloutCommand
             case "wait":
                 return await WaitAsync(invocation, service, await service.GetAsync());
             case "promote":
-                await service.PromoteAsync();
+                await service.PromoteAsync(Console.Error.WriteLine);
                 break;
             case "abort":
-                await service.AbortAsync();
+                await service.AbortAsync(Console.Error.WriteLine);
                 break;
             case "clear":
                 await service.ClearAsync(Console.Error.WriteLine);

@@ -46,7 +46,7 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
         if (last is { Percent: 0 } ? last.From == to : split?.Where(static share => share.Weight > 0).ToList() is [_, ..] weighted
             && weighted.TrueForAll(share => share.Version == to))
         {
-            return null;
+            return instances.Any(instance => instance.Version == to) ? null : throw Refuse(DescribeMissing(to));
         }
 
         (string Version, bool HasShare)[] versions =
@@ -74,9 +74,9 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
         return started;
     }
 
-    public Task AbortAsync() => EndAsync(0, static rollout => rollout.Abort(DateTimeOffset.UtcNow));
+    public Task AbortAsync(Action<string>? warn = null) => EndAsync(0, static rollout => rollout.Abort(DateTimeOffset.UtcNow), warn);
 
-    public Task PromoteAsync() => EndAsync(100, static rollout => rollout.Promote(DateTimeOffset.UtcNow));
+    public Task PromoteAsync(Action<string>? warn = null) => EndAsync(100, static rollout => rollout.Promote(DateTimeOffset.UtcNow), warn);
 
     /// <summary>Removes a rollout that has ended, and warns of the running versions that it has kept from requests.</summary>
     public async Task ClearAsync(Action<string>? warn = null)
@@ -102,13 +102,38 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
 
     private static CommandException Refuse(string message) => new(ExitCode.Error, message);
 
-    /// <summary>Ends the rollout, unless the new version already has this percentage.</summary>
-    private Task<Rollout?> EndAsync(int percent, Func<Rollout, Rollout> end) => ChangeAsync((key, rollout) => rollout switch
+    /// <summary>Ends the rollout, unless the new version already has this percentage. Warns if the chosen version does not run.</summary>
+    private async Task EndAsync(int percent, Func<Rollout, Rollout> end, Action<string>? warn)
     {
-        null => throw Missing(key),
-        { Percent: null } => throw Refuse($"The rollout of '{name}' no longer applies. Change the split in the proxy's document."),
-        _ => rollout.Percent == percent ? rollout : end(rollout),
-    });
+        var ended = await ChangeAsync((key, rollout) => rollout switch
+        {
+            null => throw Missing(key),
+            { Percent: null } => throw Refuse($"The rollout of '{name}' no longer applies. Change the split in the proxy's document."),
+            _ => rollout.Percent == percent ? rollout : end(rollout),
+        });
+        if (ended is null || warn is null)
+        {
+            return;
+        }
+
+        var version = percent == 0 ? ended.From : ended.To;
+        try
+        {
+            var instances = await new ServiceRegistry(client.Root).GetInstancesAsync(name, InstanceFilter.All);
+            if (!instances.Any(instance => instance.Version == version))
+            {
+                warn($"warning: {DescribeMissing(version)}");
+            }
+        }
+        catch (RequestRefusedException denied) when (denied.Error == CoordinationError.PermissionDenied)
+        {
+            warn($"warning: you may not read the instances of '{name}'. Check that version {version} runs.");
+        }
+    }
+
+    private string DescribeMissing(string version) =>
+        $"Version {version} of '{name}' should get all requests, but has no instance. "
+        + $"Requests go to other versions or fail until you start an instance of version {version}.";
 
     private CommandException Missing(KeyValue? key) => Refuse(key is null
         ? $"The service '{name}' has no rollout. 'coordctl rollout' lists all rollouts."

@@ -125,10 +125,17 @@ public sealed class RolloutCommandTests(SharedServer server) : IClassFixture<Sha
         var before = (await service.ReadAsync()).Key?.ModRevision;
         Assert.Null(await StartAsync(null, "1"));
         await client.KeyValues.DeleteAsync($"services/{name}/1", cancellationToken: Token);
+        await RefusedAsync(() => StartAsync(null, "1"), "should get all requests, but has no instance");
         await RefusedAsync(() => StartAsync(null, "3"), "use --from to send most requests to one of these: 2.");
         Assert.Equal(before, (await service.ReadAsync()).Key?.ModRevision);
         Assert.Equal("2", (await StartAsync("2", "3"))?.From);
-        await service.AbortAsync();
+        List<string> warnings = [];
+        await service.PromoteAsync(warnings.Add);
+        await service.AbortAsync(warnings.Add);
+        Assert.StartsWith($"warning: Version 3 of '{name}' should get all requests", Assert.Single(warnings), StringComparison.Ordinal);
+        await client.KeyValues.DeleteAsync($"services/{name}/2", cancellationToken: Token);
+        await service.AbortAsync(warnings.Add);
+        Assert.StartsWith("warning: Version 2 of", warnings[^1], StringComparison.Ordinal);
         await service.ClearAsync();
     }
 
