@@ -133,7 +133,7 @@ internal sealed class AuthenticationInstances(
         void Count(int? status)
         {
             outliers.Count(cluster, instance, isFailed: status is null);
-            rollouts.Count(cluster.ClusterId, instance, RolloutCounters.ResultOf(status), time.GetElapsedTime(begin));
+            rollouts.Count(cluster.ClusterId, instance, RolloutCounters.ResultOfCheck(status), time.GetElapsedTime(begin));
         }
     }
 }

@@ -24,7 +24,7 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         "Proxy-Authenticate", "Proxy-Authorization", "Proxy-Connection", "TE", "Trailer", "Transfer-Encoding", "Upgrade");
 
     /// <summary>Authentication services read the original request from headers with these prefixes, so clients must not set them.</summary>
-    private static readonly string[] Described = ["X-Forwarded-", "X-Original-", "X-Real-IP", "Forwarded"];
+    private static readonly string[] Described = ["X-Forwarded-", "X-Original-", "X-Real-IP", "X-Replaced-Path", "Forwarded"];
 
     /// <summary>The endings of the identity headers that the access log may show. Other headers can contain tokens.</summary>
     private static readonly string[] UserEndings = ["User", "Username", "Email"];
@@ -115,9 +115,9 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
         request.Headers.TryAddWithoutValidation(ForwardedTransform.Proto, scheme.IsHttps(context) ? Uri.UriSchemeHttps : Uri.UriSchemeHttp);
         request.Headers.TryAddWithoutValidation(ForwardedTransform.Host, GetMatchedHost(original.Host));
 
-        // A WebSocket over HTTP/2 is routed and forwarded as GET.
+        // A WebSocket over HTTP/2 is routed and forwarded as GET. Routes ignore the case of a method, and "delete" is sent as DELETE.
         var isWebSocket = context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true };
-        request.Headers.TryAddWithoutValidation("X-Forwarded-Method", isWebSocket ? HttpMethods.Get : original.Method);
+        request.Headers.TryAddWithoutValidation("X-Forwarded-Method", isWebSocket ? HttpMethods.Get : original.Method.ToUpperInvariant());
         request.Headers.TryAddWithoutValidation("X-Forwarded-Uri", path + RequestTarget.Escape(original.QueryString.ToUriComponent()));
         return request;
     }

@@ -10,7 +10,7 @@ internal sealed class IdentityHeaders(RouteProtection protection)
     private static readonly string[] Targets =
     [
         "X-Original-URL", "X-Original-URI", "X-Rewrite-URL", "X-Forwarded-Uri", "X-Forwarded-Path", "X-Forwarded-Method",
-        "X-Original-Method",
+        "X-Original-Method", "X-Replaced-Path",
     ];
 
     private static readonly string[] MethodOverrides = ["X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override"];

@@ -8,7 +8,7 @@ internal static class ForwardingHeaders
     private static readonly string[] Names =
     [
         "Forwarded", "Forwarded-For", "X-Forwarded", RealAddress, "X-Rewrite-URL", "X-Original-URL", "X-Original-URI", "X-Original-Method",
-        "X-Original-Host", "X-Original-Forwarded-For",
+        "X-Original-Host", "X-Original-Forwarded-For", "X-Replaced-Path",
     ];
 
     /// <summary>

@@ -48,6 +48,12 @@ internal sealed class RolloutCounters(TimeProvider time)
         _ => AttemptResult.Failed,
     };
 
+    /// <summary>Returns the result for an authentication service's response to a check, where a redirect is a refusal.</summary>
+    public static AttemptResult ResultOfCheck(int? status) =>
+        status is >= StatusCodes.Status300MultipleChoices and < StatusCodes.Status400BadRequest
+            ? AttemptResult.ClientError
+            : ResultOf(status);
+
     /// <summary>Returns the result of an attempt that the client cancelled before a response.</summary>
     public static AttemptResult ResultOfAbandoned(TimeSpan waited) =>
         waited >= AbandonedMin ? AttemptResult.Failed : AttemptResult.ClientError;

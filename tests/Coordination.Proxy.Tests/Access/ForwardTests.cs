@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Coordination.Proxy.Tests.Access;
@@ -40,6 +41,42 @@ public sealed class ForwardTests(GuardedSite site)
             },
             reply.Body.Split('\n').ToHashSet());
         Assert.DoesNotMatch("forged|Content-Length", reply.Body);
+    }
+
+    [Theory]
+    [InlineData("X-HTTP-Method-Override")]
+    [InlineData("X-HTTP-Method")]
+    [InlineData("X-Method-Override")]
+    [InlineData("X-Replaced-Path")]
+    public async Task A_header_that_replaces_the_method_or_the_path_reaches_neither_the_service_nor_the_instance(string name)
+    {
+        var refused = await site.Get("/portal/x", $"{name}: forged");
+        var admitted = await site.Get("/portal/x", $"{name}: forged", "Cookie: session=200");
+
+        Assert.Equal((302, 200), (refused.Status, admitted.Status));
+        Assert.DoesNotContain("forged", refused.Body + admitted.Body, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_service_gets_the_method_in_upper_case()
+    {
+        // HttpClient would correct the method.
+        var (address, token) = (site.Proxy.Client.BaseAddress!, TestContext.Current.CancellationToken);
+        using var client = new TcpClient();
+        await client.ConnectAsync(address.Host, address.Port, token);
+        await client.GetStream().WriteAsync("delete /portal/x HTTP/1.1\r\nHost: wiki.test\r\nConnection: close\r\n\r\n"u8.ToArray(), token);
+        using var reader = new StreamReader(client.GetStream());
+
+        Assert.Contains("X-Forwarded-Method: DELETE", await reader.ReadToEndAsync(token), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_rollout_counts_a_redirect_as_a_refusal_only_for_checks()
+    {
+        Assert.Equal(AttemptResult.ClientError, RolloutCounters.ResultOfCheck(302));
+        Assert.Equal(AttemptResult.Succeeded, RolloutCounters.ResultOfCheck(204));
+        Assert.Equal(AttemptResult.Failed, RolloutCounters.ResultOfCheck(null));
+        Assert.Equal(AttemptResult.Succeeded, RolloutCounters.ResultOf(302));
     }
 
     [Fact]
