@@ -3,6 +3,8 @@ using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Replication.Hosting;
+using Coordination.Replication.Network;
+using Coordination.Transport;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -12,12 +14,12 @@ namespace Coordination.Partitioning.Changes;
 /// </summary>
 internal sealed class LostPartitions(
     PartitionMapEditor editor, PartitionMaps maps, PartitionStores stores, ClusterMembers members, IReplicaRequests replicas,
-    RevisionRaise raise, PartitionHost host, EtcdServiceOptions options, TimeProvider time)
+    RevisionRaise raise, PartitionHost host, ReplicaNetwork network, EtcdServiceOptions options, TimeProvider time)
 {
     /// <summary>A partition with a state of this size can always be repaired.</summary>
     private const long RepairBytesMin = 8 << 20;
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
+    private const int AttemptsMax = 3;
 
     private readonly MapWait _wait = new(maps, options, time);
 
@@ -112,12 +114,28 @@ internal sealed class LostPartitions(
     /// <summary>Returns the reports of the remaining replicas, if the partition is lost.</summary>
     private async Task<GroupReports> FindRemainingAsync(PartitionEntry entry)
     {
-        var reports = await (entry.Repair is null
-            ? ReadWithoutMajorityAsync(entry)
-            : GroupReports.ReadAsync(replicas, entry, static _ => true)).ConfigureAwait(false);
-        var silent = entry.Voters.Union(entry.Leaving ?? []).Except(reports.ByMember.Keys);
-        await Task.WhenAll(silent.Select(member => CheckGoneAsync(entry, member))).ConfigureAwait(false);
-        return reports;
+        ulong[] holders = [.. entry.Voters.Union(entry.Leaving ?? [])];
+
+        // The connection of a member that has just frozen lasts some seconds.
+        for (var attempt = 1; ; attempt++)
+        {
+            var connected = holders.Where(IsConnected).ToHashSet();
+            var reports = await (entry.Repair is null
+                ? ReadWithoutMajorityAsync(entry)
+                : GroupReports.ReadAsync(replicas, entry, static _ => true)).ConfigureAwait(false);
+            ulong[] silent = [.. holders.Except(reports.ByMember.Keys)];
+            var areGone = await Task.WhenAll(silent.Select(member => IsGoneAsync(entry, member, connected.Contains(member))))
+                .ConfigureAwait(false);
+            if (Array.IndexOf(areGone, false) is var doubtful && doubtful < 0)
+            {
+                return reports;
+            }
+
+            if (attempt == AttemptsMax)
+            {
+                throw PartitionRefusals.OnlyCutOff(entry.Id, silent[doubtful]);
+            }
+        }
     }
 
     /// <summary>
@@ -138,27 +156,29 @@ internal sealed class LostPartitions(
         return both.HasMajority() ? throw PartitionRefusals.HasMajority(entry.Id) : both;
     }
 
-    /// <summary>Checks that a silent replica is not merely behind a cut link, where it could serve the clients of other members.</summary>
-    private async Task CheckGoneAsync(PartitionEntry entry, ulong member)
+    /// <summary>
+    /// Returns whether a silent replica cannot be serving the clients of other members. Silence alone can be a slow or a cut link. Either
+    /// its member says that it has no replica, or no member was connected to it throughout the examination.
+    /// </summary>
+    private async Task<bool> IsGoneAsync(PartitionEntry entry, ulong member, bool wasConnected)
     {
-        // A member that responds has no running replica.
-        if ((await GroupReports.ReadAsync(replicas, maps.Current.Default, id => id == member).ConfigureAwait(false)).ByMember.Count > 0)
+        if (!wasConnected)
         {
-            return;
+            return !IsConnected(member) && !host.Default.IsHeardByAnyone(member);
         }
 
-        // The members hear from one that has just stopped until its last report is too old.
-        var began = time.GetTimestamp();
-        while (host.Default.IsHeardByAnyone(member))
+        try
         {
-            if (time.GetElapsedTime(began) > 2 * options.ElectionTimeout)
-            {
-                throw PartitionRefusals.OnlyCutOff(entry.Id, member);
-            }
-
-            await Task.Delay(LookInterval, time).ConfigureAwait(false);
+            await stores.FindLogEndAsync(entry.Id, member).ConfigureAwait(false);
+            return false;
+        }
+        catch (RefusedException refusal)
+        {
+            return refusal.Refusal != Refusals.TimedOut && IsConnected(member);
         }
     }
+
+    private bool IsConnected(ulong member) => member == host.MemberId || network.Network.IsConnected(new MemberId(member));
 
     /// <summary>
     /// Returns whether a leader still reaches a majority, even if this member does not. The leader of a group that slept has to find out.

@@ -71,6 +71,9 @@ internal sealed class PartitionChanges(
             if (entry.Stage == PartitionStage.Serving)
             {
                 await CheckEmptyAsync(entry).ConfigureAwait(false);
+
+                // Into a partition without a majority, the drop would never end, and would block the repair.
+                await stores.For(map.ParentOf(entry.Prefix)).ReadProgressAsync().ConfigureAwait(false);
                 if (!await editor.TryReplaceAsync(map, entry with { Stage = PartitionStage.Dropping }).ConfigureAwait(false))
                 {
                     continue;

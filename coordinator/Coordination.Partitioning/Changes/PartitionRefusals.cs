@@ -80,7 +80,7 @@ internal static class PartitionRefusals
         + "is connected to it; repair the network, or stop that member, and retry");
 
     public static RefusedException NoRoom(ulong member, string shortage) =>
-        Refuse(RefusalKind.ResourceExhausted, $"member {NameOf(member)} {shortage}; give it more, or choose another one");
+        Refuse(RefusalKind.ResourceExhausted, $"member {NameOf(member)} {shortage}; change that, or choose another member");
 
     public static RefusedException NeedsNewCluster() => Refuse(
         RefusalKind.FailedPrecondition,
