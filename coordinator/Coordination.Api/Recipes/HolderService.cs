@@ -143,6 +143,10 @@ internal sealed class HolderService(CoordinationClient client, LocalPartition ho
         }
 
         var owned = new OwnedKey(holder.Candidate, holder.FencingToken.Value);
-        await KeyWait.UntilAsync(client.Root, owned.Key, key => !owned.IsHeldIn(key), cancellationToken).ConfigureAwait(false);
+        var left = await KeyWait.UntilAsync(client.Root, owned.Key, key => !owned.IsHeldIn(key), cancellationToken).ConfigureAwait(false);
+        if (left?.CreateRevision == owned.Revision)
+        {
+            await RemovalWatch.DeleteAsync(client.Root, owned).ConfigureAwait(false);
+        }
     }
 }

@@ -60,7 +60,7 @@ internal static class RemovalWatch
     }
 
     /// <summary>Deletes a key that has lost its lease, and would block etcd's clients forever.</summary>
-    private static async Task DeleteAsync(CoordinationNamespace store, OwnedKey holder)
+    public static async Task DeleteAsync(CoordinationNamespace store, OwnedKey holder)
     {
         try
         {

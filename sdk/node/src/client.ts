@@ -163,7 +163,7 @@ export class Client implements AsyncDisposable {
   async #wait(
     path: string, action: string, fields: object, remainingMs: () => number, signal: AbortSignal,
   ): Promise<HolderResponse | null> {
-    for (;;) {
+    for (let wasUserRejected = false; ; ) {
       try {
         return await this.#transport.retry(() => {
           const waitMs = Math.max(0, Math.min(remainingMs(), POLL_MS));
@@ -176,8 +176,12 @@ export class Client implements AsyncDisposable {
           return null;
         }
 
+        // A change of the users can outdate the sign-in of a long wait, so only a second 401 is definite.
+        const signsInAgain = hasStatus(error, 401) && !wasUserRejected;
+        wasUserRejected = hasStatus(error, 401);
+
         // An outage ends the wait only when the time is up, or the session is lost.
-        if (!isHeld && !(error instanceof UnavailableError && remainingMs() > 0)) {
+        if (!isHeld && !signsInAgain && !(error instanceof UnavailableError && remainingMs() > 0)) {
           throw error;
         }
       }

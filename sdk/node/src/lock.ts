@@ -1,6 +1,6 @@
 import type { Session } from "./session.js";
 import { duration } from "./time.js";
-import { POLL_MS, type Request, type Transport } from "./transport.js";
+import { type Request, type Transport, WATCH_MS } from "./transport.js";
 
 export interface HolderResponse {
   holder?: { lease_id: string; fencing_token: string; key: string; value: string };
@@ -8,7 +8,7 @@ export interface HolderResponse {
 
 /** Returns the request that waits until a lock or election has another holder. */
 export function nextHolder(path: string, fencingToken: bigint): Request {
-  return { method: "GET", path: `${path}?fencing_token=${fencingToken}&wait=${duration(POLL_MS)}`, waitMs: POLL_MS, probe: path };
+  return { method: "GET", path: `${path}?fencing_token=${fencingToken}&wait=${duration(WATCH_MS)}`, waitMs: WATCH_MS, probe: path };
 }
 
 /** A held lock, or a leadership. While `isLost` is false, no other process holds it, unless an operator has just removed it. */

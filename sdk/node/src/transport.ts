@@ -9,6 +9,9 @@ import { backoffMs, Moment, pause } from "./time.js";
 /** The longest wait of one request. It is below the idle timeouts of load balancers, and bounds the cost of a dead connection. */
 export const POLL_MS = 30_000;
 
+/** The wait of a holder's watch. It bounds how late a removal is noticed if only the connection of the watch has died. */
+export const WATCH_MS = 5000;
+
 /** A long poll cannot tell a frozen member from a held lock, so a member with long polls gets a short read at this interval. */
 const PROBE_MS = 2000;
 
@@ -127,6 +130,11 @@ export class Transport {
       if (error !== ABANDONED) {
         this.#leave(endpoint);
         this.#polls.forEach(({ member }, poll) => member === endpoint && poll.destroy(ABANDONED));
+
+        // If a gateway has dropped this connection, it has probably dropped the idle ones, too.
+        for (const agent of [this.#plain, this.#secure]) {
+          Object.values(agent.freeSockets).forEach((sockets) => sockets?.forEach((socket) => socket.destroy()));
+        }
       }
 
       throw new UnavailableError(`${endpoint.origin} is unavailable: ${(error as Error).message}`, { cause: error });

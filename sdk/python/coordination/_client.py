@@ -181,11 +181,16 @@ class Client:
             holder: Json = self._transport.send(Request("POST", f"{path}/{action}", body, wait, probe=path), cancel)["holder"]
             return holder
 
+        status = None
         while True:
             try:
                 return self._transport.retry(attempt, cancel)
             except RefusedError as refusal:
-                if refusal.status != 409:
+                # A change of the users can outdate the sign-in of a long wait, so only a second 401 is definite.
+                earlier, status = status, refusal.status
+                if status == 401 and earlier != 401:
+                    continue
+                if status != 409:
                     raise
                 if now() >= deadline:
                     return None

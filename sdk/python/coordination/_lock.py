@@ -2,12 +2,12 @@ from collections.abc import Callable
 
 from ._session import Session
 from ._time import duration
-from ._transport import POLL_SECONDS, Json, Request, Transport
+from ._transport import WATCH_SECONDS, Json, Request, Transport
 
 
 def next_holder(path: str, fencing_token: int) -> Request:
     """Returns the request that waits until a lock or election has another holder."""
-    return Request("GET", f"{path}?fencing_token={fencing_token}&wait={duration(POLL_SECONDS)}", wait=POLL_SECONDS, probe=path)
+    return Request("GET", f"{path}?fencing_token={fencing_token}&wait={duration(WATCH_SECONDS)}", wait=WATCH_SECONDS, probe=path)
 
 
 class Lock:

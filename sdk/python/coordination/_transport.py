@@ -21,6 +21,9 @@ from ._time import backoff, now
 # The longest wait of one request. It is below the idle timeouts of load balancers, and bounds the cost of a dead connection.
 POLL_SECONDS = 30.0
 
+# The wait of a holder's watch. It bounds how late a removal is noticed if only the connection of the watch has died.
+WATCH_SECONDS = 5.0
+
 # A long poll cannot tell a frozen member from a held lock, so a member with long polls gets a short read at this interval.
 _PROBE_SECONDS = 2.0
 

@@ -10,7 +10,7 @@ public sealed class RenewalTests : IDisposable
 {
     private const int TrustedMilliseconds = 8100;
     private const int DelayMilliseconds = 500;
-    private const string Watch = "wait=30.000s";
+    private const string Watch = "wait=5.000s";
     private const string Holder = """{"holder":{"lease_id":"1","fencing_token":"7","key":"locks/a/1","value":""}}""";
 
     private readonly HttpListener _member = new();
