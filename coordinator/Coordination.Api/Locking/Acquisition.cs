@@ -94,12 +94,8 @@ internal sealed class Acquisition(long number, AcquireOperation request)
     public LockStep CreateRead(bool isStale)
     {
         var read = new TxnRequest { Success = { Get(request.Key, isStale) } };
-        if (!IsGranted)
-        {
-            _limit = WatchesQueue && Token != 0 ? 0 : _limit;
-            AddQueueReads(read, isStale, leasedOnly: !request.CountsAllKeys);
-        }
-
+        _limit = WatchesQueue && Token != 0 && !IsGranted ? 0 : _limit;
+        AddQueueReads(read, isStale, leasedOnly: !request.CountsAllKeys);
         return new LockStep(number, isStale ? StepKind.StaleRead : StepKind.Read, request.Key, read, this);
     }
 

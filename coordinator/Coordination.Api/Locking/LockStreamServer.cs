@@ -227,10 +227,6 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         {
             Lose(acquisition, own);
         }
-        else if (acquisition.IsGranted)
-        {
-            Grant(acquisition, isDelayed: false);
-        }
         else
         {
             GrantOrWait(acquisition, result);
@@ -289,7 +285,12 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         }
         else if (ahead.Count < acquisition.Request.Permits)
         {
-            Grant(acquisition, acquisition.HasDelayMarker(result));
+            Grant(acquisition, !acquisition.IsGranted && acquisition.HasDelayMarker(result));
+        }
+        else if (acquisition.IsGranted)
+        {
+            // A restore has brought back an earlier holder.
+            End(acquisition, Kind.Lost);
         }
         else
         {

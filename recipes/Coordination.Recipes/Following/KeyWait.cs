@@ -15,7 +15,7 @@ internal static class KeyWait
     /// <param name="onRead">Called after each read, for a caller that polls while servers decline the watch. The wait then throws.</param>
     public static async Task<KeyValue?> UntilAsync(
         CoordinationNamespace store, Key key, Predicate<KeyValue?> isReached, CancellationToken cancellationToken, long seen = 0,
-        Action? onRead = null)
+        Func<CancellationToken, Task>? onRead = null)
     {
         // Unknown if the caller has read the key.
         IReadOnlyList<KeyValue>? known = null;
@@ -30,7 +30,7 @@ internal static class KeyWait
                     return found.KeyValue;
                 }
 
-                onRead?.Invoke();
+                await (onRead?.Invoke(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
                 seen = found.Revision;
                 known = found.KeyValue is null ? [] : [found.KeyValue];
             }

@@ -27,7 +27,7 @@ internal sealed class KeyOwnership
         _lost = endsSession ? null : new CancellationTokenSource();
         _sessionLoss = session.LostToken.UnsafeRegister(static ownership => ((KeyOwnership)ownership!).OnSessionLost(), this);
         _ = WatchAsync(entry?.WaitForRemovalAsync(_watching.Token)
-            ?? RemovalWatch.WaitAsync(store, holder, session.TimeToLive, _watching.Token));
+            ?? RemovalWatch.WaitAsync(store, holder, session.TimeToLive, confirm: null, _watching.Token));
     }
 
     public OwnedKey Holder { get; }

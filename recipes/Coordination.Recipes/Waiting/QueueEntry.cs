@@ -82,11 +82,25 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
             ? Accept(end)
             : await queue.WaitForHeadAsync(Waiter, cancellationToken).ConfigureAwait(false);
 
-    /// <inheritdoc cref="RemovalWatch.WaitAsync"/>
-    public async Task<bool> WaitForRemovalAsync(CancellationToken released) =>
-        _streamed is not null && await _streamed.Ended.ConfigureAwait(false) is not LockOutcome.Refused and var end
+    /// <summary>Returns true when the hold is lost, and false when the token is cancelled or the client is disposed.</summary>
+    public async Task<bool> WaitForRemovalAsync(CancellationToken released)
+    {
+        // Unless a stream has ended since, the first read comes right after the grant.
+        var isJustGranted = _streamed is null or { Token: 0 };
+        return _streamed is not null && await _streamed.Ended.ConfigureAwait(false) is not LockOutcome.Refused and var end
             ? end == LockOutcome.Lost && !released.IsCancellationRequested
-            : await RemovalWatch.WaitAsync(store, Waiter, session.TimeToLive, released).ConfigureAwait(false);
+            : await RemovalWatch.WaitAsync(store, Waiter, session.TimeToLive, ConfirmAsync, released).ConfigureAwait(false);
+
+        async Task ConfirmAsync(CancellationToken token)
+        {
+            if (!isJustGranted && !(await queue.GetStatusAsync(Waiter, token).ConfigureAwait(false)).IsAtHead)
+            {
+                throw new LockLostException("A restore has brought back an earlier holder.");
+            }
+
+            isJustGranted = false;
+        }
+    }
 
     /// <inheritdoc cref="WaiterQueue.LeaveAsync"/>
     public async Task LeaveAsync(CancellationToken cancellationToken)

@@ -13,7 +13,14 @@ internal static class RemovalWatch
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns true when the key is gone, and false when the token is cancelled or the client is disposed.</summary>
-    public static async Task<bool> WaitAsync(CoordinationNamespace store, OwnedKey holder, TimeSpan timeToLive, CancellationToken released)
+    /// <param name="store">The namespace of the key.</param>
+    /// <param name="holder">The key.</param>
+    /// <param name="timeToLive">The time to live of its session.</param>
+    /// <param name="confirm">Called after each read of the key. It throws a <see cref="LockLostException"/> to report a loss.</param>
+    /// <param name="released">Ends the watch.</param>
+    public static async Task<bool> WaitAsync(
+        CoordinationNamespace store, OwnedKey holder, TimeSpan timeToLive, Func<CancellationToken, Task>? confirm,
+        CancellationToken released)
     {
         // Use the system clock, because tests can stop the injected one.
         await Task.Delay(StartDelay, TimeProvider.System, released).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -28,10 +35,14 @@ internal static class RemovalWatch
         {
             // Each attempt reads the key first, so a user whose watches are refused still notices the removal.
             var left = await new Backoff(RetryDelay, TimeProvider.System).RetryAsync(
-                token => KeyWait.UntilAsync(store, holder.Key, key => !holder.IsHeldIn(key), token, onRead: OnRead),
+                token => KeyWait.UntilAsync(store, holder.Key, key => !holder.IsHeldIn(key), token, onRead: OnReadAsync),
                 Retries,
                 unconfirmed.Token).ConfigureAwait(false);
             _ = left?.CreateRevision == holder.Revision ? DeleteAsync(store, holder) : null;
+            return !released.IsCancellationRequested;
+        }
+        catch (LockLostException)
+        {
             return !released.IsCancellationRequested;
         }
         catch (Exception end) when (end is CoordinationException or OperationCanceledException or ObjectDisposedException)
@@ -39,8 +50,9 @@ internal static class RemovalWatch
             return (end is CoordinationException || unconfirmed.IsCancellationRequested) && !released.IsCancellationRequested;
         }
 
-        void OnRead()
+        async Task OnReadAsync(CancellationToken token)
         {
+            await (confirm?.Invoke(token) ?? Task.CompletedTask).ConfigureAwait(false);
             (isRead, isFailing) = (true, false);
             unconfirmed.CancelAfter(Timeout.InfiniteTimeSpan);
         }

@@ -37,6 +37,23 @@ public sealed class LockStreamTests(SharedServers servers)
         Assert.DoesNotContain(road.TakeCalls(), static call => call is "Txn" or "Range" or "Watch");
     }
 
+    /// <summary>An older key that gets a lease is ahead of the holder, like one that a restore has brought back.</summary>
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_holder_that_is_no_longer_first_after_a_reconnection_is_lost(bool hasStream)
+    {
+        using var road = new Road();
+        await using var other = servers.Connect(ServerKind.Coordinator);
+        await using var client = Connect(other, road);
+        await using var session = await other.Leases.OpenSessionAsync(Long.TimeToLive, Cancelled);
+        await other.KeyValues.PutAsync("lock/earlier", "", cancellationToken: Cancelled);
+        await using var held = await Mutex(client).AcquireAsync(Cancelled);
+        await other.KeyValues.PutAsync("lock/earlier", "", new PutOptions { Lease = session.Id }, Cancelled);
+
+        road.BreakLockStreams(hasStream ? null : new Status(StatusCode.Unimplemented, "unknown service"));
+
+        await Eventually.Holds(() => held.LostToken.IsCancellationRequested);
+    }
+
     [Theory]
     [InlineData(StatusCode.OK, "")]
     [InlineData(StatusCode.Unimplemented, "unknown service")]
