@@ -53,13 +53,19 @@ public sealed class SnapshotSpaceTests
         await disks.Client().CreateAsync("a/");
         await disks.PutValuesAsync("a/", 50);
         await disks.FreeHistoryAsync(0);
-        await disks.LeaveFreeAsync(0, 48);
 
-        using var snapshot = new Maintenance.MaintenanceClient(disks.Channel(0)).Snapshot(new(), cancellationToken: Token);
+        // The member deletes its old log and tables in the background, so a first snapshot can fit after all.
+        var refusal = await Eventually.Returns(TrySnapshotAsync, static failure => failure is not null);
 
-        var refusal = await Assert.ThrowsAsync<RpcException>(() => snapshot.ResponseStream.MoveNext(Token));
-        Assert.Contains("no space for the snapshot's temporary copy", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("no space for the snapshot's temporary copy", refusal!.Message, StringComparison.Ordinal);
         await disks.PutValuesAsync("b/", 1);
+
+        async Task<Exception?> TrySnapshotAsync()
+        {
+            await disks.LeaveFreeAsync(0, 48);
+            using var snapshot = new Maintenance.MaintenanceClient(disks.Channel(0)).Snapshot(new(), cancellationToken: Token);
+            return await Record.ExceptionAsync(() => snapshot.ResponseStream.ReadAllAsync(Token).CountAsync(Token).AsTask());
+        }
     }
 
     [Fact]
