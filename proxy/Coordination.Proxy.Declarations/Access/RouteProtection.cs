@@ -17,6 +17,6 @@ internal sealed record RouteProtection(bool IsClosed, IReadOnlyList<string> Iden
     /// <summary>Gets the names of the ports whose rules this route would bypass if its own port had the same number.</summary>
     public IReadOnlyList<string> ReservedPorts { get; init; } = [];
 
-    /// <summary>Gets a value that indicates whether access to the service can depend on the method.</summary>
+    /// <summary>Gets a value that indicates whether access to the service depends on the method.</summary>
     public bool HasMethodRules { get; init; }
 }

@@ -152,7 +152,7 @@ internal sealed class ServiceRoutes(IReadOnlyList<RouteDeclaration> routes)
             Rule = RuleOf(route),
             ExactPrefix = others.Exists(other => IsBelow(route.InstancePath, other.InstancePath)) ? route.Path : null,
             ReservedPorts = [.. others.Where(other => Bypasses(route, other)).Select(PortOf).Distinct()],
-            HasMethodRules = routes.Any(static other => other.Methods.Count > 0 || other.Rules.Access?.Forward is not null),
+            HasMethodRules = routes.Any(static other => other.Methods.Count > 0),
         };
     }
 
