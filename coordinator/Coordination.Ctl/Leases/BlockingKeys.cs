@@ -7,7 +7,7 @@ namespace Coordination.Ctl.Leases;
 /// <summary>Like etcdctl, <c>lock</c> and <c>elect</c> wait for all older keys below the name, also for data and nested locks.</summary>
 internal static class BlockingKeys
 {
-    /// <summary>Awaits an acquisition, and meanwhile names a key that blocks it without being a waiter.</summary>
+    /// <summary>Waits for a lock. Prints a warning if a data key blocks the lock.</summary>
     public static async Task<T> ExplainAsync<T>(CoordinationNamespace store, string name, RunLog log, Func<Task<T>> acquire)
     {
         using var acquired = new CancellationTokenSource();

@@ -139,7 +139,7 @@ internal sealed class ServiceRollout(CoordinationClient client, string name)
         ? $"The service '{name}' has no rollout. 'coordctl rollout' lists all rollouts."
         : $"The rollout in {_key} cannot be read. Remove it with --clear.");
 
-    /// <summary>Returns the split of the service in the proxy's document; null if there is none, or the user may not read it.</summary>
+    /// <summary>Returns the service's split from the proxy's document. Returns null without a split or without read permission.</summary>
     private async Task<IReadOnlyList<SplitShare>?> FindDocumentSplitAsync(Action<string> warn)
     {
         try

@@ -96,7 +96,7 @@ internal sealed class MemberRemoval(PartitionReplica replica, ClusterMembers mem
     private async Task<bool> TryRemoveAsync(
         ulong member, IReadOnlySet<ulong> responding, Func<MetadataSnapshot, IReadOnlyList<ClusterMember>, MetadataWrite[]> findWrites)
     {
-        // Even an empty change is a log entry, and callers repeat a removal for as long as it is not possible.
+        // Check before writing. Callers retry a blocked removal, and each write would add a log entry.
         var seen = replica.Metadata.Current;
         var isRemoved = (await FindWritesAsync(seen, members.Read(seen)).ConfigureAwait(false)).Count > 0;
         if (isRemoved)

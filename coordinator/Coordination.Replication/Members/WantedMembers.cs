@@ -3,8 +3,8 @@ using Coordination.Raft.Members;
 namespace Coordination.Replication.Members;
 
 /// <summary>
-/// The members that a group should have, and the steps to get there. The group changes by one member at a time, so any leader can take over
-/// between two steps.
+/// The members that a group should have, and the steps to get there. Each step changes or exchanges one member, so any leader can take
+/// over between two steps.
 /// </summary>
 /// <param name="Voters">The members that should vote, in ascending order.</param>
 /// <param name="Learners">The members that should have the data without a vote, in ascending order.</param>
@@ -63,8 +63,8 @@ public sealed record WantedMembers(IReadOnlyList<ulong> Voters, IReadOnlyList<ul
         ulong[] ready = [.. group.Learners.Where(id => Voters.Contains(id) && HasCaughtUp(group, id))];
         if (ready.Length > 0)
         {
-            // With a witness, a group that is full can only exchange a voter for another one. A removed voter that is down is exchanged,
-            // too: as long as it counts, the group would stop if the new voter failed.
+            // Promote and remove in one step in two cases. A full group with a witness has no room for another voter.
+            // A dead voter raises the majority, so the group would stop if the new voter failed.
             var isFull = group.Witnesses.Count > 0 && group.Voters.Except(group.Witnesses).Count() >= Membership.FullVotersMax;
             var exchanged = group.Voters.Except(Voters).Where(id => isFull || (!Learners.Contains(id) && !IsActive(group, id)));
             return new MembersChange { Promote = [ready[0]], Remove = [.. exchanged.OrderBy(id => IsActive(group, id)).Take(1)] };
