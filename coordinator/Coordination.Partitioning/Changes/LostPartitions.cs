@@ -34,6 +34,7 @@ internal sealed class LostPartitions(
         {
             var map = await editor.ReadAsync().ConfigureAwait(false);
             var lost = CheckRepairable(partition, map);
+            await CheckSurroundingAsync(lost, map).ConfigureAwait(false);
             var member = await ChooseAsync(lost, await FindRemainingAsync(lost).ConfigureAwait(false), source).ConfigureAwait(false);
             var next = new PartitionEntry
             {
@@ -71,6 +72,7 @@ internal sealed class LostPartitions(
                 : PartitionChanges.CheckDroppable(partition, map, isLost: true);
             if (lost.Stage != PartitionStage.Retired)
             {
+                await CheckSurroundingAsync(lost, map).ConfigureAwait(false);
                 var remaining = await FindRemainingAsync(lost).ConfigureAwait(false);
                 var revision = Math.Max(stores.DefaultRevision, await FindRevisionAsync(remaining).ConfigureAwait(false));
                 var retired = lost with
@@ -109,6 +111,15 @@ internal sealed class LostPartitions(
             && (other.Prefix.AsSpan().StartsWith(entry.Prefix) || entry.Prefix.AsSpan().StartsWith(other.Prefix))) is { } changing
             ? throw PartitionRefusals.Changing(changing)
             : entry;
+    }
+
+    /// <summary>Inside a partition without a majority, a repair or a drop would never end, and would block its repair.</summary>
+    private async Task CheckSurroundingAsync(PartitionEntry entry, PartitionMap map)
+    {
+        if (map.ParentOf(entry.Prefix) is { Id: not 0 } around && !await CanReadAsync(around).ConfigureAwait(false))
+        {
+            throw PartitionRefusals.SurroundingIsLost(entry.Id, around.Id);
+        }
     }
 
     /// <summary>Returns the reports of the remaining replicas, if the partition is lost.</summary>

@@ -74,6 +74,10 @@ internal static class PartitionRefusals
         RefusalKind.FailedPrecondition,
         $"partition {partition} has a leader or a majority of its replicas, so nothing has to be lost; retry");
 
+    public static RefusedException SurroundingIsLost(uint partition, uint around) => Refuse(
+        RefusalKind.FailedPrecondition,
+        $"partition {partition} is inside partition {around}, which does not respond; repair partition {around} first, or retry");
+
     public static RefusedException OnlyCutOff(uint partition, ulong member) => Refuse(
         RefusalKind.FailedPrecondition,
         $"partition {partition} may still serve: its replica on member {NameOf(member)} does not respond to this member, but the cluster "

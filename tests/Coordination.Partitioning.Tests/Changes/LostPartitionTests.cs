@@ -87,6 +87,29 @@ public sealed class LostPartitionTests
     }
 
     [Fact]
+    public async Task Of_nested_lost_partitions_the_outer_one_is_repaired_first()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync(_clock, members: 3);
+        var first = new PartitionClient(cluster.Channel("n1"));
+        var (outer, inner) = (await first.CreateAsync("b/", 2), await first.CreateAsync("b/in/", 2));
+        await Task.WhenAll(first.PutAsync("b/1"), first.PutAsync("b/in/1"));
+        var lost = outer.Replicas.Select(static one => one.MemberName).First(name => inner.Replicas.Any(one => one.MemberName == name));
+        await cluster.StopAsync(lost);
+        await cluster.UntilLeaderAsync();
+        var client = new PartitionClient(cluster.Channel(cluster.Names.First(name => name != lost)));
+
+        foreach (var change in new Func<Task>[] { () => client.RepairAsync(inner.Id), () => client.DropAsync(inner.Id, force: true) })
+        {
+            var refusal = await Assert.ThrowsAsync<RpcException>(change);
+            Assert.Contains($"repair partition {outer.Id} first", refusal.Status.Detail, StringComparison.Ordinal);
+        }
+
+        await client.RepairAsync(outer.Id);
+        await client.RepairAsync(inner.Id);
+        Assert.Equal("b/1 b/in/1", await client.KeysAsync("b/", "b0"));
+    }
+
+    [Fact]
     public async Task Watch_of_a_repaired_partition_ends_as_compacted()
     {
         await using var cluster = await EmbeddedCluster.StartAsync(members: 5);
