@@ -15,6 +15,10 @@ internal sealed record ClientAddress(IPAddress Value, bool IsKnown)
     public static IPAddress? Find(HttpContext context) =>
         context.Features.Get<ClientAddress>()?.Value ?? context.Connection.RemoteIpAddress;
 
+    /// <summary>Returns the address of the client for a log, where an IPv4 address has its usual form also on a port for IPv6.</summary>
+    public static string? Describe(HttpContext context) =>
+        Find(context) is { } address ? (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString() : null;
+
     /// <summary>Records the client of a request that comes from a trusted proxy.</summary>
     public static void Record(HttpContext context, IReadOnlyList<IPNetwork> trusted)
     {

@@ -54,7 +54,7 @@ internal sealed partial class AccessLog(ILoggerFactory loggers)
 
         // The name comes from an issuer or an authentication service. Without spaces, it cannot pose as further fields.
         var user = logged?.User is { Length: > 0 } name ? RequestTarget.Escape(name) : None;
-        var (trace, client) = (ProxyTraces.FindTraceId(context) ?? None, ClientAddress.Find(context)?.ToString() ?? None);
+        var (trace, client) = (ProxyTraces.FindTraceId(context) ?? None, ClientAddress.Describe(context) ?? None);
         var (host, status) = (route is null ? request.Headers.Host.ToString() : request.Host.Value, error?.Status);
         var reason = error?.Text ?? logged?.Reason ?? FindUnsentReason(context);
         Log.Request(
