@@ -148,6 +148,9 @@ public sealed class CoordinationClientOptions
     /// <summary>Gets or sets a value that indicates whether <see cref="CallInvokers"/> serve batches and lock streams.</summary>
     internal bool CallInvokersServeExtensions { get; set; }
 
+    /// <summary>Gets or sets a value that indicates whether all watches are <see cref="WatchOptions.IsUrgent"/>.</summary>
+    internal bool HasUrgentWatches { get; set; }
+
     /// <summary>Gets or sets the function that creates the limit of each <see cref="PrefixFeed"/>; null for no limits.</summary>
     internal Func<IFeedLimit>? FeedLimits { get; set; }
 

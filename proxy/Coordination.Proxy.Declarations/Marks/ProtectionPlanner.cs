@@ -16,7 +16,12 @@ internal sealed class ProtectionPlanner
     private readonly HashSet<string> _closed = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _withheld = new(StringComparer.OrdinalIgnoreCase);
 
-    public ProtectionPlanner(ProxyDocument document, string name, KnownProtection known, IReadOnlyList<string> sites)
+    /// <param name="document">The document in force.</param>
+    /// <param name="name">The name of the proxy's document.</param>
+    /// <param name="known">The marks.</param>
+    /// <param name="sites">The names of the other sites.</param>
+    /// <param name="isDenied">Whether the proxy may not read its document, so that the one in force can be outdated.</param>
+    public ProtectionPlanner(ProxyDocument document, string name, KnownProtection known, IReadOnlyList<string> sites, bool isDenied = false)
     {
         _routes = document.Routes.ToLookup(static route => route.Service, StringComparer.OrdinalIgnoreCase);
         (_services, _refusals) = (document.Services.ToBuilder(), [.. document.Refusals]);
@@ -36,6 +41,11 @@ internal sealed class ProtectionPlanner
             ProtectedPath[] required = [.. mark == own ? mark.GetNewer() : mark.GetNewer().Concat(mark.Derived)];
             foreach (var paths in ByService(required.Where(path => !AddsNothing(path, required))))
             {
+                if (isDenied && mark.Registry.Length == 0)
+                {
+                    CheckCurrent(mark, paths, document);
+                }
+
                 CheckOther(mark, paths, sites.Contains(mark.Registry));
             }
 
@@ -118,6 +128,20 @@ internal sealed class ProtectionPlanner
             {
                 _services[service] = _services.GetValueOrDefault(service, ServicePolicy.Default) with { Expose = false };
             }
+        }
+    }
+
+    /// <summary>A rule that the proxy cannot update only counts while the mark confirms it.</summary>
+    private void CheckCurrent(KnownMark mark, IGrouping<string, ProtectedPath> paths, ProxyDocument document)
+    {
+        var inForce = document.ProtectedPaths.Where(path => path.Service.Equals(paths.Key, StringComparison.OrdinalIgnoreCase))
+            .Select(static path => path.Hash).ToList();
+        if (inForce.Count > 0 && paths.Any(path => !IsOmitted(path) && !inForce.Contains(path.Hash)))
+        {
+            Close(
+                paths.Key, paths, mark,
+                "its access rules differ from the ones that this proxy has last read. Check --configuration and the permission to read "
+                + "the document.");
         }
     }
 

@@ -57,6 +57,9 @@ internal sealed class RegistrySet : IAsyncDisposable
             Tls = tls,
             LoggerFactory = loggers,
             MeterFactory = meters,
+
+            // A frozen member must not hold back a new access rule.
+            HasUrgentWatches = true,
         };
         foreach (var coordinator in isSameCluster ? first.Coordinators : registry.Coordinators)
         {

@@ -233,6 +233,7 @@ internal sealed class RegistryView
                 Document = _isDocumentKept ? _snapshot.Document : document,
                 UnreadableDocument = null,
                 IsDocumentKnown = true,
+                IsDocumentDenied = false,
             };
             UpdateSplitsLocked();
         }

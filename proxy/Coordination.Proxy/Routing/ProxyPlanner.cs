@@ -13,6 +13,7 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
     private ImmutableDictionary<string, Planned> _services = ImmutableDictionary.Create<string, Planned>(StringComparer.OrdinalIgnoreCase);
     private StoredDocument? _stored;
     private KnownProtection? _marks;
+    private bool _isDenied;
     private ProtectionPlanner? _protection;
     private RouteOwnership? _ownership;
     private ProxyDocument _document = ProxyDocument.Empty;
@@ -21,11 +22,13 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
 
     public ProxyPlan Plan(RegistrySnapshot snapshot)
     {
-        if (!ReferenceEquals(_stored, snapshot.Document) || _marks != snapshot.Protection)
+        if (!ReferenceEquals(_stored, snapshot.Document) || _marks != snapshot.Protection || _isDenied != snapshot.IsDocumentDenied)
         {
             var name = options?.Value.ConfigurationName ?? ProxyDocument.NameDefault;
-            _protection = new ProtectionPlanner(ProxyDocument.ReadInForce(snapshot.Document), name, snapshot.Protection, names.Sites);
+            _protection = new ProtectionPlanner(
+                ProxyDocument.ReadInForce(snapshot.Document), name, snapshot.Protection, names.Sites, snapshot.IsDocumentDenied);
             (_stored, _marks, _document) = (snapshot.Document, snapshot.Protection, _protection.Document);
+            _isDenied = snapshot.IsDocumentDenied;
         }
 
         _rollouts = snapshot.Rollouts;

@@ -38,7 +38,7 @@ internal sealed class Endpoint : IDisposable
         Maintenance = new Etcd.Maintenance.MaintenanceClient(calls);
         Leases = new Etcd.Lease.LeaseClient(calls);
         Watches = new Etcd.Watch.WatchClient(calls);
-        WatchProbe = new WatchProbe(Cluster, options.AttemptTimeout / 3);
+        WatchProbe = new WatchProbe(this, options.AttemptTimeout / 3);
         _servesBatches = _channel is not null || options.CallInvokersServeExtensions;
     }
 

@@ -32,6 +32,7 @@ public sealed class WatchClient
     private readonly TimeProvider _time;
     private readonly TimeSpan _openMax;
     private readonly string? _userName;
+    private readonly bool _areAllUrgent;
 
     internal WatchClient(Connections connections, KeyPrefix prefix, ClientScope scope)
     {
@@ -43,6 +44,7 @@ public sealed class WatchClient
         _scope = scope;
         _keyValues = new KeyValueClient(connections.UnaryCaller, prefix);
         _time = connections.Options.TimeProvider;
+        _areAllUrgent = connections.Options.HasUrgentWatches;
         _openMax = connections.Options.AttemptTimeout;
         _userName = connections.Options.User?.Name;
     }
@@ -97,9 +99,9 @@ public sealed class WatchClient
             var request = Request(range, options, progress.NextRevision);
             var (stream, reason) = await OpenStreamAsync(endpoint, request, cancellationToken).ConfigureAwait(false);
             using var opened = stream;
-            if (options.IsUrgent && _endpoints.All.Count > 1)
+            if ((options.IsUrgent || _areAllUrgent) && _endpoints.All.Count > 1)
             {
-                stream?.StartProbing();
+                stream?.StartProbing(_authenticator);
             }
 
             CoordinationException? refusal = null;

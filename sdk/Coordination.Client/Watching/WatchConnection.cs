@@ -68,10 +68,10 @@ internal sealed class WatchConnection : IDisposable
     }
 
     /// <summary>Ends the stream as soon as its server stops responding.</summary>
-    public void StartProbing()
+    public void StartProbing(Authenticator authenticator)
     {
         _isProbed = true;
-        _probe.Add(this);
+        _probe.Add(this, authenticator);
     }
 
     /// <summary>Ends the stream, so that the watch resumes on another endpoint. Any thread.</summary>

@@ -6,9 +6,9 @@ namespace Coordination.Client;
 /// Ends the urgent watches of an endpoint whose server is frozen. To a watch, such a server looks like one without changes, and servers do
 /// not allow frequent pings. So one small request per second checks the server for all these watches. Thread-safe.
 /// </summary>
-/// <param name="cluster">The service of the endpoint that the probe calls. A member lists the members from its own memory.</param>
+/// <param name="endpoint">The endpoint that the probe calls. A member lists the members from its own memory.</param>
 /// <param name="timeout">The time for a response.</param>
-internal sealed class WatchProbe(Etcd.Cluster.ClusterClient cluster, TimeSpan timeout)
+internal sealed class WatchProbe(Endpoint endpoint, TimeSpan timeout)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -16,7 +16,7 @@ internal sealed class WatchProbe(Etcd.Cluster.ClusterClient cluster, TimeSpan ti
     private readonly HashSet<WatchConnection> _streams = [];
     private bool _isRunning;
 
-    public void Add(WatchConnection stream)
+    public void Add(WatchConnection stream, Authenticator authenticator)
     {
         lock (_lock)
         {
@@ -29,7 +29,7 @@ internal sealed class WatchProbe(Etcd.Cluster.ClusterClient cluster, TimeSpan ti
             _isRunning = true;
         }
 
-        _ = RunAsync();
+        _ = RunAsync(authenticator);
     }
 
     public void Remove(WatchConnection stream)
@@ -40,7 +40,7 @@ internal sealed class WatchProbe(Etcd.Cluster.ClusterClient cluster, TimeSpan ti
         }
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(Authenticator authenticator)
     {
         while (true)
         {
@@ -57,24 +57,32 @@ internal sealed class WatchProbe(Etcd.Cluster.ClusterClient cluster, TimeSpan ti
                 }
             }
 
-            if (await IsSilentAsync(streams[^1].Headers).ConfigureAwait(false))
+            if (await IsSilentAsync(authenticator).ConfigureAwait(false))
             {
                 Array.ForEach(streams, static stream => stream.Abandon());
             }
         }
     }
 
-    private async Task<bool> IsSilentAsync(CallHeaders headers)
+    /// <summary>Uses the current token. That of a stream can have expired, and each refusal is an entry in the audit log.</summary>
+    private async Task<bool> IsSilentAsync(Authenticator authenticator)
     {
         using var limit = new CancellationTokenSource(timeout, TimeProvider.System);
+        CallHeaders? headers = null;
         try
         {
-            using var call = cluster.MemberListAsync(new Etcd.MemberListRequest(), new CallOptions(headers.Any, null, limit.Token));
+            headers = await authenticator.HeadersAsync(endpoint, limit.Token).ConfigureAwait(false);
+            using var call = endpoint.Cluster.MemberListAsync(new Etcd.MemberListRequest(), headers.Any, null, limit.Token);
             await call.ResponseAsync.ConfigureAwait(false);
             return false;
         }
-        catch (Exception failure) when (CallFailure.IsBrokenStream(failure))
+        catch (Exception failure) when (failure is OperationCanceledException || CallFailure.IsBrokenStream(failure))
         {
+            if (failure is RpcException refusal && headers is not null && CallFailure.IsTokenRejected(refusal.Status))
+            {
+                authenticator.Forget(headers);
+            }
+
             // A refusal is a response, and the streams notice a broken connection themselves.
             return limit.IsCancellationRequested;
         }

@@ -33,6 +33,22 @@ public sealed class OtherProxyTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
+    public void A_proxy_that_may_no_longer_read_its_document_closes_a_service_whose_rule_has_changed()
+    {
+        var (read, same, narrowed) = (At(1, 1, 1, Office), At(2, 2, 1, Office), At(2, 2, 1, Local));
+
+        Assert.All<string>(["proxy", "prxy"], name => Assert.Equal((false, true), (IsClosed(name, same), IsClosed(name, narrowed))));
+
+        bool IsClosed(string name, Publication unread)
+        {
+            var known = KnownProtection.None.With(string.Empty, "proxy", read).Get(string.Empty, "proxy");
+            var mark = known with { Stored = known.Stored with { Paths = unread.Apply(known.Derived) } };
+            var planner = new ProtectionPlanner(read.Document, name, new([mark]), [], isDenied: true);
+            return planner.Document.Routes.Single().Rules.Protection!.IsClosed;
+        }
+    }
+
+    [Fact]
     public async Task Another_document_needs_its_own_rule_for_each_protected_path_until_the_mark_is_reset()
     {
         await using var site = await CreateAsync(store);
