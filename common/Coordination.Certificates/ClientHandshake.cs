@@ -37,15 +37,28 @@ internal static class ClientHandshake
         var stream = new SslStream(connection);
         try
         {
-            var copy = Copy(options);
-            copy.TargetHost = host;
-            copy.ApplicationProtocols = [protocol];
-            await stream.AuthenticateAsClientAsync(copy, cancellationToken).ConfigureAwait(false);
+            await stream.AuthenticateAsClientAsync(CopyFor(options, host, protocol), cancellationToken).ConfigureAwait(false);
             return stream;
         }
         catch
         {
             await stream.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Like <see cref="SecureAsync"/>, without the thread pool.</summary>
+    public static SslStream Secure(Stream connection, SslClientAuthenticationOptions options, string host, SslApplicationProtocol protocol)
+    {
+        var stream = new SslStream(connection);
+        try
+        {
+            stream.AuthenticateAsClient(CopyFor(options, host, protocol));
+            return stream;
+        }
+        catch
+        {
+            stream.Dispose();
             throw;
         }
     }
@@ -77,6 +90,14 @@ internal static class ClientHandshake
         }
 #endif
 
+        return copy;
+    }
+
+    private static SslClientAuthenticationOptions CopyFor(
+        SslClientAuthenticationOptions options, string host, SslApplicationProtocol protocol)
+    {
+        var copy = Copy(options);
+        (copy.TargetHost, copy.ApplicationProtocols) = (host, [protocol]);
         return copy;
     }
 

@@ -9,7 +9,7 @@ namespace Coordination.Api.Locking;
 /// What a member knows about one waiter or holder of a stream, and the transactions for it. The results of an entry and of a read have the
 /// same layout: the own key, the keys ahead with the last one first, and the delay marker. Only its <see cref="LockStreamServer"/> uses it.
 /// </summary>
-internal sealed class Acquisition(long number, AcquireOperation request)
+internal sealed class Acquisition(long number, AcquireOperation request) : WatchingOperation(number)
 {
     /// <summary>Up to this number of permits, a waiter watches single keys. Beyond it, one watch of the queue costs less.</summary>
     private const int WatchedKeysMax = 16;
@@ -21,8 +21,6 @@ internal sealed class Acquisition(long number, AcquireOperation request)
 
     public static IComparer<Acquisition> ByToken { get; } =
         Comparer<Acquisition>.Create(static (a, b) => (a.Token, a.Number).CompareTo((b.Token, b.Number)));
-
-    public long Number => number;
 
     public AcquireOperation Request => request;
 
@@ -38,9 +36,6 @@ internal sealed class Acquisition(long number, AcquireOperation request)
     /// <summary>Gets or sets the create revision of the key; 0 while it is unknown.</summary>
     public long Token { get; set; } = request.FencingToken;
 
-    /// <summary>Gets or sets the last revision that a result or an event has shown.</summary>
-    public long Revision { get; set; }
-
     public bool IsGranted { get; set; } = request.IsGranted;
 
     public bool IsQueued { get; set; }
@@ -55,8 +50,6 @@ internal sealed class Acquisition(long number, AcquireOperation request)
 
     /// <summary>Gets or sets the number of deletions that must be reported before its state can have changed.</summary>
     public int DeletionsNeeded { get; set; }
-
-    public List<long> Watches { get; } = [];
 
     /// <summary>Returns the write that creates the key. If it does not, its only result is the existing key.</summary>
     public LockStep CreateEntry(bool needsEmptyQueue)
@@ -87,7 +80,7 @@ internal sealed class Acquisition(long number, AcquireOperation request)
         }
 
         var kind = needsEmptyQueue ? StepKind.EntryIfEmpty : StepKind.Entry;
-        return new LockStep(number, kind, request.Key, entry, this) { IsAlone = !request.Fence.IsEmpty };
+        return new LockStep(Number, kind, request.Key, entry, this) { IsAlone = !request.Fence.IsEmpty };
     }
 
     /// <param name="isStale">Whether the member may answer from its own state.</param>
@@ -96,7 +89,7 @@ internal sealed class Acquisition(long number, AcquireOperation request)
         var read = new TxnRequest { Success = { Get(request.Key, isStale) } };
         _limit = WatchesQueue && Token != 0 && !IsGranted ? 0 : _limit;
         AddQueueReads(read, isStale, leasedOnly: !request.CountsAllKeys);
-        return new LockStep(number, isStale ? StepKind.StaleRead : StepKind.Read, request.Key, read, this);
+        return new LockStep(Number, isStale ? StepKind.StaleRead : StepKind.Read, request.Key, read, this);
     }
 
     /// <summary>

@@ -3,14 +3,14 @@ using Google.Protobuf;
 
 namespace Coordination.Api.Locking;
 
-/// <summary>The watches of a stream's acquisitions, as requests for one call of the Watch service. Not thread-safe.</summary>
+/// <summary>The watches of a stream's operations, as requests for one call of the Watch service. Not thread-safe.</summary>
 internal sealed class DeletionWatches
 {
     private const int WatchBytes = 2048;
 
     private static readonly WatchCreateRequest.Types.FilterType[] OnlyDeletions = [WatchCreateRequest.Types.FilterType.Noput];
 
-    private readonly Dictionary<long, (Acquisition Owner, long Bytes)> _open = [];
+    private readonly Dictionary<long, (WatchingOperation Owner, long Bytes)> _open = [];
 
     /// <summary>A refusal has no id, but creations are answered in order.</summary>
     private readonly Queue<long> _creating = new();
@@ -25,10 +25,10 @@ internal sealed class DeletionWatches
     public long Bytes { get; private set; }
 
     /// <summary>
-    /// Watches for the deletions after the last revision that an acquisition has seen. A single key is also watched for puts, which can
+    /// Watches for the deletions after the last revision that an operation has seen. A single key is also watched for puts, which can
     /// take its lease away. A whole queue is not, because every entry is a put.
     /// </summary>
-    public void Add(Acquisition owner, ByteString key, ByteString rangeEnd)
+    public void Add(WatchingOperation owner, ByteString key, ByteString rangeEnd)
     {
         var bytes = WatchBytes + (4L * (key.Length + rangeEnd.Length));
         _open.Add(++_lastId, (owner, bytes));
@@ -48,7 +48,7 @@ internal sealed class DeletionWatches
         });
     }
 
-    public void Cancel(Acquisition owner)
+    public void Cancel(WatchingOperation owner)
     {
         foreach (var id in owner.Watches)
         {
@@ -60,8 +60,8 @@ internal sealed class DeletionWatches
         owner.Watches.Clear();
     }
 
-    /// <summary>Returns the acquisition that a response is for; null if its watch was cancelled.</summary>
-    public Acquisition? Receive(WatchResponse response)
+    /// <summary>Returns the operation that a response is for; null if its watch was cancelled.</summary>
+    public WatchingOperation? Receive(WatchResponse response)
     {
         _stalledTicks = response.Created ? 0 : _stalledTicks;
         return _open.GetValueOrDefault(response.Created ? _creating.Dequeue() : response.WatchId).Owner;

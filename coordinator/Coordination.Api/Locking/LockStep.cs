@@ -9,17 +9,19 @@ internal enum StepKind
 {
     StaleRead,
     Read,
+    Observation,
     Entry,
     EntryIfEmpty,
     Release,
+    Registration,
 }
 
 /// <summary>One transaction of an operation.</summary>
 /// <param name="Number">The number of the operation.</param>
 /// <param name="Kind">The kind of transaction.</param>
-/// <param name="Key">The key of the waiter or holder.</param>
+/// <param name="Key">The key that it is about.</param>
 /// <param name="Request">The transaction.</param>
-/// <param name="Acquisition">The acquisition; null for a release.</param>
+/// <param name="Acquisition">The acquisition; null for other operations.</param>
 internal sealed record LockStep(long Number, StepKind Kind, ByteString Key, TxnRequest Request, Acquisition? Acquisition)
 {
     public bool IsWrite => Kind >= StepKind.Entry;
@@ -28,7 +30,10 @@ internal sealed record LockStep(long Number, StepKind Kind, ByteString Key, TxnR
     public bool IsAlone { get; init; }
 
     /// <summary>Gets its memory: the request, the command, the log entry and a small result.</summary>
-    public long Bytes => 4096 + (8L * (Acquisition?.RequestBytes ?? Key.Length));
+    public long Bytes => 4096 + (8L * (Acquisition?.RequestBytes ?? (Key.Length + (Put?.Value.Length ?? 0))));
+
+    /// <summary>Gets the write of a registration; null for a deletion.</summary>
+    public PutRequest? Put => Request.Success[0].RequestPut;
 
     public static Compare IsCreatedAt(ByteString key, long revision) =>
         new() { Key = key, Target = Compare.Types.CompareTarget.Create, CreateRevision = revision };

@@ -15,8 +15,8 @@ namespace Coordination.Api.Locking;
 /// <see cref="LockStreamServer"/>, and carries out what it returns.
 /// </summary>
 /// <remarks>
-/// The queue has at most one request, one watch response, one tick, and the results of the running batches. While the client does not read,
-/// the loop takes no input.
+/// The queue has at most one request, one watch response, one tick, and the results of running batches and renewals. While the client does
+/// not read, the loop takes no input.
 /// </remarks>
 internal sealed class LockStreamCall : IDisposable
 {
@@ -38,6 +38,7 @@ internal sealed class LockStreamCall : IDisposable
     private readonly IAsyncStreamReader<LockStreamRequest> _requests;
     private readonly LocalWatch _watch;
     private readonly Func<TxnRequest, ValueTask<TxnResponse>> _txn;
+    private readonly Func<long, ValueTask<LeaseKeepAliveResponse>> _renew;
     private readonly ClientMemory _memory;
     private readonly CancellationTokenSource _ending;
     private readonly ITimer _timer;
@@ -50,9 +51,10 @@ internal sealed class LockStreamCall : IDisposable
 
     public LockStreamCall(
         LockStreamServer server, IAsyncStreamReader<LockStreamRequest> requests, LocalWatch watch,
-        Func<TxnRequest, ValueTask<TxnResponse>> txn, ClientMemory memory, CancellationToken ended)
+        Func<TxnRequest, ValueTask<TxnResponse>> txn, Func<long, ValueTask<LeaseKeepAliveResponse>> renew, ClientMemory memory,
+        CancellationToken ended)
     {
-        (_server, _requests, _watch, _txn, _memory) = (server, requests, watch, txn, memory);
+        (_server, _requests, _watch, _txn, _renew, _memory) = (server, requests, watch, txn, renew, memory);
         _ending = CancellationTokenSource.CreateLinkedTokenSource(ended);
         _timer = TimeProvider.System.CreateTimer(_ => Add(Signal.Tick), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -119,6 +121,12 @@ internal sealed class LockStreamCall : IDisposable
                 throw EtcdErrors.Refuse(MemoryRefusals.TooManyWatches);
             }
 
+            while (_server.TakeRenewal() is { } renewal)
+            {
+                _running++;
+                _ = RenewAsync(renewal);
+            }
+
             StartBatches();
         }
 
@@ -150,6 +158,14 @@ internal sealed class LockStreamCall : IDisposable
                 _running--;
                 result.Dispose();
                 result.ReportTo(_server);
+                break;
+            case RenewalResult { Response: { } renewed } result:
+                _running--;
+                _server.OnRenewed(result.Number, renewed);
+                break;
+            case RenewalResult result:
+                _running--;
+                _server.OnRenewalFailure(result.Number, result.Failure);
                 break;
             case WatchResponse response:
                 _server.OnWatch(response);
@@ -214,6 +230,27 @@ internal sealed class LockStreamCall : IDisposable
         }
     }
 
+    private async Task RenewAsync(LockOperation renewal)
+    {
+        var result = new RenewalResult(renewal.Number);
+        try
+        {
+            result.Response = await _renew(renewal.Renew.LeaseId).ConfigureAwait(false);
+        }
+        catch (RpcException refusal)
+        {
+            result.Failure = refusal.Status;
+        }
+        catch (RefusedException refused)
+        {
+            result.Failure = EtcdErrors.Of(refused.Refusal);
+        }
+        finally
+        {
+            Add(result);
+        }
+    }
+
     private async Task ReadAsync<T>(IAsyncStreamReader<T> reader)
         where T : class
     {
@@ -240,17 +277,24 @@ internal sealed class LockStreamCall : IDisposable
     {
         while (_running > 0)
         {
-            if (await _inputs.Reader.ReadAsync().ConfigureAwait(false) is BatchResult result)
-            {
-                _running--;
-                result.Dispose();
-            }
+            var input = await _inputs.Reader.ReadAsync().ConfigureAwait(false);
+            _running -= input is BatchResult or RenewalResult ? 1 : 0;
+            (input as BatchResult)?.Dispose();
         }
 
         reserved.Dispose();
     }
 
     private void Add(object input) => _inputs.Writer.TryWrite(input);
+
+    private sealed class RenewalResult(long number)
+    {
+        public long Number => number;
+
+        public LeaseKeepAliveResponse? Response { get; set; }
+
+        public Status Failure { get; set; } = EtcdErrors.Unexpected;
+    }
 
     /// <summary>The result of a batch, with its memory. If the client does not read while others need that, its stream ends.</summary>
     private sealed class BatchResult(StepBatch batch, ClientMemory memory, CallMemory? stream) : CallMemory(memory, BufferedCopies)

@@ -37,13 +37,15 @@ internal static class LockStreamRules
     {
         _ when operation.CalculateSize() > LockStreamClient.OperationBytesMax =>
             $"is too large; it can have up to {LockStreamClient.OperationBytesMax} bytes",
-        { Acquire: null, Release: null } => "must be an acquisition or a release",
+        { KindCase: LockOperation.KindOneofCase.None } => "is empty, or of a kind that this member does not know",
         { Acquire: { Key.IsEmpty: true } or { LeaseId: 0 } or { Permits: < 1 } } => "needs a key, a lease and at least one permit",
         { Acquire: { } acquire } when !acquire.Queue.Span.EndsWith("/"u8) => "needs a queue that ends with a slash",
         { Acquire: { IsTry: true, Fence.IsEmpty: false } } => "is a try, and cannot have a fence",
         { Acquire: { FencingToken: < 0 } or { FencingToken: 0, IsGranted: true } } or { Release.FencingToken: < 0 } =>
             "has an invalid fencing token",
-        { Release: { FencingToken: not 0, Key.IsEmpty: true } } => "needs a key",
+        { Release: { FencingToken: not 0, Key.IsEmpty: true } } or { Register.Key.IsEmpty: true } or { Observe.Key.IsEmpty: true } =>
+            "needs a key",
+        { Renew.LeaseId: 0 } or { Register: { HasValue: true, LeaseId: 0 } } => "needs a lease",
         _ => null,
     };
 }

@@ -10,8 +10,8 @@ namespace Coordination.Api.Locking;
 
 /// <summary>
 /// The member's side of one lock stream (<c>lock_streams.proto</c>), as a pure state machine without a clock, a task or a store. Its inputs
-/// are requests, results of transactions, watch responses and ticks. Its owner, a <see cref="LockStreamCall"/> or the simulation, takes
-/// transactions, watch requests and responses. Not thread-safe.
+/// are requests, results of transactions and renewals, watch responses and ticks. Its owner, a <see cref="LockStreamCall"/> or the
+/// simulation, takes transactions, renewals, watch requests and responses. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// A lock is granted only by a result that shows, at one revision, the waiter's own key and fewer waiters ahead than permits. No key can
@@ -25,6 +25,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     private const int StepsMax = 2048;
     private const int EventsMax = 1024;
     private const int AcquisitionBytes = 1024;
+    private const int RenewalBytes = 1024;
 
     /// <summary>An unreachable partition blocks the creation of all later watches. A new stream continues without it.</summary>
     private const int StalledTicksMax = 300;
@@ -34,22 +35,26 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     private readonly StepQueue _steps = new(partitionOf, merges);
     private readonly DeletionWatches _watches = new();
     private readonly Queue<LockEvent> _events = new();
+    private readonly Queue<LockOperation> _unbegunRenewals = new();
 
     /// <summary>The holders without a watch, since this tick and since the last one. Busy locks are released before they get one.</summary>
     private List<Acquisition> _newHolders = [];
     private List<Acquisition> _dueHolders = [];
     private long _lastNumber;
     private long _bytes;
+    private int _renewals;
     private bool _isPinged;
 
-    public bool CanReceive => _steps.Count < StepsMax;
+    public bool CanReceive => _steps.Count + _renewals < StepsMax;
 
-    public bool IsEmpty => _acquisitions.Count + _steps.Count == 0;
+    public bool IsEmpty => _acquisitions.Count + _steps.Count + _renewals == 0 && Registrations.IsEmpty;
 
     public bool NeedsTick => _newHolders.Count + _dueHolders.Count > 0 || _watches.IsCreating;
 
     /// <summary>Gets an estimate of the memory of all operations and watches.</summary>
-    public long Bytes => _bytes + _steps.Bytes + _watches.Bytes;
+    public long Bytes => _bytes + _steps.Bytes + _watches.Bytes + Registrations.Bytes + ((long)_renewals * RenewalBytes);
+
+    private Registrations Registrations => field ??= new(_steps, _watches, _events);
 
     /// <summary>Begins the operations of a request. Returns the rule that it breaks instead; then the stream must end.</summary>
     public string? Receive(LockStreamRequest request)
@@ -63,14 +68,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         foreach (var operation in request.Operations)
         {
             _lastNumber = operation.Number;
-            if (operation.Acquire is { } acquire)
-            {
-                Acquire(new Acquisition(operation.Number, acquire));
-            }
-            else
-            {
-                Release(operation.Number, operation.Release);
-            }
+            Begin(operation);
         }
 
         return null;
@@ -82,7 +80,11 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         for (var i = 0; i < batch.Steps.Count; i++)
         {
             var step = batch.Steps[i];
-            if (step.Acquisition is null)
+            if (step.Kind is StepKind.Registration or StepKind.Observation)
+            {
+                Registrations.OnResult(step, response);
+            }
+            else if (step.Acquisition is null)
             {
                 _events.Enqueue(new LockEvent { Number = step.Number, Kind = Kind.Released });
             }
@@ -112,10 +114,36 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         }
     }
 
+    public void OnRenewed(long number, LeaseKeepAliveResponse response)
+    {
+        _renewals--;
+        _events.Enqueue(new LockEvent
+        {
+            Number = number,
+            Kind = Kind.Renewed,
+            LeaseId = response.ID,
+            Ttl = response.TTL,
+            Revision = response.Header.Revision,
+            ClusterId = response.Header.ClusterId,
+        });
+    }
+
+    public void OnRenewalFailure(long number, Status status)
+    {
+        _renewals--;
+        Fail(number, acquisition: null, status);
+    }
+
     public void OnWatch(WatchResponse response)
     {
-        if (_watches.Receive(response) is not { } acquisition)
+        var owner = _watches.Receive(response);
+        if (owner is not Acquisition acquisition)
         {
+            if (owner is not null)
+            {
+                Registrations.OnWatch(owner.Number, response);
+            }
+
             return;
         }
 
@@ -159,6 +187,8 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     /// <inheritdoc cref="StepQueue.Take"/>
     public void TakeBatches(List<StepBatch> batches) => _steps.Take(batches);
 
+    public LockOperation? TakeRenewal() => _unbegunRenewals.TryDequeue(out var renewal) ? renewal : null;
+
     public WatchRequest? TakeWatchRequest() => _watches.Requests.TryDequeue(out var request) ? request : null;
 
     public LockStreamResponse? TakeResponse()
@@ -180,6 +210,29 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
 
     private static long SizeOf(Acquisition acquisition) => AcquisitionBytes + (2L * acquisition.RequestBytes);
 
+    private void Begin(LockOperation operation)
+    {
+        switch (operation)
+        {
+            case { Acquire: { } acquire }:
+                Acquire(new Acquisition(operation.Number, acquire));
+                break;
+            case { Release: { } release }:
+                Release(operation.Number, release);
+                break;
+            case { Register: { } register }:
+                Registrations.Register(operation.Number, register);
+                break;
+            case { Observe: { } observe }:
+                Registrations.Observe(operation.Number, observe.Key);
+                break;
+            default:
+                _unbegunRenewals.Enqueue(operation);
+                _renewals++;
+                break;
+        }
+    }
+
     private void Acquire(Acquisition acquisition)
     {
         _acquisitions.Add(acquisition.Number, acquisition);
@@ -196,6 +249,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
             Remove(acquisition);
         }
 
+        Registrations.End(release.Acquisition);
         if (release.FencingToken != 0)
         {
             _steps.Add(LockStep.CreateRelease(number, release));
@@ -373,6 +427,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     {
         var failure = new LockEvent { Number = number, Kind = Kind.Failed, Code = (int)status.StatusCode, Message = status.Detail };
         _events.Enqueue(failure);
+        Registrations.End(number);
         if (acquisition is not null)
         {
             failure.FencingToken = acquisition.Token;

@@ -1,6 +1,7 @@
 using Coordination.Api.Access;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
+using Coordination.Api.Etcd;
 using Coordination.Api.Local;
 using Coordination.Api.Watching;
 using Coordination.Partitioning.Maps;
@@ -14,7 +15,8 @@ using Microsoft.Extensions.Primitives;
 namespace Coordination.Api.Locking;
 
 /// <summary>Serves lock streams. Each transaction is a call of the KV service, with its <see cref="CallBoundary"/>. Thread-safe.</summary>
-internal sealed class LockStreamService(PartitionMaps maps, WatchService watches, UserLimits limits, AuditLog audit, ClientMemory memory)
+internal sealed class LockStreamService(
+    PartitionMaps maps, WatchService watches, LeaseService leases, UserLimits limits, AuditLog audit, ClientMemory memory)
 {
     /// <summary>Returns the method that serves one call.</summary>
     /// <param name="txn">The method for transactions.</param>
@@ -39,7 +41,9 @@ internal sealed class LockStreamService(PartitionMaps maps, WatchService watches
             Limits = limits.FindWatches(caller),
         };
         using var watch = new LocalWatch(watches, owner, ended);
-        using var call = new LockStreamCall(server, requests, watch, request => txn(request, origin), memory, ended);
+        using var call = new LockStreamCall(
+            server, requests, watch, request => txn(request, origin),
+            lease => leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = lease }, caller, canWait: true), memory, ended);
         await call.RunAsync(responses).ConfigureAwait(false);
     };
 

@@ -13,6 +13,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     private static readonly TimeSpan RefusedDelay = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
+    private readonly RegisteredKey _key = new(store, key);
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _replaced = new();
     private readonly SemaphoreSlim _changed = new(0);
@@ -53,9 +54,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         _session = await OpenSessionAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            var put = await store.KeyValues.PutAsync(key, first, new PutOptions { Lease = _session.Id }, cancellationToken)
-                .ConfigureAwait(false);
-            _revision = put.Revision;
+            _revision = await _key.TakeOverAsync(first, _session.Id, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -116,7 +115,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     {
         try
         {
-            await KeyWait.UntilAsync(store, key, OnKeyChanged, _stop.Token, writtenAt).ConfigureAwait(false);
+            await _key.ObserveAsync(writtenAt, OnKeyChanged, _stop.Token).ConfigureAwait(false);
             CancelReplacedToken();
         }
         catch (CoordinationException)
@@ -126,9 +125,9 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     }
 
     /// <summary>Returns whether the watch can end.</summary>
-    private bool OnKeyChanged(KeyValue? present)
+    private bool OnKeyChanged(KeyState present)
     {
-        if (present is null && IsRequired?.Invoke() == true)
+        if (!present.Exists && IsRequired?.Invoke() == true)
         {
             Volatile.Write(ref _isMissing, 1);
             _changed.Release();
@@ -144,11 +143,11 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     }
 
     /// <summary>Returns whether the key belongs to another owner.</summary>
-    private bool IsReplaced(KeyValue? present)
+    private bool IsReplaced(KeyState present)
     {
         lock (_lock)
         {
-            return present is not null && present.Lease != LeaseId.None && !_leases.Contains(present.Lease);
+            return present.Lease != LeaseId.None && !_leases.Contains(present.Lease);
         }
     }
 
@@ -265,37 +264,24 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         }
     }
 
-    /// <summary>
-    /// Writes the key if it still has the last known revision. So an abandoned write that arrives late cannot undo newer ones. Returns
-    /// false if the key has another revision, which is the last known one from then on.
-    /// </summary>
+    /// <summary>Writes the key if it still has the last known revision. Returns false if it has another, which is then known.</summary>
     private async Task<bool> TryReplaceAsync(LeaseId lease, Value? value, CancellationToken cancellationToken)
     {
-        var write = value is { } content ? Operation.Put(key, content, new PutOptions { Lease = lease }) : Operation.Delete(key);
-        var answer = await Retry.UntilAnsweredAsync(
-            store.KeyValues.When(Condition.ModRevision(key, Comparison.Equal, _revision)).Then(write).Else(Operation.Get(key)).CommitAsync,
-            cancellationToken).ConfigureAwait(false);
-        if (answer.Succeeded)
-        {
-            _revision = value is null ? 0 : answer.Revision;
-            return true;
-        }
-
-        var present = ((GetResult)answer.Results[0]).KeyValue;
+        var (isWritten, present) = await Retry.UntilAnsweredAsync(
+            token => _key.WriteAsync(value, lease, _revision, token), cancellationToken).ConfigureAwait(false);
         if (IsReplaced(present))
         {
             CancelReplacedToken();
             return true;
         }
 
-        if (value is null && present?.Lease == LeaseId.None)
+        if (value is null && present.Exists && present.Lease == LeaseId.None)
         {
             // The key was written by hand, without a lease, and is not deleted. A value would replace it, since it never expires.
             return true;
         }
 
-        // An earlier attempt whose response was lost may have succeeded.
-        _revision = present?.ModRevision ?? 0;
-        return present is null ? value is null : present.Lease == lease && present.Value == value;
+        _revision = present.Revision;
+        return isWritten;
     }
 }

@@ -4,7 +4,7 @@ namespace Coordination.Recipes;
 
 /// <summary>The right that a key gives to its holder. It is lost with the session, and when the key is removed. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The sources have no timer and no handle, and their tokens outlive the ownership.")]
-internal sealed class KeyOwnership
+internal sealed class KeyOwnership : IHeldKey
 {
     private readonly CancellationTokenSource _watching = new();
     private readonly CoordinationNamespace _store;
@@ -25,6 +25,7 @@ internal sealed class KeyOwnership
     {
         (_store, _session, Holder) = (store, session, holder);
         _lost = endsSession ? null : new CancellationTokenSource();
+        store.Standby?.Add(this);
         _sessionLoss = session.LostToken.UnsafeRegister(static ownership => ((KeyOwnership)ownership!).OnSessionLost(), this);
         _ = WatchAsync(entry?.WaitForRemovalAsync(_watching.Token)
             ?? RemovalWatch.WaitAsync(store, holder, session.TimeToLive, confirm: null, _watching.Token));
@@ -38,8 +39,16 @@ internal sealed class KeyOwnership
 
     public TimeSpan Remaining => _session.Remaining;
 
+    Key IHeldKey.Key => _store.Prefix.Append(Holder.Key);
+
+    long IHeldKey.CreateRevision => Holder.Revision;
+
     /// <summary>Called before the holder tries to delete the key itself. The loss of the session still counts.</summary>
-    public void IgnoreRemoval() => _watching.Cancel();
+    public void IgnoreRemoval()
+    {
+        _watching.Cancel();
+        _store.Standby?.Remove(this);
+    }
 
     /// <summary>Called before the holder gives up the key.</summary>
     public void StopWatching()
@@ -53,9 +62,11 @@ internal sealed class KeyOwnership
         }
     }
 
+    void IHeldKey.OnRemoved() => _ = WatchAsync(Task.FromResult(!_watching.IsCancellationRequested));
+
     private void OnSessionLost()
     {
-        _watching.Cancel();
+        IgnoreRemoval();
         _lost?.Cancel();
     }
 
@@ -67,6 +78,7 @@ internal sealed class KeyOwnership
         }
 
         _isRemoved = true;
+        _store.Standby?.Remove(this);
         if (_lost is null)
         {
             await _session.RevokeAsync(LeaseLossCause.KeyRemoved).ConfigureAwait(false);

@@ -29,7 +29,7 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     {
         IsSettled = false;
         var isRetried = false;
-        _streamed = store.LockStream.TryAcquire(queue.Describe(key, value, session.Id, canWait, retriedKey: default));
+        _streamed = TryBegin(queue.Describe(key, value, session.Id, canWait, retriedKey: default));
         if (_streamed is not null)
         {
             var outcome = await store.LockStream.WaitForEntryAsync(_streamed, cancellationToken).ConfigureAwait(false);
@@ -53,7 +53,7 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     /// <exception cref="InvalidOperationException">The key exists with another value.</exception>
     public async Task<WaiterStatus> EnterAsync(Value value, Key retriedKey)
     {
-        _streamed = store.LockStream.TryAcquire(queue.Describe(key, value, session.Id, canWait: true, retriedKey));
+        _streamed = TryBegin(queue.Describe(key, value, session.Id, canWait: true, retriedKey));
         if (_streamed is not null
             && await store.LockStream.WaitForEntryWithoutTimeoutAsync(_streamed, session.LostToken).ConfigureAwait(false) is var outcome
             && (outcome != LockOutcome.Refused || _streamed.Token != 0))
@@ -120,6 +120,8 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
             store.LockStream.Forget(_streamed);
         }
     }
+
+    private StreamedLock? TryBegin(in LockEntry entry) => store.LockStream.TryBegin(new StreamedLock(entry));
 
     private WaiterStatus Accept(LockOutcome outcome)
     {

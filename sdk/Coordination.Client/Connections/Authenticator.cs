@@ -46,6 +46,9 @@ internal sealed class Authenticator
     /// <summary>Gets a value that indicates whether the client has a user.</summary>
     public bool HasUser => _request is not null;
 
+    /// <summary>Gets the current token, if there is one.</summary>
+    public string? Token => Volatile.Read(ref _headers)?.Token;
+
     /// <summary>Returns the headers for a call. Without a token, it requests one from the endpoint of the first caller.</summary>
     /// <exception cref="RpcException">The request for a token failed. The call itself was not sent.</exception>
     public async ValueTask<CallHeaders> HeadersAsync(Endpoint endpoint, CancellationToken cancellationToken)

@@ -9,7 +9,7 @@ internal sealed class CallHeaders
     {
         // A server without a leader then fails the request immediately instead of after its own timeout.
         LeaderRequired = new Metadata { { "hasleader", "true" } };
-        Any = null;
+        (Token, Any) = (token, null);
         if (token is not null)
         {
             LeaderRequired.Add(TokenName, token);
@@ -25,6 +25,9 @@ internal sealed class CallHeaders
 
     /// <summary>Gets the headers of a call that a member answers from its own state.</summary>
     public Metadata? Any { get; }
+
+    /// <summary>Gets the token; null without a user.</summary>
+    public string? Token { get; }
 
     private static string TokenName => "authorization";
 

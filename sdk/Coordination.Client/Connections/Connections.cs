@@ -15,9 +15,9 @@ internal sealed class Connections : IAsyncDisposable
         LockLeaders = Leaders
             ?? (Zone is null && Endpoints.All.Count > 1 ? new LeaderTracker(Endpoints, Authenticator, options, telemetry: null) : null);
         UnaryCaller = new UnaryCaller(Endpoints, Authenticator, Leaders, Zones, options, Telemetry);
-        Keeper = new LeaseKeeper(Endpoints, Authenticator, Zones, options, Telemetry);
-        Spares = new SpareLeases(Keeper.Time);
         Locks = new LockStream(this);
+        Keeper = new LeaseKeeper(Endpoints, Authenticator, Zones, Locks, options, Telemetry);
+        Spares = new SpareLeases(Keeper.Time);
     }
 
     public CoordinationClientOptions Options { get; }

@@ -58,6 +58,8 @@ internal sealed record Rpc(string Service, string Method, OperationClass Class)
 
     public static Rpc Release { get; } = new(LockStreams, "Release", OperationClass.Repeatable);
 
+    public static Rpc Register { get; } = new(LockStreams, "Register", OperationClass.Repeatable);
+
     /// <summary>Gets the service and method.</summary>
     public string Name { get; } = $"{Service}/{Method}";
 

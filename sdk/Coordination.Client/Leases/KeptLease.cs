@@ -1,11 +1,12 @@
 namespace Coordination.Client;
 
-/// <summary>The state of the renewals of one session. Used only by the keeper's loop.</summary>
+/// <summary>The state of the renewals of one session. Only the keeper's loop uses its times.</summary>
 internal sealed class KeptLease(LeaseSession session, long dueAt)
 {
     /// <summary>More than any store writes. Revisions that are raised to the clock skip a million for each second.</summary>
     private const int RevisionsPerSecondMax = 500_000;
 
+    private readonly Lock _lock = new();
     private ulong _clusterId;
     private long _revision;
 
@@ -24,7 +25,7 @@ internal sealed class KeptLease(LeaseSession session, long dueAt)
 
     /// <summary>
     /// Notes the header of a grant or renewal. Returns true if the store was restored since the last one: it has another id, or has
-    /// skipped revisions. A lower revision means nothing, because members can lag.
+    /// skipped revisions. A lower revision means nothing, because members can lag. Any thread.
     /// </summary>
     public bool UpdateStore(Etcd.ResponseHeader? header)
     {
@@ -33,10 +34,13 @@ internal sealed class KeptLease(LeaseSession session, long dueAt)
             return false;
         }
 
-        var isRestored = _revision > 0
-            && (header.ClusterId != _clusterId || header.Revision - _revision > session.TimeToLive.TotalSeconds * RevisionsPerSecondMax);
-        _clusterId = header.ClusterId;
-        _revision = isRestored ? header.Revision : Math.Max(_revision, header.Revision);
-        return isRestored;
+        lock (_lock)
+        {
+            var stepMax = session.TimeToLive.TotalSeconds * RevisionsPerSecondMax;
+            var isRestored = _revision > 0 && (header.ClusterId != _clusterId || header.Revision - _revision > stepMax);
+            _clusterId = header.ClusterId;
+            _revision = isRestored ? header.Revision : Math.Max(_revision, header.Revision);
+            return isRestored;
+        }
     }
 }

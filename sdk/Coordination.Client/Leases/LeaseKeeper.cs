@@ -4,9 +4,9 @@ using Grpc.Core;
 namespace Coordination.Client;
 
 /// <summary>
-/// Renews the leases of all sessions of a client over one stream, each after a third of its time to live. When the stream breaks or a
-/// renewal gets no response in time, it opens a stream to another endpoint. One loop renews all leases; it starts with the first session.
-/// Sessions are added and removed from any thread.
+/// Renews the leases of all sessions of a client over one stream, each after a third of its time to live. That is the lock stream while it
+/// is open, and otherwise etcd's keep-alive stream. When the stream breaks or a renewal gets no response in time, it opens a stream to
+/// another endpoint. One loop renews all leases; it starts with the first session. Sessions are added and removed from any thread.
 /// </summary>
 internal sealed class LeaseKeeper : IAsyncDisposable
 {
@@ -19,6 +19,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
     private readonly EndpointPool _endpoints;
     private readonly ZoneLocator? _zones;
+    private readonly LockStream _locks;
     private readonly Authenticator _authenticator;
     private readonly TimeSpan _attemptTimeout;
     private readonly RenewalSchedule _schedule;
@@ -37,17 +38,22 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     private bool _hasTimedOut;
 
     public LeaseKeeper(
-        EndpointPool endpoints, Authenticator authenticator, ZoneLocator? zones, CoordinationClientOptions options, Telemetry telemetry)
+        EndpointPool endpoints, Authenticator authenticator, ZoneLocator? zones, LockStream locks, CoordinationClientOptions options,
+        Telemetry telemetry)
     {
         Telemetry = telemetry;
         Crashes = new CrashRecovery(options.SessionDirectory, telemetry.Logger);
         Stopping = _stop.Token;
         _endpoints = endpoints;
         _zones = zones;
+        _locks = locks;
         _authenticator = authenticator;
         Time = SuspendAwareTime.For(options.TimeProvider);
         _attemptTimeout = options.AttemptTimeout;
         _schedule = new RenewalSchedule(Time, options.AttemptTimeout);
+        Standby = options.CallInvokers is null && Time is SuspendAwareTime
+            ? new StandbyKeeper(endpoints.All, new BlockingGateway(options, authenticator), Time, AcceptFromStandby)
+            : null;
     }
 
     /// <summary>Gets the clock of the leases, which includes the time for which the machine was suspended.</summary>
@@ -56,6 +62,9 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     public Telemetry Telemetry { get; }
 
     public CrashRecovery Crashes { get; }
+
+    /// <summary>Gets the substitute for a blocked thread pool; null for calls through grains, and with a test's clock.</summary>
+    public StandbyKeeper? Standby { get; }
 
     /// <summary>Gets a token that is cancelled when the client is disposed.</summary>
     public CancellationToken Stopping { get; }
@@ -69,7 +78,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         {
             ObjectDisposedException.ThrowIf(_isStopped, typeof(CoordinationClient));
             _watchdog ??= new ThreadPoolWatchdog(
-                ThreadPoolWatchdog.ClientTolerance, Telemetry.Logger, Time is SuspendAwareTime ? EndExpiredSessions : null);
+                ThreadPoolWatchdog.ClientTolerance, Telemetry.Logger, Time is SuspendAwareTime ? OnPoolDelayed : null);
             var lease = new KeptLease(session, _schedule.FirstDue(session.TimeToLive));
             lease.UpdateStore(grant);
             _leases[session.Id] = lease;
@@ -115,7 +124,27 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         _changed.Dispose();
     }
 
-    private void EndExpiredSessions() => ExpiryThread.StartFor(_leases.Select(static lease => lease.Value.Session));
+    /// <summary>Extends a session. Returns the reason if it must end instead.</summary>
+    private static LeaseLossCause? Extend(KeptLease lease, long sentAt, Etcd.LeaseKeepAliveResponse response)
+    {
+        if (response.TTL <= 0 || (lease.UpdateStore(response.Header) && lease.Session.HasChangingKeys))
+        {
+            return response.TTL <= 0 ? LeaseLossCause.GoneAtServer : LeaseLossCause.StoreRestored;
+        }
+
+        lease.Session.Renewed(sentAt, TimeSpan.FromSeconds(response.TTL));
+        return null;
+    }
+
+    private void OnPoolDelayed(TimeSpan delay)
+    {
+        var leases = _leases.Select(static lease => lease.Value);
+        ExpiryThread.StartFor(leases.Select(static lease => lease.Session));
+        if (delay >= ThreadPoolWatchdog.ClientTolerance)
+        {
+            Standby?.StartRound(leases);
+        }
+    }
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -128,13 +157,15 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             }
 
             await (_zones?.WaitAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
-            var endpoint = _endpoints.Choose();
+            var shared = _locks.Renewals;
+            var endpoint = shared?.Endpoint ?? _endpoints.Choose();
             var delay = ReconnectDelay;
             CallHeaders? headers = null;
             try
             {
                 headers = await _authenticator.HeadersAsync(endpoint, cancellationToken).ConfigureAwait(false);
-                await KeepAsync(endpoint, headers, cancellationToken).ConfigureAwait(false);
+                await KeepAsync(endpoint, shared, headers, cancellationToken).ConfigureAwait(false);
+                continue;
             }
             catch (RpcException error) when (
                 headers is not null && CallFailure.IsTokenRejected(error.Status) && _authenticator.Forget(headers))
@@ -159,24 +190,27 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                 return;
             }
 
+            // After any failure, renewals avoid this lock stream.
+            shared?.End();
+
             // The pause does not grow, because the leases expire meanwhile.
             await Task.Delay(Backoff.Spread(delay), Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    /// <summary>Renews over one stream until it breaks, and throws the reason.</summary>
-    private async Task KeepAsync(Endpoint endpoint, CallHeaders headers, CancellationToken cancellationToken)
+    /// <summary>Renews over one stream. Returns when renewals move to or from the lock stream, and throws if the stream breaks.</summary>
+    private async Task KeepAsync(Endpoint endpoint, StreamedRenewals? shared, CallHeaders headers, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var separate = _hasTimedOut ? endpoint.ConnectSeparately() : null;
+        using var separate = _hasTimedOut && shared is null ? endpoint.ConnectSeparately() : null;
         var leases = separate is null ? endpoint.Leases : new Etcd.Lease.LeaseClient(separate);
-        using var stream = leases.LeaseKeepAlive(headers.LeaderRequired, cancellationToken: ended.Token);
+        using var stream = shared?.Open() ?? leases.LeaseKeepAlive(headers.LeaderRequired, cancellationToken: ended.Token);
         var answered = stream.ResponseStream.MoveNext(ended.Token);
         var changed = _changed.WaitAsync(ended.Token);
         Restart();
         try
         {
-            while (true)
+            while (shared is not null || _locks.Renewals is null || _schedule.HasUnanswered)
             {
                 // An open stream outlives its token. A client that cannot sign in cannot watch its keys, so its sessions must expire.
                 await _authenticator.HeadersAsync(endpoint, ended.Token).ConfigureAwait(false);
@@ -189,6 +223,11 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                 {
                     if (!await answered.ConfigureAwait(false))
                     {
+                        if (shared is not null)
+                        {
+                            return;
+                        }
+
                         throw new RpcException(new Status(StatusCode.Unavailable, "The server ended the stream."));
                     }
 
@@ -283,14 +322,23 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
 
         lease.SentAt = null;
-        if (response.TTL <= 0 || (lease.UpdateStore(response.Header) && lease.Session.HasChangingKeys))
+        if (Extend(lease, sentAt, response) is { } cause)
         {
-            Remove(lease.Session);
-            lease.Session.End(response.TTL <= 0 ? LeaseLossCause.GoneAtServer : LeaseLossCause.StoreRestored);
+            End(lease.Session, cause);
         }
-        else
+    }
+
+    private void AcceptFromStandby(KeptLease lease, long sentAt, Etcd.LeaseKeepAliveResponse response)
+    {
+        if (Extend(lease, sentAt, response) is { } cause)
         {
-            lease.Session.Renewed(sentAt, TimeSpan.FromSeconds(response.TTL));
+            ExpiryThread.Start(() => End(lease.Session, cause));
         }
+    }
+
+    private void End(LeaseSession session, LeaseLossCause cause)
+    {
+        Remove(session);
+        session.End(cause);
     }
 }

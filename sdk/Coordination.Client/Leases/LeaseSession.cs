@@ -70,7 +70,7 @@ public sealed class LeaseSession : IAsyncDisposable
 
     /// <summary>
     /// Gets a token that is cancelled when the session is lost or disposed. Its callbacks run on the thread pool, or on the scheduler of
-    /// the Orleans grain that the client belongs to. Outside of grains, a dedicated thread takes over if the pool delays an expiry.
+    /// the Orleans grain that the client belongs to. Outside of grains, a dedicated thread takes over if the pool is delayed.
     /// </summary>
     public CancellationToken LostToken { get; }
 
@@ -194,7 +194,8 @@ public sealed class LeaseSession : IAsyncDisposable
                 return;
             }
 
-            _renewedAt = sentAt;
+            // After a blocked thread pool, the stream's response can be older than the last renewal of the standby.
+            _renewedAt = _validFor > TimeSpan.Zero ? Math.Max(_renewedAt, sentAt) : sentAt;
             _validFor = timeToLive * 0.9;
             _timer!.Change(Durations.TimerDue(RemainingLocked()), Timeout.InfiniteTimeSpan);
         }

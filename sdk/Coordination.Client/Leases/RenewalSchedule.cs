@@ -29,6 +29,10 @@ internal sealed class RenewalSchedule(TimeProvider time, TimeSpan answerMax)
 
     private long _batchUntil = long.MinValue;
 
+    /// <summary>Gets a value that indicates whether a renewal has no response yet.</summary>
+    public bool HasUnanswered =>
+        _unanswered.UnorderedItems.Any(static sent => sent.Element is { SentAt: not null, Session.IsLost: false });
+
     /// <summary>Returns the time at which the first renewal of a new lease is due. Can be called from any thread.</summary>
     public long FirstDue(TimeSpan timeToLive) => After(time.GetTimestamp(), timeToLive / RenewalsPerTimeToLive);
 

@@ -7,8 +7,8 @@ namespace Coordination.Client;
 
 /// <summary>
 /// Connects the <see cref="LockStreamClient"/> of a client to a member, and to another one when the stream breaks or falls silent. Its loop
-/// starts with the first lock, and ends when there was none for a while. If a server refuses the stream, as etcd and earlier releases do,
-/// all tickets are <see cref="LockOutcome.Refused"/>. Thread-safe.
+/// starts with the first ticket, and ends when there was none for a while. Meanwhile it also carries the client's renewals. If a server
+/// refuses the stream, as etcd and earlier releases do, all tickets are <see cref="LockOutcome.Refused"/>. Thread-safe.
 /// </summary>
 internal sealed class LockStream : IAsyncDisposable
 {
@@ -37,6 +37,9 @@ internal sealed class LockStream : IAsyncDisposable
     /// <summary>The member of the last stream that could carry operations.</summary>
     private volatile Uri? _address;
 
+    /// <summary>Null while no stream can carry operations. Changed under the lock.</summary>
+    private volatile StreamedRenewals? _renewals;
+
     /// <summary>The number of members in a row that have declined the stream. Only the loop uses it.</summary>
     private int _declines;
 
@@ -53,19 +56,20 @@ internal sealed class LockStream : IAsyncDisposable
         _isOff = options.CallInvokers is not null && !options.CallInvokersServeExtensions;
     }
 
-    /// <summary>Begins an acquisition. Returns null if the caller must use transactions and watches.</summary>
-    public StreamedLock? TryAcquire(in LockEntry entry)
-    {
-        var acquisition = entry.ToProtocol();
+    /// <summary>Gets the renewals of the current stream; null if there is none, or if they have ended.</summary>
+    public StreamedRenewals? Renewals => _renewals is { HasEnded: false } open ? open : null;
 
+    /// <summary>Begins the operation of a ticket. Returns null if the caller must use transactions and watches.</summary>
+    public T? TryBegin<T>(T ticket)
+        where T : LockTicket
+    {
         // During a long outage, a unary call fails without waiting for its timeout.
-        if (acquisition.CalculateSize() > LockStreamClient.OperationBytesMax - RetryBytes
+        if (ticket.Operation.CalculateSize() > LockStreamClient.OperationBytesMax - RetryBytes
             || _connections.Endpoints is { LastFailure: not null, IsOutageKnown: true })
         {
             return null;
         }
 
-        var ticket = new StreamedLock(acquisition);
         lock (_lock)
         {
             if (_isOff || (_refusedAt is { } refused && Stopwatch.GetElapsedTime(refused) < RefusedPause))
@@ -73,9 +77,13 @@ internal sealed class LockStream : IAsyncDisposable
                 return null;
             }
 
-            _client.Acquire(ticket);
+            _client.Begin(ticket);
             _isUsedSinceTick = true;
-            _placement.OnAcquisition(acquisition.Key.Memory);
+            if (ticket.Acquisition is { } acquisition)
+            {
+                _placement.OnAcquisition(acquisition.Key.Memory);
+            }
+
             if (_loop is null)
             {
                 // The loop belongs neither to the trace nor to the request context of this caller.
@@ -101,6 +109,11 @@ internal sealed class LockStream : IAsyncDisposable
     public Task<LockOutcome> WaitForReleaseAsync(StreamedLock ticket, CancellationToken cancellationToken) =>
         TraceAsync(Rpc.Release, ticket, ticket.Ended, Timeout.InfiniteTimeSpan, cancellationToken);
 
+    /// <summary>Waits for the outcome of a registration's write, at most for the client's request timeout.</summary>
+    /// <exception cref="UnavailableException">No server responded in time. The key may still be written.</exception>
+    public Task<LockOutcome> WaitForWriteAsync(StreamedKey ticket, CancellationToken cancellationToken) =>
+        TraceAsync(Rpc.Register, ticket, ticket.Ended, Durations.TimerDue(_connections.Options.RequestTimeout), cancellationToken);
+
     /// <inheritdoc cref="LockStreamClient.TryRelease"/>
     public bool TryRelease(StreamedLock ticket)
     {
@@ -117,9 +130,10 @@ internal sealed class LockStream : IAsyncDisposable
     }
 
     /// <inheritdoc cref="LockStreamClient.Forget"/>
-    public void Forget(StreamedLock ticket)
+    public void Forget(LockTicket ticket)
     {
-        if (ticket.Ended.IsCompleted)
+        // This stage is final, so it needs no lock.
+        if (ticket.Stage == LockStage.Ended)
         {
             return;
         }
@@ -148,7 +162,7 @@ internal sealed class LockStream : IAsyncDisposable
 
     /// <summary>Waits for the outcome of an operation, and records the operation like a unary call.</summary>
     private async Task<LockOutcome> TraceAsync(
-        Rpc rpc, StreamedLock ticket, Task<LockOutcome> answer, TimeSpan timeout, CancellationToken cancellationToken)
+        Rpc rpc, LockTicket ticket, Task<LockOutcome> answer, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var trace = _connections.Telemetry.Begin(rpc);
         try
@@ -184,6 +198,19 @@ internal sealed class LockStream : IAsyncDisposable
         }
     }
 
+    private void Renew(StreamedRenewals renewals, long lease)
+    {
+        lock (_lock)
+        {
+            if (!renewals.HasEnded)
+            {
+                _client.Renew(lease);
+            }
+        }
+
+        _changed.Writer.TryWrite(true);
+    }
+
     private async Task RunAsync(CancellationToken stopping)
     {
         var backoff = new Backoff(ReconnectDelayMin, ReconnectDelayMax, TimeProvider.System);
@@ -215,6 +242,8 @@ internal sealed class LockStream : IAsyncDisposable
         lock (_lock)
         {
             _client.Disconnect();
+            _renewals?.End();
+            _renewals = null;
             if (!canRetry)
             {
                 _client.RefuseAll(outcomes);
@@ -289,6 +318,7 @@ internal sealed class LockStream : IAsyncDisposable
             lock (_lock)
             {
                 _client.Connect();
+                _renewals = new StreamedRenewals(endpoint, Renew);
             }
 
             parts =
@@ -357,6 +387,10 @@ internal sealed class LockStream : IAsyncDisposable
             {
                 _client.Receive(responses.Current, outcomes);
                 canSend = _client.HasUnsent;
+                while (_client.RenewalResults.TryDequeue(out var result))
+                {
+                    _renewals!.Receive(result);
+                }
             }
 
             if (outcomes.Count > 0)
@@ -400,7 +434,7 @@ internal sealed class LockStream : IAsyncDisposable
     {
         foreach (var (ticket, outcome) in outcomes)
         {
-            ((StreamedLock)ticket).Report(outcome);
+            ticket.Report(outcome);
         }
 
         outcomes.Clear();

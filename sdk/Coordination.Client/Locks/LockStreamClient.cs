@@ -29,6 +29,8 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
     private readonly HashSet<LockTicket> _unanswered = [];
     private readonly HashSet<LockTicket> _failed = [];
     private readonly Queue<long> _forgotten = new();
+    private readonly Queue<long> _unsentRenewals = new();
+    private readonly HashSet<long> _sentRenewals = [];
     private bool _isConnected;
     private bool _isPingDue;
     private long _lastNumber;
@@ -39,11 +41,17 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
 
     public bool HasUnsent => _unsent.Count > 0;
 
-    public void Acquire(LockTicket ticket)
+    /// <summary>Gets the events of renewals, which the owner takes.</summary>
+    public Queue<V1.LockEvent> RenewalResults { get; } = new();
+
+    public void Begin(LockTicket ticket)
     {
         _open.Add(ticket);
         Enqueue(ticket);
     }
+
+    /// <summary>Renews a lease on the current stream, ahead of all tickets. Only the owner knows whether a repetition is in time.</summary>
+    public void Renew(long lease) => _unsentRenewals.Enqueue(lease);
 
     /// <summary>Begins to delete a ticket's key. Returns false if the ticket has ended or has no token.</summary>
     public bool TryRelease(LockTicket ticket)
@@ -91,6 +99,8 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
         }
 
         _forgotten.Clear();
+        _unsentRenewals.Clear();
+        _sentRenewals.Clear();
         (_isConnected, _isPingDue, _silentTicks, _pingTicks) = (false, false, 0, null);
     }
 
@@ -117,13 +127,19 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
             return new V1.LockStreamRequest();
         }
 
-        if (!_isConnected || _forgotten.Count + _unsent.Count == 0)
+        if (!_isConnected || _unsentRenewals.Count + _forgotten.Count + _unsent.Count == 0)
         {
             return null;
         }
 
         var request = new V1.LockStreamRequest();
         var operations = request.Operations;
+        while (operations.Count < OperationsMax && _unsentRenewals.TryDequeue(out var lease))
+        {
+            operations.Add(new V1.LockOperation { Number = ++_lastNumber, Renew = new() { LeaseId = lease } });
+            _sentRenewals.Add(_lastNumber);
+        }
+
         while (operations.Count < OperationsMax && _forgotten.TryDequeue(out var number))
         {
             operations.Add(new V1.LockOperation { Number = ++_lastNumber, Release = new() { Acquisition = number } });
@@ -151,6 +167,10 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
             if (_sent.TryGetValue(received.Number, out var ticket) && Handle(ticket, received) is { } outcome)
             {
                 outcomes.Add((ticket, outcome));
+            }
+            else if (_sentRenewals.Remove(received.Number))
+            {
+                RenewalResults.Enqueue(received);
             }
         }
     }
@@ -190,14 +210,20 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
         _sent.Add(ticket.Number, ticket);
         _unanswered.Add(ticket);
         ticket.Attempts++;
+        if (ticket.Acquisition is not { } acquisition)
+        {
+            operation.MergeFrom(ticket.Operation);
+            return operation;
+        }
+
         if (ticket.Stage == LockStage.Releasing)
         {
-            operation.Release = new() { Acquisition = ticket.ReleasedNumber, Key = ticket.Acquisition.Key, FencingToken = ticket.Token };
+            operation.Release = new() { Acquisition = ticket.ReleasedNumber, Key = acquisition.Key, FencingToken = ticket.Token };
             ticket.ReleasedNumber = 0;
             return operation;
         }
 
-        operation.Acquire = ticket is { Token: 0, MayArriveLate: false } ? ticket.Acquisition : new(ticket.Acquisition)
+        operation.Acquire = ticket is { Token: 0, MayArriveLate: false } ? acquisition : new(acquisition)
         {
             IsRetry = ticket.MayArriveLate,
             FencingToken = ticket.Token,
@@ -216,8 +242,16 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
 
         ticket.Ticks = 0;
         _unanswered.Remove(ticket);
+        if (ticket.Acquisition is null)
+        {
+            ticket.OnKey(received);
+        }
+
         switch (received.Kind, ticket.Stage)
         {
+            case (Kind.Registered, _):
+                End(ticket);
+                return LockOutcome.Registered;
             case (Kind.Queued, LockStage.Entering):
                 ticket.Stage = LockStage.Waiting;
                 return LockOutcome.Queued;
@@ -228,7 +262,7 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
                 End(ticket);
                 return received.Kind switch { Kind.Busy => LockOutcome.Busy, Kind.Lost => LockOutcome.Lost, _ => LockOutcome.Released };
             default:
-                // A resumed ticket is where it was.
+                // An observation continues, and a resumed ticket is where it was.
                 return null;
         }
     }

@@ -24,15 +24,24 @@ internal enum LockOutcome
     Lost,
     Released,
 
+    /// <summary>The write of a registration has its result.</summary>
+    Registered,
+
     /// <summary>The stream does not serve the ticket any more. Its owner continues with transactions and watches.</summary>
     Refused,
 }
 
-/// <summary>One position in a queue, from its acquisition to its release. Only <see cref="LockStreamClient"/> changes it.</summary>
-/// <param name="acquisition">The first attempt.</param>
-internal class LockTicket(V1.AcquireOperation acquisition)
+/// <summary>
+/// One position in a queue, from its acquisition to its release; or one write or observation of a registration. Only
+/// <see cref="LockStreamClient"/> changes it.
+/// </summary>
+/// <param name="operation">The first attempt, without a number.</param>
+internal class LockTicket(V1.LockOperation operation)
 {
-    public V1.AcquireOperation Acquisition => acquisition;
+    public V1.LockOperation Operation => operation;
+
+    /// <summary>Gets the acquisition; null for a registration.</summary>
+    public V1.AcquireOperation? Acquisition => operation.Acquire;
 
     public LockStage Stage { get; set; }
 
@@ -55,4 +64,14 @@ internal class LockTicket(V1.AcquireOperation acquisition)
 
     /// <summary>Gets or sets the number of ticks for which the current stream has not answered it, or only with failures.</summary>
     public int Ticks { get; set; }
+
+    /// <summary>Receives an event with the state of a registration's key.</summary>
+    public virtual void OnKey(V1.LockEvent state)
+    {
+    }
+
+    /// <summary>Tells the ticket's owner an outcome.</summary>
+    public virtual void Report(LockOutcome outcome)
+    {
+    }
 }

@@ -1,9 +1,7 @@
-using V1 = Coordination.Protocol.V1;
-
 namespace Coordination.Client;
 
 /// <summary>A ticket whose owner awaits its outcomes. An outcome that ends the ticket completes all tasks. Thread-safe.</summary>
-internal sealed class StreamedLock(V1.AcquireOperation acquisition) : LockTicket(acquisition)
+internal sealed class StreamedLock(LockEntry entry) : LockTicket(new() { Acquire = entry.ToProtocol() })
 {
     private readonly TaskCompletionSource<LockOutcome> _entered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<LockOutcome> _waited = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -18,7 +16,7 @@ internal sealed class StreamedLock(V1.AcquireOperation acquisition) : LockTicket
     /// <summary>Gets the outcome that ends the ticket. A ticket that was forgotten has none.</summary>
     public Task<LockOutcome> Ended => _ended.Task;
 
-    public void Report(LockOutcome outcome)
+    public override void Report(LockOutcome outcome)
     {
         if (outcome is not (LockOutcome.Queued or LockOutcome.Granted or LockOutcome.Delayed))
         {

@@ -1,6 +1,6 @@
 namespace Coordination.Client;
 
-/// <summary>Ends expired sessions and runs the callbacks of their tokens, while the thread pool delays their timers.</summary>
+/// <summary>Ends sessions and holds, and runs the callbacks of their tokens, while the thread pool is delayed.</summary>
 internal static class ExpiryThread
 {
     [ThreadStatic]
@@ -12,13 +12,19 @@ internal static class ExpiryThread
         List<LeaseSession> expired = [.. sessions.Where(static session => session.IsEndOverdue)];
         if (expired.Count > 0)
         {
-            new Thread(Run) { IsBackground = true, Name = "lease expiry" }.UnsafeStart();
+            Start(() => expired.ForEach(static session => IgnoreFailure(session.CheckExpiry)));
         }
+    }
+
+    /// <summary>Starts a thread for an action that cancels tokens.</summary>
+    public static void Start(Action end)
+    {
+        new Thread(Run) { IsBackground = true, Name = "lease expiry" }.UnsafeStart();
 
         void Run()
         {
             _isCurrent = true;
-            expired.ForEach(static session => IgnoreFailure(session.CheckExpiry));
+            IgnoreFailure(end);
         }
     }
 

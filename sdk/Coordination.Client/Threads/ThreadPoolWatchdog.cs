@@ -19,13 +19,13 @@ internal sealed partial class ThreadPoolWatchdog : IDisposable
 
     private readonly TimeSpan _tolerance;
     private readonly ILogger? _logger;
-    private readonly Action? _delayed;
+    private readonly Action<TimeSpan>? _delayed;
 
     /// <summary>Starts to watch.</summary>
     /// <param name="tolerance">The delay of a blocked pool after which threads are added.</param>
     /// <param name="logger">The logger for added threads.</param>
-    /// <param name="delayed">Called after each check that finds a delay. It must not block.</param>
-    public ThreadPoolWatchdog(TimeSpan tolerance, ILogger? logger = null, Action? delayed = null)
+    /// <param name="delayed">Called with the delay after each check that finds one. It must not block.</param>
+    public ThreadPoolWatchdog(TimeSpan tolerance, ILogger? logger = null, Action<TimeSpan>? delayed = null)
     {
         (_tolerance, _logger, _delayed) = (tolerance, logger, delayed);
         lock (Gate)
@@ -76,7 +76,7 @@ internal sealed partial class ThreadPoolWatchdog : IDisposable
             active = [.. Active];
         }
 
-        active.ForEach(static one => one._delayed?.Invoke());
+        active.ForEach(one => one._delayed?.Invoke(delay));
         active.RemoveAll(one => one._tolerance > delay);
         if (active.Count > 0 && Guard.AddThreads() is { } threads && active.Find(static one => one._logger is not null) is { } logging)
         {

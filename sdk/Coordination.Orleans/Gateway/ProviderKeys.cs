@@ -23,10 +23,13 @@ internal sealed class ProviderKeys(IEnumerable<string> prefixes)
             || transaction.Success.Concat(transaction.Failure).Any(AreUsedBy),
         RequestOp operation => AreUsedBy(operation.RequestRange) || AreUsedBy(operation.RequestPut)
             || AreUsedBy(operation.RequestDeleteRange) || AreUsedBy(operation.RequestTxn),
-        LockStreamRequest locks => locks.Operations.Any(operation => AreUsedBy(operation.Acquire) || AreUsedBy(operation.Release)),
-        AcquireOperation acquire => Contains(acquire.Key) || Contains(acquire.DelayMarker) || Contains(acquire.Fence)
+        LockStreamRequest locks => locks.Operations.Any(AreUsedBy),
+        LockOperation { Renew: not null } => false,
+        LockOperation { Register: { } register } => Contains(register.Key),
+        LockOperation { Observe: { } observe } => Contains(observe.Key),
+        LockOperation { Release: { } release } => Contains(release.Key),
+        LockOperation { Acquire: { } acquire } => Contains(acquire.Key) || Contains(acquire.DelayMarker) || Contains(acquire.Fence)
             || Overlaps(acquire.Queue, ByteString.CopyFrom(KeyRange.Prefix(acquire.Queue.Memory).End.Bytes.Span)),
-        ReleaseOperation release => Contains(release.Key),
         _ => true,
     };
 

@@ -65,7 +65,7 @@ public sealed class WorstRequestTests
                 var outcomes = await Eventually.Returns(
                     () => SendAsync(urls[(int)load.Port], load.IsOfRoot ? rootToken : userToken, load, useLock),
                     all => Has(all, load.Expected) || !Has(all, WorstRequests.TooMany));
-                Assert.True(Has(outcomes, load.Expected), $"No call of {load.Path} ended with '{load.Expected}'.");
+                Assert.True(Has(outcomes, load.Expected), $"No call of {load.Path} ended with '{load.Expected}': {outcomes[0]}");
                 await Eventually.Returns(
                     async () =>
                     {

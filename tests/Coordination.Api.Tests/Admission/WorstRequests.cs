@@ -109,6 +109,11 @@ internal static class WorstRequests
         new(PathOf("LockStreams/Attach"), 200, static _ => UnfinishedMessage) { Manner = Manner.NeverEnds, Expected = TooMany },
         new(PathOf("LockStreams/Attach"), 2, static _ => Entering(25_600, "tried/", new string('x', 1_000))) { Expected = NoWatches },
         new(PathOf("LockStreams/Attach"), 2, static _ => Entering(8, "many/", "")) { Manner = Manner.Stalls, Expected = Served },
+        new(PathOf("LockStreams/Attach"), 2, static _ => Repeating(new() { Observe = new() { Key = Key("idle") } }))
+        {
+            Expected = NoWatches,
+        },
+        new(PathOf("LockStreams/Attach"), 2, static _ => Repeating(new() { Renew = new() { LeaseId = WorstData.LeaseWithKeys + 1 } })),
         Call("Elections/Campaign", 8, new AcquireRequest(Acquiring(0)) { Value = EscapedText }, ""),
         Call("Locks/GetHolder", 1_000, new GetHolderRequest { Name = "idle", Wait = new() { Seconds = 60 } }, NoWatches) with
         {
@@ -215,12 +220,14 @@ internal static class WorstRequests
             Queue = Key(queue),
             Permits = int.MaxValue,
         };
-        return
-        [
-            .. Enumerable.Range(1, count).Select(number => new LockOperation { Number = number, Acquire = acquire }).Chunk(128)
-                .SelectMany(static operations => Load.Frame(new LockStreamRequest { Operations = { operations } })),
-        ];
+        return Repeating(new LockOperation { Acquire = acquire }, count);
     }
+
+    private static byte[] Repeating(LockOperation operation, int count = 25_600) =>
+    [
+        .. Enumerable.Range(1, count).Select(number => new LockOperation(operation) { Number = number }).Chunk(128)
+            .SelectMany(static operations => Load.Frame(new LockStreamRequest { Operations = { operations } })),
+    ];
 
     private static RangeRequest All(string folder, long limit = 0) => new() { Key = Key(folder), RangeEnd = EndOf(folder), Limit = limit };
 

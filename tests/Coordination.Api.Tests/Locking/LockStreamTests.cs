@@ -84,7 +84,11 @@ public sealed class LockStreamTests
         (resume.Acquire.FencingToken, peek.Acquire.Queue) = (held.FencingToken, Key("other/"));
         var release = new LockOperation { Number = 5, Release = new() { Key = Key("other/1"), FencingToken = held.FencingToken } };
 
-        var events = await stream.SendAsync(Acquire(1, "own/a/1", lease: 8), Acquire(2, "other/2", lease: 8), resume, peek, release);
+        var events = await stream.SendAsync(
+            Acquire(1, "own/a/1", lease: 8), Acquire(2, "other/2", lease: 8), resume, peek, release,
+            new() { Number = 6, Renew = new() { LeaseId = LeaseId } },
+            new() { Number = 7, Register = new() { Key = Key("other/3"), Value = Key(""), LeaseId = 8 } },
+            new() { Number = 8, Observe = new() { Key = Key("other/1") } });
 
         Assert.Equal(Kind.Granted, events[0].Kind);
         Assert.All(events.Skip(1), static one => Assert.Equal((Kind.Failed, (int)StatusCode.PermissionDenied), (one.Kind, one.Code)));
@@ -100,7 +104,9 @@ public sealed class LockStreamTests
             ("must increase", [Acquire(1, "b/1")]),
             ("up to 128 operations", [.. Enumerable.Range(2, 128).Select(static number => Acquire(number, $"b/{number}"))]),
             ("too large", [Acquire(2, $"b/{new string('x', 4096)}")]),
-            ("an acquisition or a release", [new LockOperation { Number = 2 }]),
+            ("is empty", [new LockOperation { Number = 2 }]),
+            ("needs a key", [new LockOperation { Number = 2, Observe = new() }]),
+            ("needs a lease", [new LockOperation { Number = 2, Register = new() { Key = Key("b/1"), Value = Key("") } }]),
             ("a lease", [Acquire(2, "b/1", lease: 0)]),
             ("ends with a slash", [Acquire(2, "b")]),
         ];

@@ -104,7 +104,7 @@ public sealed class EmbeddedGatewayTests
         Assert.Equal(StoreOutcome.Done, (await grain.SendAsync(stream, 0, Call(Watch, WatchOf("open")))).Outcome);
         var renewal = Call(KeepAlive, new Etcd.LeaseKeepAliveRequest { ID = 7 });
         Assert.Equal(StoreOutcome.Done, (await grain.SendAsync(Guid.NewGuid(), 0, renewal)).Outcome);
-        var locks = Guid.NewGuid();
+        var (locks, closed) = (Guid.NewGuid(), ByteString.CopyFromUtf8("orleans/a"));
         Assert.Equal(StoreOutcome.Done, (await grain.SendAsync(locks, 0, Call(Attach, Entering("open/a", "open/")))).Outcome);
 
         StoreReply[] replies =
@@ -114,6 +114,8 @@ public sealed class EmbeddedGatewayTests
             await grain.SendAsync(stream, 1, Call(Attach, WatchOf("orleans/a"))),
             await grain.SendAsync(locks, 1, Call(Watch, Entering("orleans/a", "open/"))),
             await grain.SendAsync(locks, 1, Call(Attach, Entering("open/a", "orleans/"))),
+            await grain.SendAsync(locks, 1, Call(Attach, Carrying(new() { Register = new() { Key = closed } }))),
+            await grain.SendAsync(locks, 1, Call(Attach, Carrying(new() { Observe = new() { Key = closed } }))),
             await grain.ReadAsync(Call("/etcdserverpb.KV/Txn", new Etcd.TxnRequest { Success = { nested } })),
             await grain.ReadAsync(Call("/etcdserverpb.Lease/LeaseTimeToLive", new Etcd.LeaseTimeToLiveRequest { ID = lease, Keys = true })),
             await grain.SendAsync(Guid.NewGuid(), 0, Call("/etcdserverpb.Maintenance/Snapshot", new Etcd.SnapshotRequest())),
@@ -132,6 +134,8 @@ public sealed class EmbeddedGatewayTests
             var acquire = new Protocol.V1.AcquireOperation { Key = ByteString.CopyFromUtf8(key), Queue = ByteString.CopyFromUtf8(queue) };
             return new() { Operations = { new Protocol.V1.LockOperation { Number = 1, Acquire = acquire } } };
         }
+
+        static Protocol.V1.LockStreamRequest Carrying(Protocol.V1.LockOperation operation) => new() { Operations = { operation } };
 
         static StoreCall Call(string method, IMessage request) => new(method, [request.ToByteArray()], Token: null, NeedsLeader: false);
 

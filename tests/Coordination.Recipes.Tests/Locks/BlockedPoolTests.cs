@@ -39,10 +39,33 @@ public sealed class BlockedPoolTests(SingleServers servers)
         Assert.Distinct(tokens);
     }
 
+    [Theory, EveryServer]
+    public async Task A_user_with_TLS_keeps_a_lock_without_the_pool_and_learns_of_its_removal(ServerKind kind)
+    {
+        using var authority = new TestCertificateAuthority();
+        await using var server = await ServerCluster.Start(kind, size: 1, Cancelled, authority);
+        await using var client = await server.ConnectUser("a/", authority);
+        var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(8) };
+        await using var handle = await new DistributedMutex(client.Root, "lock", options).AcquireAsync(Cancelled);
+        var user = new CoordinationClientOptions { UserName = ClusterUsers.Name, Password = ClusterUsers.Password, Tls = server.ClientTls };
+        var gateway = new BlockingGateway(user, new Authenticator(user, new Telemetry(user)));
+        var deletion = $$"""{"key":"{{Convert.ToBase64String(client.Root.Prefix.Append(handle.Key).Bytes.Span)}}"}""";
+
+        // More than the watchdog adds threads for.
+        Assert.True(await BlockedPool.RunAsync(blockers: 2000, () =>
+        {
+            Assert.False(handle.LostToken.WaitHandle.WaitOne(options.TimeToLive), "The lease was not renewed.");
+            gateway.Post(client.Endpoints[0], "kv/deleterange", deletion);
+            return handle.LostToken.WaitHandle.WaitOne(BlockedPool.Patience);
+        }));
+    }
+
     [Fact]
     public async Task Holders_are_notified_without_the_pool_even_if_their_callbacks_block_or_throw()
     {
-        await using var client = servers.Connect(ServerKind.Coordinator);
+        // A client with its own calls has no standby that renews its leases.
+        using var road = new Road();
+        await using var client = servers[ServerKind.Coordinator].ConnectWith(new() { Namespace = "blocked/", CallInvokers = road.Open });
         var timeToLive = TimeSpan.FromSeconds(4);
         await using var handle = await new DistributedMutex(client.Root, "lock", new() { TimeToLive = timeToLive }).AcquireAsync(Cancelled);
         await using var leadership = await new Election(client.Root, "election", new() { TimeToLive = timeToLive })

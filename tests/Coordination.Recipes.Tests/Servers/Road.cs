@@ -21,6 +21,7 @@ public sealed class Road : Interceptor, IDisposable
     private TaskCompletionSource<LockStreamRequest>? _lostAcquisition;
     private volatile RpcException? _streamRefusal;
     private volatile bool _isCut;
+    private int _streamedRenewals;
 
     /// <summary>Gets a task that completes when the client opens its first watch.</summary>
     public Task Watching => _watching.Task;
@@ -30,6 +31,9 @@ public sealed class Road : Interceptor, IDisposable
 
     /// <summary>Gets or sets a function that is called when the client sends the request for a lease.</summary>
     public Action? OnGrant { get; set; }
+
+    /// <summary>Gets the number of renewals that were sent on lock streams.</summary>
+    public int StreamedRenewals => Volatile.Read(ref _streamedRenewals);
 
     /// <summary>Delays the next transaction that writes a key whose name contains the text.</summary>
     public HeldWrite Hold(string text) => _wanted = new HeldWrite(text);
@@ -150,11 +154,14 @@ public sealed class Road : Interceptor, IDisposable
 
         public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
 
-        public Task WriteAsync(T message, CancellationToken cancellationToken) =>
-            message is LockStreamRequest { Operations: [{ Acquire: not null }] } request
-            && road._lostAcquisition?.TrySetResult(request) == true
+        public Task WriteAsync(T message, CancellationToken cancellationToken)
+        {
+            var request = (LockStreamRequest)(object)message!;
+            Interlocked.Add(ref road._streamedRenewals, request.Operations.Count(static operation => operation.Renew is not null));
+            return request.Operations is [{ Acquire: not null }] && road._lostAcquisition?.TrySetResult(request) == true
                 ? Task.CompletedTask
                 : requests.WriteAsync(message, cancellationToken);
+        }
 
         public Task CompleteAsync() => requests.CompleteAsync();
     }

@@ -77,6 +77,7 @@ internal sealed class LockWorld
             Settle();
         }
 
+        Array.ForEach(_processes, static process => process.Instance.Leave());
         while (Array.Exists(Callers, static caller => caller.Stage != LockStage.Ended))
         {
             Array.ForEach(Callers, static caller => caller.Leave());
@@ -114,6 +115,9 @@ internal sealed class LockWorld
         {
             case < 12:
                 Pick(Callers)!.Act();
+                break;
+            case < 14:
+                process.Instance.Act();
                 break;
             case < 34:
                 process.Move(Random.Next(ModelProcess.Moves));
@@ -218,6 +222,7 @@ internal sealed class LockWorld
 
         Deliver();
         Array.ForEach(Callers, static caller => caller.CheckSettled());
+        Array.ForEach(_processes, static process => process.Instance.CheckSettled());
     }
 
     private void Deliver()

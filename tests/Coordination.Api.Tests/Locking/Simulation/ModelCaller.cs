@@ -161,14 +161,14 @@ internal sealed class ModelCaller(LockWorld world, ModelProcess? process, bool h
             Fence = hasSession ? ByteString.CopyFromUtf8($"fence/{attempt}") : ByteString.Empty,
         };
         (Stage, Token, _beganAt, _isDirect) = (LockStage.Entering, 0, Store.Revision, false);
-        Ticket = process is null ? null : new LockTicket(_request);
+        Ticket = process is null ? null : new LockTicket(new() { Acquire = _request });
         if (Ticket is null)
         {
             ContinueDirectly();
         }
         else
         {
-            process!.Client.Acquire(Ticket);
+            process!.Client.Begin(Ticket);
         }
     }
 

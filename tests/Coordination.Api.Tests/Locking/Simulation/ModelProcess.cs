@@ -1,4 +1,5 @@
 using Coordination.Client;
+using Google.Protobuf;
 
 namespace Coordination.Api.Tests.Locking.Simulation;
 
@@ -11,6 +12,8 @@ internal sealed class ModelProcess(LockWorld world)
     private readonly List<(LockTicket Ticket, LockOutcome Outcome)> _outcomes = [];
 
     public LockStreamClient Client { get; } = new(OverdueTicks, pings: true);
+
+    public ModelInstance Instance => field ??= new(world, Client, ByteString.CopyFromUtf8($"instances/{world.Count("instances")}"));
 
     public ModelStream? Stream { get; private set; }
 
@@ -32,6 +35,10 @@ internal sealed class ModelProcess(LockWorld world)
         {
             Client.Receive(response, _outcomes);
             Report();
+            while (Client.RenewalResults.TryDequeue(out var result))
+            {
+                Instance.OnRenewal(result);
+            }
         }
         else if (move == 1 && Stream.HasEnded)
         {
@@ -71,7 +78,11 @@ internal sealed class ModelProcess(LockWorld world)
 
     private void Report()
     {
-        _outcomes.ForEach(outcome => world.Callers.Single(caller => caller.Ticket == outcome.Ticket).OnOutcome(outcome.Outcome));
+        foreach (var (ticket, outcome) in _outcomes.Where(static each => each.Ticket.Acquisition is not null))
+        {
+            world.Callers.Single(caller => caller.Ticket == ticket).OnOutcome(outcome);
+        }
+
         _outcomes.Clear();
     }
 }

@@ -51,6 +51,11 @@ internal sealed class ModelStore
     public IEnumerable<KeyValue> DeletedAt(long revision, ByteString start, ByteString end) =>
         At(revision - 1).Where(key => Contains(start, end, key.Key) && !Array.Exists(At(revision), later => later.Key == key.Key));
 
+    /// <summary>Returns what was ever written to a key, in order.</summary>
+    public IEnumerable<KeyValue> VersionsOf(ByteString key) =>
+        _history.Select(keys => Array.Find(keys, stored => stored.Key == key)).OfType<KeyValue>()
+            .DistinctBy(static stored => stored.ModRevision);
+
     /// <summary>Runs a transaction on the keys of a revision. Returns null, and changes nothing, if a lease is missing.</summary>
     public TxnResponse? Run(TxnRequest request, long revision)
     {
@@ -78,10 +83,7 @@ internal sealed class ModelStore
                 if (operation.RequestPut is { } put)
                 {
                     (hasWritten, lacksLease) = (true, lacksLease || (put.Lease != 0 && !HasLease(put.Lease)));
-                    if (!keys.Exists(key => key.Key == put.Key))
-                    {
-                        keys.Add(new KeyValue { Key = put.Key, Value = put.Value, Lease = put.Lease, CreateRevision = Revision + 1 });
-                    }
+                    Write(keys, put);
                 }
 
                 hasWritten |= operation.RequestDeleteRange is { } delete && keys.RemoveAll(key => key.Key == delete.Key) > 0;
@@ -98,9 +100,28 @@ internal sealed class ModelStore
     private static bool Contains(ByteString start, ByteString end, ByteString key) =>
         end.IsEmpty ? key == start : key.Span.SequenceCompareTo(start.Span) >= 0 && key.Span.SequenceCompareTo(end.Span) < 0;
 
-    private static bool Holds(Compare compare, KeyValue[] keys) => compare.Target == Compare.Types.CompareTarget.Create
-        ? (Array.Find(keys, key => key.Key == compare.Key)?.CreateRevision ?? 0) == compare.CreateRevision
-        : Array.TrueForAll(keys, key => !Contains(compare.Key, compare.RangeEnd, key.Key) || key.Lease == compare.Lease);
+    private static bool Holds(Compare compare, KeyValue[] keys) => compare.Target switch
+    {
+        Compare.Types.CompareTarget.Create =>
+            (Array.Find(keys, key => key.Key == compare.Key)?.CreateRevision ?? 0) == compare.CreateRevision,
+        Compare.Types.CompareTarget.Mod => (Array.Find(keys, key => key.Key == compare.Key)?.ModRevision ?? 0) == compare.ModRevision,
+        _ => Array.TrueForAll(keys, key => !Contains(compare.Key, compare.RangeEnd, key.Key) || key.Lease == compare.Lease),
+    };
+
+    private void Write(List<KeyValue> keys, PutRequest put)
+    {
+        var stored = new KeyValue { Key = put.Key, Value = put.Value, Lease = put.Lease, ModRevision = Revision + 1 };
+        var index = keys.FindIndex(key => key.Key == put.Key);
+        stored.CreateRevision = index < 0 ? stored.ModRevision : keys[index].CreateRevision;
+        if (index < 0)
+        {
+            keys.Add(stored);
+        }
+        else
+        {
+            keys[index] = stored;
+        }
+    }
 
     /// <summary>Returns the newest keys first. The filter for leases is ignored, as in earlier releases.</summary>
     private static RangeResponse Read(RangeRequest range, List<KeyValue> keys)

@@ -51,6 +51,11 @@ internal sealed class ModelStream(LockWorld world)
             _ => Tick(),
         };
         Server.TakeBatches(_running);
+        while (Server.TakeRenewal() is { } renewal)
+        {
+            _results.Add(() => Renew(renewal));
+        }
+
         while (Server.TakeResponse() is { } response)
         {
             Responses.Enqueue(response);
@@ -133,6 +138,19 @@ internal sealed class ModelStream(LockWorld world)
         return true;
     }
 
+    private void Renew(LockOperation renewal)
+    {
+        var lease = renewal.Renew.LeaseId;
+        if (world.HasFault(oneIn: 10))
+        {
+            Server.OnRenewalFailure(renewal.Number, EtcdErrors.NoLeader);
+        }
+        else
+        {
+            Server.OnRenewed(renewal.Number, new() { Header = new(), ID = lease, TTL = world.Store.HasLease(lease) ? 60 : 0 });
+        }
+    }
+
     private bool DeliverResult()
     {
         var deliver = world.TakeAny(_results);
@@ -183,11 +201,15 @@ internal sealed class ModelStream(LockWorld world)
 
         for (; watch.StartRevision <= _applied; watch.StartRevision++)
         {
-            var deleted = world.Store.DeletedAt(watch.StartRevision, watch.Key, watch.RangeEnd)
-                .Select(key => new Event { Kv = new KeyValue { Key = key.Key, ModRevision = watch.StartRevision } }).ToList();
-            if (deleted.Count > 0)
+            var changes = world.Store.DeletedAt(watch.StartRevision, watch.Key, watch.RangeEnd)
+                .Select(key => new Event { Kv = new KeyValue { Key = key.Key, ModRevision = watch.StartRevision } })
+                .Concat(world.Store.At(watch.StartRevision)
+                    .Where(key => key.Key == watch.Key && key.ModRevision == watch.StartRevision)
+                    .Select(static key => new Event { Kv = key }))
+                .ToList();
+            if (changes.Count > 0)
             {
-                _watchResponses.Enqueue(new WatchResponse { WatchId = watch.WatchId, Events = { deleted } });
+                _watchResponses.Enqueue(new WatchResponse { WatchId = watch.WatchId, Events = { changes } });
             }
         }
 

@@ -1,0 +1,12 @@
+namespace Coordination.Api.Locking;
+
+/// <summary>An operation that can have <see cref="DeletionWatches"/>.</summary>
+internal abstract class WatchingOperation(long number)
+{
+    public long Number => number;
+
+    /// <summary>Gets or sets the last revision that a result or an event has shown.</summary>
+    public long Revision { get; set; }
+
+    public List<long> Watches { get; } = [];
+}
