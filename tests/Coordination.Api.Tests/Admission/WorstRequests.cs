@@ -14,11 +14,11 @@ namespace Coordination.Api.Tests.Admission;
 internal static class WorstRequests
 {
     public const string TooMany = "too many requests";
+    public const string NoWatches = "no memory for more watches";
 
     private const string Served = GreedyClient.Served;
     private const string TooLarge = "too large";
     private const string TooMuchWork = "examines too many keys";
-    private const string NoWatches = "no memory for more watches";
 
     private static readonly string LargeText = new('x', WorstData.Megabyte);
     private static readonly string EscapedText = new('<', WorstData.Megabyte / 4);
