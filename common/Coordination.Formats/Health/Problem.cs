@@ -57,4 +57,6 @@ internal enum Problem
     ClusterHasNoUsers,
     RouteHasNoOwner,
     ApplicationIsOutdated,
+    CertificateFilesAreUnusable,
+    ReplicaHasNoRoom,
 }

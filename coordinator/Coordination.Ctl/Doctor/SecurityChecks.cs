@@ -12,6 +12,12 @@ internal static class SecurityChecks
         .. cluster.Responding.SelectMany(FindExpiring),
         .. cluster.Responding.SelectMany(FindExpiringAuthorities),
         .. from member in cluster.Responding
+           where member.Now.Find("coordination_unusable_certificate_files") > 0
+           select Finding.Warning(
+               Problem.CertificateFilesAreUnusable, member.Name,
+               $"The changed certificate files of {member.Name} cannot be used. It still serves with the previous ones.",
+               "Correct the files before you restart the member. Its log has the reason."),
+        .. from member in cluster.Responding
            let failed = member.IncreaseOf("coordination_failed_sign_ins_total")
            where failed > AttentionLimits.FailedSignInsPerSecond * member.Interval.TotalSeconds
            select Finding.Warning(

@@ -33,6 +33,12 @@ internal static class SpaceChecks
             .. FindNearQuota(cluster),
             .. cluster.Responding.SelectMany(Predict),
             .. FindGrowingHistory(cluster),
+            .. from member in cluster.Responding
+               where member.Now.Find("coordination_replicas_without_room") > 0
+               select Finding.Warning(
+                   Problem.ReplicaHasNoRoom, "",
+                   "A replica cannot move, because its target lacks memory or disk. A removal may wait for it.",
+                   $"The log of {member.Name} names the shortage. Give the members more room, add a member, or delete keys."),
         ];
     }
 

@@ -27,6 +27,7 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
     private readonly MemberPresence _presence;
     private readonly BackgroundTask _task;
     private IReadOnlySet<(uint Partition, ulong Member)> _unfit = new HashSet<(uint, ulong)>();
+    private volatile int _withoutRoom;
 
     public PartitionDirector(
         PartitionHost host, PartitionMaps maps, PartitionMapEditor editor, ReplicaRoom room, EtcdServiceOptions options, TimeProvider time,
@@ -42,6 +43,9 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
         _presence = new MemberPresence(time);
         _task = BackgroundTask.Start("directing partitions", RunAsync, time, logger);
     }
+
+    /// <summary>Gets the number of partitions that cannot leave a removed or lost member, because no target has room.</summary>
+    public int WithoutRoom => _withoutRoom;
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _task.DisposeAsync();
@@ -59,6 +63,7 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
         if (!_host.Default.IsLeader)
         {
             _presence.Forget();
+            _withoutRoom = 0;
             return;
         }
 
@@ -85,6 +90,16 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
         {
             await MoveAsync(members, stopping).ConfigureAwait(false);
         }
+        else
+        {
+            _unfit = new HashSet<(uint, ulong)>();
+        }
+
+        // A move that only balances can wait forever.
+        _withoutRoom = _unfit.DistinctBy(static unfit => unfit.Partition)
+            .Count(unfit => _maps.Current.Find(unfit.Partition) is { IsChanging: false } entry && entry.Replicas.Any(IsLeaving));
+
+        bool IsLeaving(ulong member) => hosts.Draining.Contains(member) || gone.Contains(member);
 
         await Task.WhenAll(LeaderPlan.Decide(_maps.Current, members)
             .Select(change => _editor.ReplaceAsync(change.Partition, entry => entry.WithLeader(change.Leader)))).ConfigureAwait(false);

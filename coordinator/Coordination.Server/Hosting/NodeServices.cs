@@ -75,6 +75,7 @@ internal static class NodeServices
         foundation.Metrics.Observe(foundation.Store, foundation.Members, options, services.GetRequiredService<CallMetrics>());
         foundation.Metrics.Observe(foundation.Silo);
         foundation.Metrics.Observe(services.GetRequiredService<MemberReplacement>());
+        foundation.Metrics.Observe(foundation.Store.IsWitness ? null : services.GetRequiredService<PartitionDirector>());
         StoreMemoryMetrics.Observe(foundation.Meters, foundation.Store);
         ClientMemoryMetrics.Observe(foundation.Meters, services.GetRequiredService<ClientMemory>());
     }

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using Coordination.Api;
 using Coordination.Api.Calls;
+using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
@@ -75,6 +76,11 @@ internal sealed class NodeMetrics
             () => replacement.UnreachableCount);
         Counter("coordination_replaced_members_total", "Lost members that were replaced by a learner.", () => replacement.ReplacedCount);
     }
+
+    /// <summary>Begins to measure the moves of replicas. A witness has no director.</summary>
+    public void Observe(PartitionDirector? director) => Gauge(
+        "coordination_replicas_without_room", "Replicas that cannot leave a removed or lost member, because no other member has room.",
+        () => director?.WithoutRoom ?? 0);
 
     private void ObserveIdentity(PartitionHost store, ClusterMembers members, NodeOptions options)
     {

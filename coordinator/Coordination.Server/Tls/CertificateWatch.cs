@@ -60,7 +60,15 @@ internal sealed partial class CertificateWatch : IAsyncDisposable
                 null, "When a trusted CA certificate expires, in seconds since 1970.");
         }
 
-        return new CertificateWatch(ports, time, logger);
+        var watch = new CertificateWatch(ports, time, logger);
+        if (ports.Count > 0)
+        {
+            meter.CreateObservableGauge(
+                "coordination_unusable_certificate_files", () => watch._files.Count(static files => files.LoggedProblem is not null), null,
+                "Changed certificate files that cannot be used. The previous content stays in use until a restart.");
+        }
+
+        return watch;
     }
 
     /// <inheritdoc/>

@@ -85,6 +85,12 @@ public sealed partial class DiagnosisTests
         Assert.Contains(cause, Print(Down(1), Member(2, missing), Member(3)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("coordination_unusable_certificate_files 1", nameof(Problem.CertificateFilesAreUnusable))]
+    [InlineData("coordination_replicas_without_room 1", nameof(Problem.ReplicaHasNoRoom))]
+    public void A_failure_that_a_member_only_logs_is_named(string metric, string problem) =>
+        Assert.Equal([Enum.Parse<Problem>(problem)], ProblemsOf(Member(1, metric), Member(2), Member(3)));
+
     [Fact]
     public void A_partition_that_only_its_witness_leads_is_named()
     {
