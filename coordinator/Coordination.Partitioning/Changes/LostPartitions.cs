@@ -35,16 +35,21 @@ internal sealed class LostPartitions(
             var map = await editor.ReadAsync().ConfigureAwait(false);
             var lost = CheckRepairable(partition, map);
             await CheckSurroundingAsync(lost, map).ConfigureAwait(false);
-            var member = await ChooseAsync(lost, await FindRemainingAsync(lost).ConfigureAwait(false), source).ConfigureAwait(false);
+            var remaining = await FindRemainingAsync(lost).ConfigureAwait(false);
+
+            // The keys of a creation are still in the surrounding partition, so it only begins again.
+            var repair = lost.Stage == PartitionStage.Creating
+                ? null
+                : new LostPartition(partition, await ChooseAsync(lost, remaining, source).ConfigureAwait(false));
             var next = new PartitionEntry
             {
                 Id = map.NextId,
                 Prefix = lost.Prefix,
                 Stage = PartitionStage.Creating,
-                Repair = new LostPartition(partition, member),
+                Repair = repair,
 
-                // It depends on no other member now. The director adds the other replicas.
-                Replicas = [member],
+                // It depends on no lost member now. The director adds the other replicas.
+                Replicas = repair is null ? PlaceAgain(lost, map) : [repair.Member],
                 ReplicaCount = lost.ReplicaCount ?? map.Hosts.FindTwoZoneCount() ?? ReplicaPlan.UsualCount,
             };
             if (await editor.TryReplaceAsync(map, partition, next).ConfigureAwait(false))
@@ -69,7 +74,7 @@ internal sealed class LostPartitions(
             // A repair that cannot end, because its member was lost as well, is given up like this, too.
             var lost = map.Find(partition) is { Repair: not null } repairing
                 ? repairing
-                : PartitionChanges.CheckDroppable(partition, map, isLost: true);
+                : PartitionChanges.CheckDroppable(partition, map, isLost: true, canHaveInner: members.CanEndLostChanges());
             if (lost.Stage != PartitionStage.Retired)
             {
                 await CheckSurroundingAsync(lost, map).ConfigureAwait(false);
@@ -93,7 +98,7 @@ internal sealed class LostPartitions(
         }
     }
 
-    private static PartitionEntry CheckRepairable(uint partition, PartitionMap map)
+    private PartitionEntry CheckRepairable(uint partition, PartitionMap map)
     {
         var entry = map.Find(partition) ?? throw PartitionRefusals.NotFound(partition);
         if (entry.Id == 0)
@@ -101,7 +106,8 @@ internal sealed class LostPartitions(
             throw PartitionRefusals.NeedsNewCluster();
         }
 
-        if (entry.Stage is not (PartitionStage.Serving or PartitionStage.Dropping))
+        if (entry.Stage is not (PartitionStage.Serving or PartitionStage.Dropping)
+            && !(entry is { Stage: PartitionStage.Creating, Repair: null } && members.CanEndLostChanges()))
         {
             throw PartitionRefusals.Changing(entry);
         }
@@ -111,6 +117,15 @@ internal sealed class LostPartitions(
             && (other.Prefix.AsSpan().StartsWith(entry.Prefix) || entry.Prefix.AsSpan().StartsWith(other.Prefix))) is { } changing
             ? throw PartitionRefusals.Changing(changing)
             : entry;
+    }
+
+    /// <summary>Prefers the remaining members of a lost creation, which were checked for room.</summary>
+    private IReadOnlyList<ulong> PlaceAgain(PartitionEntry lost, PartitionMap map)
+    {
+        var connected = map.Hosts.All.Where(IsConnected).ToHashSet();
+        return lost.Replicas.Where(connected.Contains).ToList() is [_, ..] remaining
+            ? remaining
+            : Placement.Choose(map.All, map.Hosts.All, 1, connected, map.Hosts.Zones);
     }
 
     /// <summary>Inside a partition without a majority, a repair or a drop would never end, and would block its repair.</summary>
@@ -222,7 +237,11 @@ internal sealed class LostPartitions(
 
         var ends = await Task.WhenAll(sources.Select(async member =>
             (Member: member, End: await stores.FindLogEndAsync(lost.Id, member).ConfigureAwait(false)))).ConfigureAwait(false);
-        var chosen = ends.OrderByDescending(static each => each.End.Term).ThenByDescending(static each => each.End.Index).First().Member;
+        var (chosen, end) = ends.MaxBy(static each => (each.End.Term, each.End.Index));
+        if (end.Index == 0)
+        {
+            throw PartitionRefusals.NoReplicaLeft(lost.Id);
+        }
 
         // The old state and the new one are loaded together. The limit for states leaves room for a part of the second one.
         var report = remaining.ByMember[chosen];

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
+using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Leases;
+using Coordination.StateMachine.Partitions;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -48,6 +50,10 @@ internal static class MoveSteps
             throw PartitionRefusals.Refuse(RefusalKind.Unavailable, $"a step of a move was refused ({error})");
         }
     }
+
+    /// <summary>Returns what the next owner of a lost partition's prefix must not own. Only the map knows every change.</summary>
+    public static Delegation[] DelegationsInside(byte[] prefix, PartitionMap map) =>
+        [.. map.ChildrenOf(prefix).Select(static child => new Delegation(child.Prefix, child.Id, 0, []))];
 
     private static async Task InTurnsAsync(IEnumerable<long> leases, Func<long, Task> act)
     {

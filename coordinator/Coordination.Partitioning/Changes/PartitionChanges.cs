@@ -248,7 +248,7 @@ internal sealed class PartitionChanges(
 
     /// <summary>Checks what does not depend on the keys of a partition. A lost one never ends the move of a replica.</summary>
     /// <exception cref="RefusedException">The partition cannot be dropped now.</exception>
-    internal static PartitionEntry CheckDroppable(uint partition, PartitionMap map, bool isLost = false)
+    internal static PartitionEntry CheckDroppable(uint partition, PartitionMap map, bool isLost = false, bool canHaveInner = false)
     {
         var entry = map.Find(partition) ?? throw PartitionRefusals.NotFound(partition);
         if (entry.Id == 0)
@@ -263,7 +263,7 @@ internal sealed class PartitionChanges(
 
         foreach (var other in map.All)
         {
-            if (IsAround(entry.Prefix, other.Prefix))
+            if (IsAround(entry.Prefix, other.Prefix) && !(canHaveInner && other.Stage == PartitionStage.Serving))
             {
                 throw PartitionRefusals.IsAround(entry, other);
             }
@@ -294,6 +294,13 @@ internal sealed class PartitionChanges(
         // Both need a majority, because the keys are not available between the steps.
         await stores.For(entry).ReadProgressAsync().ConfigureAwait(false);
         await stores.For(parent).ReadProgressAsync().ConfigureAwait(false);
+
+        // The join would take the parent's outdated keys for those of an earlier attempt, and discard the partition's.
+        if (await PartitionJoin.OwnsAsync(stores.For(parent), entry.Prefix, access).ConfigureAwait(false))
+        {
+            throw PartitionRefusals.ParentOwnsPrefix(entry.Id, parent.Id);
+        }
+
         var alarms = await stores.For(parent).ReadAlarmsAsync().ConfigureAwait(false);
         if (alarms.Alarms.Any(static alarm => alarm.Alarm == AlarmType.Nospace))
         {

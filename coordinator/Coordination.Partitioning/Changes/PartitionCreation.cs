@@ -48,7 +48,13 @@ internal sealed class PartitionCreation(
         // The new partition has to respond before the parent gives keys away.
         var target = stores.For(entry);
         await target.ReadProgressAsync().ConfigureAwait(false);
-        if (await DelegateAsync(parent, entry, adoptions).ConfigureAwait(false) is not { } given)
+
+        // After the repair of a creation, the keys can already be delegated to the lost partition.
+        var lost = parent.View.Ownership is var ownership && ownership.FindCopy(entry.Prefix) is { } copy && copy.Partition < entry.Id
+            ? ownership.Delegations.FirstOrDefault(other => other.Partition == copy.Partition)
+            : null;
+        if ((lost is null ? await DelegateAsync(parent, entry, adoptions).ConfigureAwait(false) : new(lost.Revision, lost.Inner))
+            is not { } given)
         {
             return;
         }
@@ -59,7 +65,7 @@ internal sealed class PartitionCreation(
         }
 
         // At their home, the leases of keys that were there are attached by the delegation itself.
-        var ended = parent.Partition == 0
+        var ended = parent.Partition == 0 && lost is null
             ? []
             : await MoveSteps.AttachLeasesAsync(stores.Default, ReadLeases(parent, entry), entry.Id).ConfigureAwait(false);
 
@@ -68,6 +74,12 @@ internal sealed class PartitionCreation(
 
         // Before clients come, who might create later leases with the same ids.
         await MoveSteps.EndLeasesAsync(target, ended).ConfigureAwait(false);
+        if (lost is not null)
+        {
+            await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, lost.Partition, 0, [lost with { Partition = entry.Id }]))
+                .ConfigureAwait(false);
+        }
+
         await editor.ReplaceAsync(
             partition, static entry => entry.Stage == PartitionStage.Creating ? entry with { Stage = PartitionStage.Serving } : null)
             .ConfigureAwait(false);

@@ -47,7 +47,7 @@ internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor edito
         }
 
         // One revision after the last one: watches that have missed a change of the keys must be cancelled.
-        if (!await OwnsAsync(target, entry.Prefix).ConfigureAwait(false))
+        if (!await OwnsAsync(target, entry.Prefix, access).ConfigureAwait(false))
         {
             await MoveSteps.ApplyAsync(target, new JoinCommand(entry.Prefix, partition, view.Revision + 1, keys)).ConfigureAwait(false);
         }
@@ -64,7 +64,8 @@ internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor edito
             .ConfigureAwait(false);
     }
 
-    private async Task<bool> OwnsAsync(IPartitionStore parent, byte[] prefix)
+    /// <summary>Returns whether a partition serves a prefix.</summary>
+    public static async Task<bool> OwnsAsync(IPartitionStore parent, byte[] prefix, AccessControl access)
     {
         try
         {

@@ -74,6 +74,10 @@ internal static class PartitionRefusals
         RefusalKind.FailedPrecondition,
         $"partition {partition} has a leader or a majority of its replicas, so nothing has to be lost; retry");
 
+    public static RefusedException ParentOwnsPrefix(uint partition, uint parent) => Refuse(
+        RefusalKind.FailedPrecondition,
+        $"partition {parent} has missed the creation of partition {partition}, so a join would lose keys; keep the partition");
+
     public static RefusedException SurroundingIsLost(uint partition, uint around) => Refuse(
         RefusalKind.FailedPrecondition,
         $"partition {partition} is inside partition {around}, which does not respond; repair partition {around} first, or retry");

@@ -56,14 +56,14 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
             return;
         }
 
-        // No other partition is inside this one: a partition with others inside is not dropped. If it was to replace a lost one and never
-        // did, the prefix still belongs to that.
+        // Only a lost partition is dropped with others inside. If it was to replace a lost one and never did, the prefix belongs to that.
+        var inner = MoveSteps.DelegationsInside(entry.Prefix, map);
         if (entry.Repair is { } lost)
         {
-            await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, lost.Id, entry.Revision + 1, [])).ConfigureAwait(false);
+            await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, lost.Id, entry.Revision + 1, inner)).ConfigureAwait(false);
         }
 
-        var outcome = await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, partition, entry.Revision + 1, []))
+        var outcome = await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, partition, entry.Revision + 1, inner))
             .ConfigureAwait(false);
         if (outcome.Result.Error == ApplyError.None)
         {

@@ -81,11 +81,12 @@ internal sealed partial class PartitionRepair
             await ApplyAsync(around, new AdoptPrefixCommand(entry.Prefix, lost.Id, 0, [new Delegation(entry.Prefix, partition, 0, [])]))
                 .ConfigureAwait(false);
             var target = _stores.For(entry);
-            await CopyAsync(source, partition, target).ConfigureAwait(false);
+            var inner = MoveSteps.DelegationsInside(entry.Prefix, map);
+            await CopyAsync(source, partition, target, inner).ConfigureAwait(false);
 
             // Clients may have seen later revisions than this replica has. Watches from earlier revisions end as compacted.
             var revision = _raise.ChooseFloor(source.View.Revision);
-            await ApplyAsync(target, new ServeCommand(revision, source.View.Ownership.Delegations)).ConfigureAwait(false);
+            await ApplyAsync(target, new ServeCommand(revision, inner)).ConfigureAwait(false);
             LogRepaired(partition, PartitionRefusals.NameOf(entry.Prefix), lost.Id, source.View.KeyCount, revision);
         }
 
@@ -108,7 +109,7 @@ internal sealed partial class PartitionRepair
     }
 
     /// <summary>Copies the keys that the new partition does not have yet.</summary>
-    private async Task CopyAsync(DetachedState source, uint partition, IPartitionStore target)
+    private async Task CopyAsync(DetachedState source, uint partition, IPartitionStore target, Delegation[] inner)
     {
         var leases = new Dictionary<long, bool> { [0] = true };
         var progress = await target.ReadProgressAsync().ConfigureAwait(false);
@@ -118,8 +119,9 @@ internal sealed partial class PartitionRepair
             last = keys[^1].Key.ToArray();
             await AttachAsync(keys, partition, leases).ConfigureAwait(false);
 
-            // Keys whose lease has ended since go with it.
-            StoredVersion[] kept = [.. keys.Where(key => leases[key.Lease])];
+            // Keys whose lease has ended since go with it. A replica that has missed a creation still has the inner partition's keys.
+            StoredVersion[] kept =
+                [.. keys.Where(key => leases[key.Lease] && !Array.Exists(inner, other => key.Key.Span.StartsWith(other.Prefix)))];
             if (kept.Length > 0)
             {
                 await ApplyAsync(target, new ReceiveCommand(chunk, kept)).ConfigureAwait(false);

@@ -112,6 +112,11 @@ internal sealed class PartitionMap
         return slices;
     }
 
+    /// <summary>Returns the partitions that get requests, and are inside a prefix but not inside each other.</summary>
+    public IEnumerable<PartitionEntry> ChildrenOf(byte[] prefix) => _routed.Where(entry =>
+        entry.Prefix.Length > prefix.Length && entry.Prefix.AsSpan().StartsWith(prefix)
+        && ParentOf(entry.Prefix).Prefix.Length <= prefix.Length);
+
     private static int Compare(byte[] left, byte[] right) => left.AsSpan().SequenceCompareTo(right);
 
     /// <summary>

@@ -49,7 +49,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>The number of members that can apply a transaction which ignores the alarm NOSPACE.</summary>
     private const byte QuotaExemptions = 11;
 
-    private const byte Latest = QuotaExemptions;
+    /// <summary>The number of members that can drop a lost partition with others inside, and begin a lost creation again.</summary>
+    private const byte LostChanges = 12;
+
+    private const byte Latest = LostChanges;
 
     private static readonly TimeSpan PublishRetry = TimeSpan.FromMilliseconds(500);
 
@@ -230,6 +233,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>Returns whether all members can apply a transaction that ignores the alarm NOSPACE.</summary>
     public bool CanIgnoreQuota() => _metadata?.Current is { } known
         && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= QuotaExemptions);
+
+    /// <summary>Returns whether all members can drop a lost partition with others inside, and begin a lost creation again.</summary>
+    public bool CanEndLostChanges() => _metadata?.Current is { } known
+        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= LostChanges);
 
     /// <summary>Returns whether a member answers questions about the alarms of its partitions.</summary>
     public bool KnowsPartitionAlarms(ulong member) =>

@@ -1,10 +1,12 @@
 using Coordination.EmbeddedNodes;
+using Coordination.Partitioning.Maps;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
+using Coordination.StateMachine.Partitions;
 using Google.Protobuf;
 using Grpc.Core;
-using Partition = Coordination.Protocol.V1.Partition;
 using static Coordination.EmbeddedNodes.PartitionClient;
+using Partition = Coordination.Protocol.V1.Partition;
 
 namespace Coordination.Partitioning.Tests.Changes;
 
@@ -107,6 +109,59 @@ public sealed class LostPartitionTests
         await client.RepairAsync(outer.Id);
         await client.RepairAsync(inner.Id);
         Assert.Equal("b/1 b/in/1", await client.KeysAsync("b/", "b0"));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task An_inner_partition_keeps_its_keys_through_a_join_after_the_loss_of_the_outer_one(bool repairs)
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync(_clock, members: 5);
+        var outer = await new PartitionClient(cluster.Channel("n1")).CreateAsync("b/", 3);
+        string[] holders = [.. outer.Replicas.Select(static replica => replica.MemberName)];
+        var client = new PartitionClient(cluster.Channel(cluster.Names.Except(holders).First()));
+        await client.PutAsync("b/in/1", "old");
+
+        // The remaining replica misses the creation.
+        await cluster.StopAsync(holders[2]);
+        await Task.WhenAll(cluster.UntilLeaderAsync(), cluster.UntilLeaderAsync(outer.Id));
+        var inner = await client.CreateAsync("b/in/", 1);
+        await client.PutAsync("b/in/1", "new");
+        await Task.WhenAll(holders[..2].Select(cluster.StopAsync));
+        await cluster.StartAsync(holders[2]);
+        await cluster.UntilLeaderAsync();
+
+        await (repairs ? client.RepairAsync(outer.Id) : client.DropAsync(outer.Id, force: true));
+        await client.JoinAsync(inner.Id);
+
+        Assert.Equal("new", (await client.RangeAsync("b/in/1")).Kvs[0].Value.ToStringUtf8());
+    }
+
+    [Fact]
+    public async Task A_creation_that_has_lost_its_majority_begins_again()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync(_clock, members: 3);
+        var (client, home) = (new PartitionClient(cluster.Channel("n1")), cluster["n1"].Foundation);
+        await client.PutAsync("b/1");
+        var lease = await client.GrantAsync(1000);
+        await client.PutAsync("b/leased", lease: lease);
+        var lost = cluster["n3"].MemberId;
+        await cluster.StopAsync("n3");
+        await cluster.UntilLeaderAsync();
+
+        // The state after the keys have left the parent.
+        var entry = await home.MapEditor.AddAsync(map => new PartitionEntry
+        {
+            Id = map.NextId,
+            Prefix = "b/"u8.ToArray(),
+            Replicas = [cluster["n2"].MemberId, lost],
+            Stage = Partitioning.Maps.PartitionStage.Creating,
+        });
+        await home.Store.Default.ProposeAsync(new DelegatePrefixCommand(entry.Prefix, entry.Id, 0));
+        var repaired = await client.RepairAsync(entry.Id);
+
+        Assert.Equal("b/1 b/leased", await client.KeysAsync("b/", "b0"));
+        await client.RevokeAsync(lease);
+        await client.JoinAsync(repaired.Id);
+        Assert.Equal("b/1", await client.KeysAsync("b/", "b0"));
     }
 
     [Fact]
