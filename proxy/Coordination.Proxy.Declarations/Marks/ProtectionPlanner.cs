@@ -35,17 +35,17 @@ internal sealed class ProtectionPlanner
             }
         }
 
+        foreach (var paths in ByService(isDenied ? document.ProtectedPaths : []))
+        {
+            Close(paths.Key, paths, own, "this proxy cannot update its access rules. Check --configuration and the proxy's permissions.");
+        }
+
         CheckOwn(own, document);
         foreach (var mark in known.Marks)
         {
             ProtectedPath[] required = [.. mark == own ? mark.GetNewer() : mark.GetNewer().Concat(mark.Derived)];
             foreach (var paths in ByService(required.Where(path => !AddsNothing(path, required))))
             {
-                if (isDenied && mark.Registry.Length == 0)
-                {
-                    CheckCurrent(mark, paths, document);
-                }
-
                 CheckOther(mark, paths, sites.Contains(mark.Registry));
             }
 
@@ -128,20 +128,6 @@ internal sealed class ProtectionPlanner
             {
                 _services[service] = _services.GetValueOrDefault(service, ServicePolicy.Default) with { Expose = false };
             }
-        }
-    }
-
-    /// <summary>A rule that the proxy cannot update only counts while the mark confirms it.</summary>
-    private void CheckCurrent(KnownMark mark, IGrouping<string, ProtectedPath> paths, ProxyDocument document)
-    {
-        var inForce = document.ProtectedPaths.Where(path => path.Service.Equals(paths.Key, StringComparison.OrdinalIgnoreCase))
-            .Select(static path => path.Hash).ToList();
-        if (inForce.Count > 0 && paths.Any(path => !IsOmitted(path) && !inForce.Contains(path.Hash)))
-        {
-            Close(
-                paths.Key, paths, mark,
-                "its access rules differ from the ones that this proxy has last read. Check --configuration and the permission to read "
-                + "the document.");
         }
     }
 

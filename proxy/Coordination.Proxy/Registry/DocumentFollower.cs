@@ -7,14 +7,17 @@ namespace Coordination.Proxy;
 internal sealed partial class DocumentFollower(
     CoordinationNamespace root, string name, RegistryView view, RegistryFollower registry, ILogger logger)
 {
+    private static readonly TimeSpan ReadInterval = TimeSpan.FromSeconds(3);
+
     /// <summary>Follows the document until it is cancelled.</summary>
     /// <param name="answered">Called after each response of the registry.</param>
     /// <param name="cancellationToken">Stops following.</param>
     public async Task RunAsync(Action answered, CancellationToken cancellationToken)
     {
-        await registry.CheckStoreAsync(cancellationToken);
         try
         {
+            // Without the permission for the registry, the document is not read either.
+            await registry.CheckStoreAsync(cancellationToken);
             await FollowAsync(answered, cancellationToken);
         }
         catch (RequestRefusedException denied) when (denied.Error == CoordinationError.PermissionDenied)
@@ -26,7 +29,7 @@ internal sealed partial class DocumentFollower(
 
     private async Task FollowAsync(Action answered, CancellationToken cancellationToken)
     {
-        await foreach (var found in NamedConfiguration.FollowAsync(root, name, cancellationToken))
+        await foreach (var found in NamedConfiguration.FollowAsync(root, name, ReadInterval, cancellationToken))
         {
             answered();
             if (found.Version is null && view.Document is not null)

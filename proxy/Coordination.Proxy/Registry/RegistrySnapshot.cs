@@ -52,6 +52,7 @@ internal sealed record RegistrySnapshot(
     /// <summary>Returns whether another snapshot is the same, ignoring the revisions of the stores.</summary>
     public bool IsSame(RegistrySnapshot? other) => other is not null && ReferenceEquals(Services, other.Services)
         && Document == other.Document && Protection == other.Protection && Owners == other.Owners
+        && IsDocumentDenied == other.IsDocumentDenied
         && Rollouts.Values.SequenceEqual(other.Rollouts.Values)
         && Registries.Values.All(status => other.Registries.GetValueOrDefault(status.Name) is var was
             && (was?.KeepsUntil, was?.Status ?? SiteStatus.Active) == (status.KeepsUntil, status.Status));

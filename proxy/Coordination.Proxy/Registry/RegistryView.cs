@@ -138,7 +138,10 @@ internal sealed class RegistryView
             // Without a document's name, nothing would ever update the stored document.
             var document = _documentName.Length == 0 ? null : snapshot.Document;
             _snapshot = _snapshot with { Document = _snapshot.Document ?? document, IsDocumentKnown = true };
-            _snapshot = _snapshot.WithRollouts(snapshot.Rollouts.Values);
+            _snapshot = _snapshot.WithRollouts(snapshot.Rollouts.Values) with
+            {
+                IsDocumentDenied = document is not null && snapshot.IsDocumentDenied,
+            };
             _snapshot = _snapshot with { Protection = new([.. snapshot.Protection.Marks.Where(one => _copies.ContainsKey(one.Registry))]) };
             UpdateSplitsLocked();
         }

@@ -10,21 +10,24 @@ namespace Coordination.Proxy;
 /// <param name="Rollouts">The splits of rollouts; null for none.</param>
 /// <param name="Marks">The protection marks; null for none.</param>
 /// <param name="Owners">The applications; null for none.</param>
+/// <param name="IsDocumentDenied">Whether the proxy could no longer read the document.</param>
 internal sealed record StoredState(
     IReadOnlyList<StoredInstance> Instances, StoredDocument? Document, IReadOnlyList<StoredRegistry>? Registries = null,
-    IReadOnlyList<RolloutSplit>? Rollouts = null, IReadOnlyList<KnownMark>? Marks = null, IReadOnlyList<KnownOwner>? Owners = null)
+    IReadOnlyList<RolloutSplit>? Rollouts = null, IReadOnlyList<KnownMark>? Marks = null, IReadOnlyList<KnownOwner>? Owners = null,
+    bool IsDocumentDenied = false)
 {
     public static StoredState Of(RegistrySnapshot snapshot) => new(
         [.. snapshot.Services.Values.SelectMany(instances => instances.Values).Select(StoredInstance.Of)], snapshot.Document,
         [.. snapshot.Registries.Values.Select(StoredRegistry.Of).OfType<StoredRegistry>()],
         snapshot.Rollouts.IsEmpty ? null : [.. snapshot.Rollouts.Values],
         snapshot.Protection.Marks.Count == 0 ? null : snapshot.Protection.Marks,
-        snapshot.Owners.All.Count == 0 ? null : snapshot.Owners.All);
+        snapshot.Owners.All.Count == 0 ? null : snapshot.Owners.All, snapshot.IsDocumentDenied);
 
     public RegistrySnapshot ToSnapshot() =>
         RegistrySnapshot.Empty.WithInstances(Instances.Select(instance => instance.ToInstance())).WithRollouts(Rollouts ?? []) with
         {
             Document = Document,
+            IsDocumentDenied = IsDocumentDenied,
             Protection = Marks is null ? KnownProtection.None : new(Marks),
             Owners = Owners is null ? KnownOwners.None : new(Owners),
             Registries = (Registries ?? []).ToDictionary(registry => registry.Name, registry => registry.ToStatus()),

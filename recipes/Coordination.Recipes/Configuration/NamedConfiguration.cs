@@ -43,8 +43,13 @@ internal static class NamedConfiguration
     /// can be reached. Ends when it is cancelled.
     /// </summary>
     /// <exception cref="UnavailableException">No server responded to the first read.</exception>
+    public static IAsyncEnumerable<NamedVersion> FollowAsync(
+        CoordinationNamespace store, string name, CancellationToken cancellationToken) =>
+        FollowAsync(store, name, Timeout.InfiniteTimeSpan, cancellationToken);
+
+    /// <summary>Also reads the state regularly, because the watch of a member that lags or lacks memory stays silent.</summary>
     public static async IAsyncEnumerable<NamedVersion> FollowAsync(
-        CoordinationNamespace store, string name, [EnumeratorCancellation] CancellationToken cancellationToken)
+        CoordinationNamespace store, string name, TimeSpan readInterval, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Key[] documents = [Prefix + name, name];
         var states = new KeyValue?[documents.Length];
@@ -66,7 +71,7 @@ internal static class NamedConfiguration
                 yield return found;
             }
 
-            await AwaitChangeAsync(store, documents, states, missing, cancellationToken).ConfigureAwait(false);
+            await AwaitChangeAsync(store, documents, states, missing, readInterval, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -106,13 +111,15 @@ internal static class NamedConfiguration
 
     /// <summary>Waits until a state changes or the missing version is written.</summary>
     private static async Task AwaitChangeAsync(
-        CoordinationNamespace store, Key[] documents, KeyValue?[] states, Key? missing, CancellationToken cancellationToken)
+        CoordinationNamespace store, Key[] documents, KeyValue?[] states, Key? missing, TimeSpan readInterval,
+        CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task<KeyValue?>> waits =
         [
             .. documents.Select((document, place) => KeyWait.UntilAsync(
                 store, StateKey(document), state => RevisionOf(state) != RevisionOf(states[place]), end.Token)),
+            .. documents.Select((document, place) => ReadUntilChangedAsync(StateKey(document), RevisionOf(states[place]))),
         ];
         if (missing is { } version)
         {
@@ -129,11 +136,25 @@ internal static class NamedConfiguration
             await ((Task)Task.WhenAll(waits)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        for (var place = 0; place < states.Length; place++)
+        for (var wait = 0; wait < 2 * states.Length; wait++)
         {
-            if (waits[place].IsCompletedSuccessfully)
+            if (waits[wait].IsCompletedSuccessfully)
             {
-                states[place] = await waits[place].ConfigureAwait(false);
+                states[wait % states.Length] = await waits[wait].ConfigureAwait(false);
+            }
+        }
+
+        async Task<KeyValue?> ReadUntilChangedAsync(Key key, long revision)
+        {
+            while (true)
+            {
+                await Task.Delay(readInterval, TimeProvider.System, end.Token).ConfigureAwait(false);
+                var read = await Retry.UntilAnsweredAsync(token => store.KeyValues.GetAsync(key, cancellationToken: token), end.Token)
+                    .ConfigureAwait(false);
+                if (RevisionOf(read.KeyValue) != revision)
+                {
+                    return read.KeyValue;
+                }
             }
         }
     }

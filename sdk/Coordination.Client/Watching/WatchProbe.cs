@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Grpc.Core;
 
 namespace Coordination.Client;
@@ -11,10 +12,14 @@ namespace Coordination.Client;
 internal sealed class WatchProbe(Endpoint endpoint, TimeSpan timeout)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(15);
 
     private readonly Lock _lock = new();
     private readonly HashSet<WatchConnection> _streams = [];
     private bool _isRunning;
+
+    /// <summary>Grows with slow responses, so that the watches of a server that is only slow make progress.</summary>
+    private TimeSpan _patience;
 
     public void Add(WatchConnection stream, Authenticator authenticator)
     {
@@ -67,16 +72,19 @@ internal sealed class WatchProbe(Endpoint endpoint, TimeSpan timeout)
     /// <summary>Uses the current token. That of a stream can have expired, and each refusal is an entry in the audit log.</summary>
     private async Task<bool> IsSilentAsync(Authenticator authenticator)
     {
-        using var limit = new CancellationTokenSource(timeout, TimeProvider.System);
+        using var limit = new CancellationTokenSource(Timeout.InfiniteTimeSpan, TimeProvider.System);
         CallHeaders? headers = null;
+        var began = Stopwatch.GetTimestamp();
         try
         {
-            headers = await authenticator.HeadersAsync(endpoint, limit.Token).ConfigureAwait(false);
+            // The sign-in has its own timeout, and can be at another server.
+            headers = await authenticator.HeadersAsync(endpoint, CancellationToken.None).ConfigureAwait(false);
+            limit.CancelAfter(Durations.TimerDue(_patience > timeout ? _patience : timeout));
             using var call = endpoint.Cluster.MemberListAsync(new Etcd.MemberListRequest(), headers.Any, null, limit.Token);
             await call.ResponseAsync.ConfigureAwait(false);
             return false;
         }
-        catch (Exception failure) when (failure is OperationCanceledException || CallFailure.IsBrokenStream(failure))
+        catch (Exception failure) when (CallFailure.IsBrokenStream(failure))
         {
             if (failure is RpcException refusal && headers is not null && CallFailure.IsTokenRejected(refusal.Status))
             {
@@ -85,6 +93,10 @@ internal sealed class WatchProbe(Endpoint endpoint, TimeSpan timeout)
 
             // A refusal is a response, and the streams notice a broken connection themselves.
             return limit.IsCancellationRequested;
+        }
+        finally
+        {
+            _patience = (2 * Stopwatch.GetElapsedTime(began)) is var doubled && doubled < PatienceMax ? doubled : PatienceMax;
         }
     }
 }

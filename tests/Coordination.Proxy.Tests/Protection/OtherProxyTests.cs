@@ -33,19 +33,19 @@ public sealed class OtherProxyTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
-    public void A_proxy_that_may_no_longer_read_its_document_closes_a_service_whose_rule_has_changed()
+    public async Task A_proxy_that_may_no_longer_read_its_document_closes_the_protected_services_until_it_reads_one()
     {
-        var (read, same, narrowed) = (At(1, 1, 1, Office), At(2, 2, 1, Office), At(2, 2, 1, Local));
+        await using var site = await CreateAsync(store);
+        var proxy = await site.StartProxy();
+        await site.Publish(Document(Local), proxy);
 
-        Assert.All<string>(["proxy", "prxy"], name => Assert.Equal((false, true), (IsClosed(name, same), IsClosed(name, narrowed))));
+        proxy.Services.GetRequiredService<RegistryView>().DenyDocument();
 
-        bool IsClosed(string name, Publication unread)
-        {
-            var known = KnownProtection.None.With(string.Empty, "proxy", read).Get(string.Empty, "proxy");
-            var mark = known with { Stored = known.Stored with { Paths = unread.Apply(known.Derived) } };
-            var planner = new ProtectionPlanner(read.Document, name, new([mark]), [], isDenied: true);
-            return planner.Document.Routes.Single().Rules.Protection!.IsClosed;
-        }
+        await Eventually.Equal(503, () => proxy.GetStatus("/app"));
+        Assert.Equal(200, await proxy.GetStatus("/open"));
+        Assert.True(StoredState.Of(proxy.Plan.Snapshot).ToSnapshot().IsDocumentDenied);
+        await site.Publish(Document(Local), proxy);
+        await Eventually.Equal(200, () => proxy.GetStatus("/app"));
     }
 
     [Fact]
