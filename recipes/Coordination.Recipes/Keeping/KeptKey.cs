@@ -115,7 +115,11 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     {
         try
         {
-            await _key.ObserveAsync(writtenAt, OnKeyChanged, _stop.Token).ConfigureAwait(false);
+            // Other refusals, such as that of a rate limit, end by themselves.
+            await new Backoff(RefusedDelay, TimeProvider.System).RetryAsync(
+                token => _key.ObserveAsync(writtenAt, OnKeyChanged, token),
+                failure => failure is CoordinationException refusal && !store.Watches.IsAccessLost(refusal),
+                _stop.Token).ConfigureAwait(false);
             CancelReplacedToken();
         }
         catch (CoordinationException)

@@ -47,8 +47,8 @@ internal sealed class RegisteredKey(CoordinationNamespace store, Key key)
         return (present is null ? value is null : present.Lease == lease && present.Value == value, StateOf(present));
     }
 
-    /// <summary>Passes the states of the key after a revision to a function, until that returns true.</summary>
-    public async Task ObserveAsync(long writtenAt, Predicate<KeyState> isReached, CancellationToken cancellationToken)
+    /// <summary>Passes the states of the key after a revision to a function, until that returns true. Returns that state.</summary>
+    public async Task<KeyState> ObserveAsync(long writtenAt, Predicate<KeyState> isReached, CancellationToken cancellationToken)
     {
         if (store.LockStream.TryBegin(StreamedKey.Observe(store.Prefix.Append(key))) is { } ticket)
         {
@@ -59,7 +59,7 @@ internal sealed class RegisteredKey(CoordinationNamespace store, Key key)
                     writtenAt = 0;
                     if (isReached(state))
                     {
-                        return;
+                        return state;
                     }
                 }
             }
@@ -69,7 +69,8 @@ internal sealed class RegisteredKey(CoordinationNamespace store, Key key)
             }
         }
 
-        await KeyWait.UntilAsync(store, key, present => isReached(StateOf(present)), cancellationToken, writtenAt).ConfigureAwait(false);
+        return StateOf(await KeyWait.UntilAsync(store, key, present => isReached(StateOf(present)), cancellationToken, writtenAt)
+            .ConfigureAwait(false));
     }
 
     private static KeyState StateOf(KeyValue? present) => present is null ? default : new(present.ModRevision, present.Lease);

@@ -43,6 +43,8 @@ internal sealed class KeyOwnership : IHeldKey
 
     long IHeldKey.CreateRevision => Holder.Revision;
 
+    LeaseId IHeldKey.Lease => _session.Id;
+
     /// <summary>Called before the holder tries to delete the key itself. The loss of the session still counts.</summary>
     public void IgnoreRemoval()
     {

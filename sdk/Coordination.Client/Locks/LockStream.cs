@@ -407,18 +407,23 @@ internal sealed class LockStream : IAsyncDisposable
 
     private async Task TickAsync(Endpoint endpoint, CancellationToken ended)
     {
+        List<(LockTicket Ticket, LockOutcome Outcome)> outcomes = [];
         for (var idleTicks = 0; idleTicks < IdleTicksMax;)
         {
             await Task.Delay(Tick, TimeProvider.System, ended).ConfigureAwait(false);
+            bool isHealthy;
             lock (_lock)
             {
                 idleTicks = _client.IsEmpty && !_isUsedSinceTick ? idleTicks + 1 : 0;
                 _isUsedSinceTick = false;
                 _placement.OnTick();
-                if (!_client.Tick())
-                {
-                    throw new TimeoutException();
-                }
+                isHealthy = _client.Tick(outcomes);
+            }
+
+            Report(outcomes);
+            if (!isHealthy)
+            {
+                throw new TimeoutException();
             }
 
             if (_placement.Preferred is { } leader && leader != endpoint && _connections.Endpoints.Choose(preferred: leader) == leader)

@@ -176,10 +176,11 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
     }
 
     /// <summary>Lets time pass on the current stream, and retries failed operations. Returns false if the stream must end.</summary>
-    public bool Tick()
+    public bool Tick(List<(LockTicket Ticket, LockOutcome Outcome)> outcomes)
     {
+        RefuseOverdueRegistrations(outcomes);
         var isHealthy = true;
-        foreach (var ticket in _unanswered.Concat(_failed))
+        foreach (var ticket in _unanswered.Concat(_failed).Where(static ticket => ticket.Acquisition is not null))
         {
             isHealthy &= ++ticket.Ticks <= overdueTicks;
         }
@@ -202,6 +203,20 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
         }
 
         return isHealthy;
+    }
+
+    /// <summary>Registrations in a partition without a majority must not block or end the stream. A ping shows whether it works.</summary>
+    private void RefuseOverdueRegistrations(List<(LockTicket Ticket, LockOutcome Outcome)> outcomes)
+    {
+        foreach (var ticket in _unsent.Concat(_unanswered).Concat(_failed).Where(static ticket => ticket.Acquisition is null).ToList())
+        {
+            if (ticket.Stage != LockStage.Ended && ++ticket.Ticks > overdueTicks)
+            {
+                Forget(ticket);
+                outcomes.Add((ticket, LockOutcome.Refused));
+                (_isPingDue, _pingTicks) = (_isPingDue || _pingTicks is null, _pingTicks ?? 0);
+            }
+        }
     }
 
     private V1.LockOperation Send(LockTicket ticket)

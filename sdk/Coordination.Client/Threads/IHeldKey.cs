@@ -8,6 +8,8 @@ internal interface IHeldKey
 
     long CreateRevision { get; }
 
-    /// <summary>Called on a dedicated thread, if the key was deleted or has lost its lease.</summary>
+    LeaseId Lease { get; }
+
+    /// <summary>Called on a dedicated thread, if the key was deleted, has lost its lease, or may no longer be read.</summary>
     void OnRemoved();
 }

@@ -20,6 +20,9 @@ internal sealed class StandbyKeeper(
     /// <summary>Each read costs a connection, and the next renewals must not wait long.</summary>
     private const int ReadsPerRoundMax = 16;
 
+    /// <summary>The time after which a round leaves its remaining renewals to the next one, and reads the keys.</summary>
+    private static readonly TimeSpan RenewalTimeMax = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The held keys, each with the last round that has read it.</summary>
     private readonly ConcurrentDictionary<IHeldKey, long> _keys = new();
     private Thread? _thread;
@@ -51,15 +54,25 @@ internal sealed class StandbyKeeper(
         try
         {
             _round++;
-            foreach (var lease in leases.Where(IsOverdue).OrderBy(static lease => lease.Session.Remaining))
+            var (began, keys) = (time.GetTimestamp(), _keys.ToArray());
+            var held = keys.Select(static key => key.Key.Lease).ToHashSet();
+
+            // A lost lock costs more than a registration, which is written again.
+            foreach (var lease in leases.Where(IsOverdue).OrderBy(lease => (!held.Contains(lease.Session.Id), lease.Session.Remaining))
+                .TakeWhile(_ => time.GetElapsedTime(began) < RenewalTimeMax).Where(IsOverdue))
             {
                 Renew(lease);
             }
 
-            foreach (var (key, lastRound) in _keys.ToArray().OrderBy(static key => key.Value).Take(ReadsPerRoundMax))
+            foreach (var (key, lastRound) in keys.OrderBy(static key => key.Value).Take(ReadsPerRoundMax))
             {
-                Read(key);
+                // First, so that a key in a partition without a majority does not keep the others from their turn.
                 _keys.TryUpdate(key, _round, lastRound);
+                if (!IsHeld(key))
+                {
+                    Remove(key);
+                    ExpiryThread.Start(key.OnRemoved);
+                }
             }
         }
         catch (Exception)
@@ -71,9 +84,11 @@ internal sealed class StandbyKeeper(
 
     private void Renew(KeptLease lease)
     {
-        var (id, sentAt) = (lease.Session.Id.Value, time.GetTimestamp());
-        if (TryPost("lease/keepalive", string.Create(CultureInfo.InvariantCulture, $$"""{"ID":"{{id}}"}""")) is { } response)
+        var sentAt = time.GetTimestamp();
+        try
         {
+            var id = lease.Session.Id.Value.ToString(CultureInfo.InvariantCulture);
+            var response = Post("lease/keepalive", $$"""{"ID":"{{id}}"}""");
             var header = response.GetProperty("header");
             var cluster = ulong.Parse(BlockingGateway.GetNumber(header, "cluster_id"), CultureInfo.InvariantCulture);
             accept(lease, sentAt, new Etcd.LeaseKeepAliveResponse
@@ -82,30 +97,26 @@ internal sealed class StandbyKeeper(
                 TTL = GetInt64(response, "TTL"),
             });
         }
-    }
-
-    private void Read(IHeldKey key)
-    {
-        if (TryPost("kv/range", $$"""{"key":"{{Convert.ToBase64String(key.Key.Bytes.Span)}}"}""") is { } response
-            && !(response.TryGetProperty("kvs", out var found) && found.EnumerateArray().Any(IsHeld)))
+        catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
         {
-            Remove(key);
-            ExpiryThread.Start(key.OnRemoved);
+            // The user can still renew its other leases.
         }
-
-        bool IsHeld(JsonElement stored) => GetInt64(stored, "create_revision") == key.CreateRevision && GetInt64(stored, "lease") != 0;
     }
 
-    /// <summary>Returns null if the server refuses this request, so that the round continues with other leases and keys.</summary>
-    private JsonElement? TryPost(string path, string json)
+    /// <summary>A key that the user may no longer read counts as removed, because its removal would go unnoticed.</summary>
+    private bool IsHeld(IHeldKey key)
     {
         try
         {
-            return gateway.Post(endpoints[_endpoint].Address, path, json);
+            return Post("kv/range", $$"""{"key":"{{Convert.ToBase64String(key.Key.Bytes.Span)}}"}""").TryGetProperty("kvs", out var found)
+                && found.EnumerateArray()
+                    .Any(stored => GetInt64(stored, "create_revision") == key.CreateRevision && GetInt64(stored, "lease") != 0);
         }
-        catch (RpcException error) when (CallFailure.KindOf(error) == FailureKind.Refused)
+        catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
         {
-            return null;
+            return false;
         }
     }
+
+    private JsonElement Post(string path, string json) => gateway.Post(endpoints[_endpoint].Address, path, json);
 }

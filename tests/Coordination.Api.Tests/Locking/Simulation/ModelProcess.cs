@@ -54,7 +54,7 @@ internal sealed class ModelProcess(LockWorld world)
 
     public void Tick()
     {
-        if (Stream is not null && !Client.Tick())
+        if (Stream is not null && !Client.Tick(_outcomes))
         {
             world.Count("silent streams");
             Break();
