@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Coordination.Client;
 
 /// <summary>The state of the renewals of one session. Only the keeper's loop uses its times.</summary>
@@ -7,6 +9,8 @@ internal sealed class KeptLease(LeaseSession session, long dueAt)
     private const int RevisionsPerSecondMax = 500_000;
 
     private readonly Lock _lock = new();
+    private readonly long _grantedAt = Stopwatch.GetTimestamp();
+    private ulong _firstClusterId;
     private ulong _clusterId;
     private long _revision;
 
@@ -38,9 +42,20 @@ internal sealed class KeptLease(LeaseSession session, long dueAt)
         {
             var stepMax = session.TimeToLive.TotalSeconds * RevisionsPerSecondMax;
             var isRestored = _revision > 0 && (header.ClusterId != _clusterId || header.Revision - _revision > stepMax);
+            _firstClusterId = _revision == 0 ? header.ClusterId : _firstClusterId;
             _clusterId = header.ClusterId;
             _revision = isRestored ? header.Revision : Math.Max(_revision, header.Revision);
             return isRestored;
+        }
+    }
+
+    /// <summary>Returns whether the header of a read shows a restore since the creation of one of the lease's keys. Any thread.</summary>
+    public bool ShowsRestore(Etcd.ResponseHeader header, long createRevision)
+    {
+        lock (_lock)
+        {
+            return (_revision > 0 && header.ClusterId != _firstClusterId)
+                || header.Revision - createRevision > (1 + Stopwatch.GetElapsedTime(_grantedAt).TotalSeconds) * RevisionsPerSecondMax;
         }
     }
 }

@@ -35,14 +35,16 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
         {
             return Send(server, path, json, _token ?? authenticator.Token);
         }
-        catch (RpcException error) when (
-            CallFailure.IsTokenRejected(error.Status) && options.User is var (user, password)
-            && (_rejectedAt is not { } last || Stopwatch.GetElapsedTime(last) > RejectedPause))
+        catch (RpcException error) when (CallFailure.IsTokenRejected(error.Status) && options.User is var (user, password))
         {
             SignIn(server, user, password);
             return Send(server, path, json, _token);
         }
     }
+
+    /// <summary>Returns whether an error means that the user lacks a permission, or cannot sign in.</summary>
+    public bool IsAccessLost(RpcException error) => error.StatusCode == StatusCode.PermissionDenied
+        || error.Status.Detail == CallFailure.PasswordRejected || (options.User is null && CallFailure.IsTokenRejected(error.Status));
 
     private static Socket Connect(Uri server)
     {
@@ -95,6 +97,11 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
 
     private void SignIn(Uri server, string user, string password)
     {
+        if (_rejectedAt is { } last && Stopwatch.GetElapsedTime(last) < RejectedPause)
+        {
+            throw new RpcException(new Status(StatusCode.Unauthenticated, CallFailure.PasswordRejected));
+        }
+
         try
         {
             var request = $$"""{"name":"{{JsonEncodedText.Encode(user)}}","password":"{{JsonEncodedText.Encode(password)}}"}""";

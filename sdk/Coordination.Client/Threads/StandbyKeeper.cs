@@ -49,6 +49,12 @@ internal sealed class StandbyKeeper(
     private static long GetInt64(JsonElement message, string name) =>
         long.Parse(BlockingGateway.GetNumber(message, name), CultureInfo.InvariantCulture);
 
+    private static Etcd.ResponseHeader GetHeader(JsonElement response) => new()
+    {
+        ClusterId = ulong.Parse(BlockingGateway.GetNumber(response.GetProperty("header"), "cluster_id"), CultureInfo.InvariantCulture),
+        Revision = GetInt64(response.GetProperty("header"), "revision"),
+    };
+
     private void RunRound(IEnumerable<KeptLease> leases)
     {
         try
@@ -68,7 +74,7 @@ internal sealed class StandbyKeeper(
             {
                 // First, so that a key in a partition without a majority does not keep the others from their turn.
                 _keys.TryUpdate(key, _round, lastRound);
-                if (!IsHeld(key))
+                if (!IsHeld(key, leases.FirstOrDefault(lease => lease.Session.Id == key.Lease)))
                 {
                     Remove(key);
                     ExpiryThread.Start(key.OnRemoved);
@@ -89,30 +95,28 @@ internal sealed class StandbyKeeper(
         {
             var id = lease.Session.Id.Value.ToString(CultureInfo.InvariantCulture);
             var response = Post("lease/keepalive", $$"""{"ID":"{{id}}"}""");
-            var header = response.GetProperty("header");
-            var cluster = ulong.Parse(BlockingGateway.GetNumber(header, "cluster_id"), CultureInfo.InvariantCulture);
-            accept(lease, sentAt, new Etcd.LeaseKeepAliveResponse
-            {
-                Header = new() { ClusterId = cluster, Revision = GetInt64(header, "revision") },
-                TTL = GetInt64(response, "TTL"),
-            });
+            accept(lease, sentAt, new Etcd.LeaseKeepAliveResponse { Header = GetHeader(response), TTL = GetInt64(response, "TTL") });
         }
-        catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
+        catch (RpcException error) when (gateway.IsAccessLost(error))
         {
-            // The user can still renew its other leases.
+            // The round continues with the other leases, and with the keys.
         }
     }
 
-    /// <summary>A key that the user may no longer read counts as removed, because its removal would go unnoticed.</summary>
-    private bool IsHeld(IHeldKey key)
+    /// <summary>
+    /// A key that the user may no longer read counts as removed, because its removal would go unnoticed. So does a key in a restored store,
+    /// which can have brought back an earlier holder.
+    /// </summary>
+    private bool IsHeld(IHeldKey key, KeptLease? lease)
     {
         try
         {
-            return Post("kv/range", $$"""{"key":"{{Convert.ToBase64String(key.Key.Bytes.Span)}}"}""").TryGetProperty("kvs", out var found)
+            var response = Post("kv/range", $$"""{"key":"{{Convert.ToBase64String(key.Key.Bytes.Span)}}"}""");
+            return lease?.ShowsRestore(GetHeader(response), key.CreateRevision) != true && response.TryGetProperty("kvs", out var found)
                 && found.EnumerateArray()
                     .Any(stored => GetInt64(stored, "create_revision") == key.CreateRevision && GetInt64(stored, "lease") != 0);
         }
-        catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
+        catch (RpcException error) when (gateway.IsAccessLost(error))
         {
             return false;
         }

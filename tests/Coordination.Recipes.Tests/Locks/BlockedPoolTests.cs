@@ -61,6 +61,24 @@ public sealed class BlockedPoolTests(SingleServers servers)
     }
 
     [Fact]
+    public async Task A_holder_whose_password_was_changed_is_notified_without_the_pool()
+    {
+        using var authority = new TestCertificateAuthority();
+        await using var server = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled, authority);
+        await using var client = await server.ConnectUser("a/", authority);
+        await using var handle = await new DistributedMutex(client.Root, "lock", new() { TimeToLive = TimeSpan.FromHours(1) })
+            .AcquireAsync(Cancelled);
+        var root = new CoordinationClientOptions { UserName = "root", Password = ClusterUsers.Password, Tls = server.ClientTls };
+        var gateway = new BlockingGateway(root, new Authenticator(root, new Telemetry(root)));
+
+        Assert.True(await BlockedPool.RunAsync(blockers: 2000, () =>
+        {
+            gateway.Post(client.Endpoints[0], "auth/user/changepw", $$"""{"name":"{{ClusterUsers.Name}}","password":"another"}""");
+            return handle.LostToken.WaitHandle.WaitOne(BlockedPool.Patience);
+        }));
+    }
+
+    [Fact]
     public async Task Holders_are_notified_without_the_pool_even_if_their_callbacks_block_or_throw()
     {
         // A client with its own calls has no standby that renews its leases.
