@@ -34,6 +34,9 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>1 if the key must be written although its value and lease are unchanged.</summary>
     private int _isMissing;
 
+    /// <summary>The revision of the first write. A restore can bring back the older key of a predecessor, which is no new owner.</summary>
+    private long _firstRevision;
+
     // Used only by the loop once it runs: the session of the key, and the last known revision of the key.
     private LeaseSession? _session;
     private long _revision;
@@ -54,7 +57,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         _session = await OpenSessionAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            _revision = await _key.TakeOverAsync(first, _session.Id, cancellationToken).ConfigureAwait(false);
+            _firstRevision = _revision = await _key.TakeOverAsync(first, _session.Id, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -131,7 +134,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>Returns whether the watch can end.</summary>
     private bool OnKeyChanged(KeyState present)
     {
-        if (!present.Exists && IsRequired?.Invoke() == true)
+        if (present.Exists ? present.Revision < _firstRevision : IsRequired?.Invoke() == true)
         {
             Volatile.Write(ref _isMissing, 1);
             _changed.Release();
@@ -151,7 +154,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     {
         lock (_lock)
         {
-            return present.Lease != LeaseId.None && !_leases.Contains(present.Lease);
+            return present.Revision > _firstRevision && present.Lease != LeaseId.None && !_leases.Contains(present.Lease);
         }
     }
 

@@ -95,6 +95,23 @@ public sealed class RunningClientTests
             options: new() { Limit = WaitMax, Cancellation = Cancelled });
     }
 
+    [Fact]
+    public async Task Member_replaces_the_restored_key_of_its_predecessor()
+    {
+        await using var site = await BackupSite.Start();
+        var group = new MemberGroup(site.Client.Root, "group");
+        var lease = await site.Client.Leases.GrantAsync(TimeSpan.FromHours(1), cancellationToken: Cancelled);
+        await site.Client.KeyValues.PutAsync("group/a", "predecessor", new PutOptions { Lease = lease.Id }, Cancelled);
+        await site.Run("save");
+        await using var member = await group.JoinAsync("a", "restarted", Options.TimeToLive, Cancelled);
+
+        await RestoreInPlace(site);
+
+        await Eventually.Holds(
+            async () => (await BackupSite.ReadKeys(site.Client)).Contains("group/a=restarted"),
+            options: new() { Limit = WaitMax, Cancellation = Cancelled });
+    }
+
     /// <summary>Makes a backup while a lock is held, and releases the lock.</summary>
     private static async Task<DistributedMutex> SaveHeldLock(BackupSite site, string name)
     {
