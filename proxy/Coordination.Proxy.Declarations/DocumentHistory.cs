@@ -88,7 +88,7 @@ internal sealed class DocumentHistory(CoordinationNamespace root, Key document, 
         catch (Exception failure)
             when (failure is CompactedException or RequestRefusedException { Error: CoordinationError.FutureRevision })
         {
-            // The other place is in another partition, which has its own revisions. The document cannot exist in both.
+            // The other place is in another partition, which has its own revisions.
         }
 
         return state is null ? null : (document, state);

@@ -16,14 +16,29 @@ internal sealed partial class DocumentFollower(
     {
         try
         {
-            // Without the permission for the registry, the document is not read either.
-            await registry.CheckStoreAsync(cancellationToken);
+            await CheckStoreAsync(cancellationToken);
             await FollowAsync(answered, cancellationToken);
         }
-        catch (RequestRefusedException denied) when (denied.Error == CoordinationError.PermissionDenied)
+        catch (RequestRefusedException denied) when (IsDenial(denied))
         {
             view.DenyDocument();
             throw;
+        }
+    }
+
+    /// <summary>A rejected password is no denial, so that changing the password does not close services.</summary>
+    private static bool IsDenial(RequestRefusedException refusal) =>
+        refusal.Error == CoordinationError.PermissionDenied || refusal.Message.Contains("user name is empty", StringComparison.Ordinal);
+
+    private async Task CheckStoreAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await registry.CheckStoreAsync(cancellationToken);
+        }
+        catch (RequestRefusedException denied) when (denied.Error == CoordinationError.PermissionDenied)
+        {
+            // The instances in the state file still need the current rules.
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed record NamedVersion(Key Key, ConfigurationVersion? Version, stri
 /// <summary>
 /// Follows the configuration document with a given name, for programs that have the name as a setting. The document <c>proxy</c> has the
 /// keys <c>config/proxy/...</c>, in all interfaces. Earlier proxies used <c>proxy/...</c>, which is still supported. If both exist, the one
-/// that changed last is used. Revisions of different partitions cannot be compared, so with partitions only one of them may exist.
+/// that changed last is used. Revisions of different partitions cannot be compared, so then the first place is used.
 /// </summary>
 internal static class NamedConfiguration
 {
@@ -62,9 +62,11 @@ internal static class NamedConfiguration
         NamedVersion? shown = null;
         while (true)
         {
-            var newest = Array.IndexOf(states, states.MaxBy(RevisionOf));
+            var areApart = Array.TrueForAll(states, static state => state is not null)
+                && await AreApartAsync(store, documents, cancellationToken).ConfigureAwait(false);
+            var newest = areApart ? 0 : Array.IndexOf(states, states.MaxBy(RevisionOf));
             var (found, missing) = await FindAsync(store, documents[newest], states[newest], cancellationToken).ConfigureAwait(false);
-            found = found with { OtherKey = documents[1 - newest] };
+            found = found with { OtherKey = areApart ? (Key?)null : documents[1 - newest] };
             if (found != shown)
             {
                 shown = found;
@@ -78,6 +80,21 @@ internal static class NamedConfiguration
     private static Key StateKey(Key document) => document.Append("/state");
 
     private static long RevisionOf(KeyValue? key) => key?.ModRevision ?? 0;
+
+    /// <summary>Returns whether the places are in different partitions. A user needs no further permission to find that out.</summary>
+    private static async Task<bool> AreApartAsync(CoordinationNamespace store, Key[] documents, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var reads = store.KeyValues.When().Then([.. documents.Select(static document => Operation.Get(StateKey(document)))]);
+            await Retry.UntilAnsweredAsync(reads.CommitAsync, cancellationToken).ConfigureAwait(false);
+            return false;
+        }
+        catch (RequestRefusedException refusal) when (refusal.Message.Contains("cannot span partitions", StringComparison.Ordinal))
+        {
+            return true;
+        }
+    }
 
     /// <summary>Returns the current version of a state. If its key does not exist, also returns that key.</summary>
     private static async Task<(NamedVersion Found, Key? Missing)> FindAsync(

@@ -26,6 +26,24 @@ public sealed class NamedConfigurationTests(SharedServers servers)
         Assert.Equal(("config/proxy", null), await Next(versions));
     }
 
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task The_old_place_does_not_win_by_the_revisions_of_another_partition()
+    {
+        await using var server = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled);
+        await using var client = server.Connect();
+        await client.Partitions.CreateAsync("config/", replicas: 1, Cancelled);
+        for (var version = 0; version < 5; version++)
+        {
+            await new ConfigurationDocument(client.Root, "proxy").PublishAsync($"old {version}", Cancelled);
+        }
+
+        await new ConfigurationDocument(client.Root, "config/proxy").PublishAsync("new", Cancelled);
+
+        await using var versions = NamedConfiguration.FollowAsync(client.Root, "proxy", Cancelled).GetAsyncEnumerator(Cancelled);
+        Assert.Equal(("config/proxy", "new"), await Next(versions));
+    }
+
     [Theory, EveryServer(AndGrains = true)]
     public async Task A_document_written_by_hand_in_the_wrong_order_is_found_when_it_is_complete(ServerKind kind)
     {
