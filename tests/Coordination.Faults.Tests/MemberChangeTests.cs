@@ -14,7 +14,7 @@ public sealed class MemberChangeTests
     public Task Cluster_grows_from_one_member_to_three() =>
         Play(members: 3, founders: 1, scene => new MemberTour(scene, withKills: true).GrowTo(3));
 
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, InlineData(false, Traits = ["Tier", "Long"]), InlineData(true)]
     public Task Member_is_replaced(bool withKills) =>
         Play(members: 3, founders: 3, scene => new MemberTour(scene, withKills).Replace(scene.Shuffled()[0]));
 
@@ -25,6 +25,7 @@ public sealed class MemberChangeTests
 
     /// <summary>The partition needs each member that leaves for its majority.</summary>
     [Fact]
+    [Trait("Tier", "Long")]
     public Task Cluster_with_a_partition_shrinks_from_three_members_to_one() => Play(
         members: 3, founders: 3, scene => new MemberTour(scene, withKills: false).ShrinkTo(1), hasPartition: true);
 

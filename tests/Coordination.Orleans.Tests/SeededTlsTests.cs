@@ -13,6 +13,7 @@ namespace Coordination.Orleans.Tests;
 public sealed class SeededTlsTests
 {
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Only_a_client_with_a_certificate_finds_the_gateways_and_it_waits_for_the_first_silo()
     {
         using var authority = new TestCertificateAuthority();

@@ -13,6 +13,7 @@ namespace Coordination.Packages.Tests;
 public sealed class AspireTests(Release release)
 {
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Application_has_a_coordinator_a_proxy_and_a_client()
     {
         var token = TestContext.Current.CancellationToken;

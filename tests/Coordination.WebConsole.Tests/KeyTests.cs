@@ -36,6 +36,7 @@ public sealed class KeyTests(ConsoleServer server)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Editor_colors_and_checks_json_and_yaml()
     {
         await using var page = await server.OpenAsync("key?name=checked/value");

@@ -26,6 +26,7 @@ public sealed class RecipeTests(ConsoleServer server)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_candidate_is_made_the_leader()
     {
         await using var old = await new Election(server.Client.Root, "votes/mail").CampaignAsync("old", Cancelled);
@@ -42,6 +43,7 @@ public sealed class RecipeTests(ConsoleServer server)
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Any_two_versions_are_compared_and_instances_show_theirs()
     {
         var document = new ConfigurationDocument(server.Client.Root, "config/compared") { InstanceId = "web-1" };

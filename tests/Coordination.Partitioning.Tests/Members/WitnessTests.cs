@@ -121,6 +121,7 @@ public sealed class WitnessTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Fourth_voter_joins_a_witness_when_all_members_support_it_and_then_two_can_fail()
     {
         var clock = new NodeClock();

@@ -19,6 +19,7 @@ public sealed class MultipliedCostTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task The_logs_of_all_partitions_fit_into_memory_also_after_a_crash()
     {
         const int Partitions = 16;
