@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 
 namespace Coordination.Recipes;
 
@@ -34,8 +35,8 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>1 if the key must be written although its value and lease are unchanged.</summary>
     private int _isMissing;
 
-    /// <summary>The revision of the first write. A restore can bring back the older key of a predecessor, which is no new owner.</summary>
-    private long _firstRevision;
+    /// <summary>The time before the last write that has succeeded.</summary>
+    private long _writtenTime = Stopwatch.GetTimestamp();
 
     // Used only by the loop once it runs: the session of the key, and the last known revision of the key.
     private LeaseSession? _session;
@@ -57,7 +58,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         _session = await OpenSessionAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            _firstRevision = _revision = await _key.TakeOverAsync(first, _session.Id, cancellationToken).ConfigureAwait(false);
+            _revision = await _key.TakeOverAsync(first, _session.Id, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -119,10 +120,15 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         try
         {
             // Other refusals, such as that of a rate limit, end by themselves.
-            await new Backoff(RefusedDelay, TimeProvider.System).RetryAsync(
-                token => _key.ObserveAsync(writtenAt, OnKeyChanged, token),
+            while (!await new Backoff(RefusedDelay, TimeProvider.System).RetryAsync(
+                async token => await IsReplacedAsync(await _key.ObserveAsync(writtenAt, OnKeyChanged, token).ConfigureAwait(false), token)
+                    .ConfigureAwait(false),
                 failure => failure is CoordinationException refusal && !store.Watches.IsAccessLost(refusal),
-                _stop.Token).ConfigureAwait(false);
+                _stop.Token).ConfigureAwait(false))
+            {
+                WriteAgain();
+            }
+
             CancelReplacedToken();
         }
         catch (CoordinationException)
@@ -134,13 +140,18 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>Returns whether the watch can end.</summary>
     private bool OnKeyChanged(KeyState present)
     {
-        if (present.Exists ? present.Revision < _firstRevision : IsRequired?.Invoke() == true)
+        if (!present.Exists && IsRequired?.Invoke() == true)
         {
-            Volatile.Write(ref _isMissing, 1);
-            _changed.Release();
+            WriteAgain();
         }
 
-        return IsReplaced(present);
+        return IsForeign(present);
+    }
+
+    private void WriteAgain()
+    {
+        Volatile.Write(ref _isMissing, 1);
+        _changed.Release();
     }
 
     private void CancelReplacedToken()
@@ -149,12 +160,34 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         store.Scope.Cancel(_replaced);
     }
 
-    /// <summary>Returns whether the key belongs to another owner.</summary>
-    private bool IsReplaced(KeyState present)
+    /// <summary>Returns whether the key has a new owner. A predecessor's key that a restore has brought back counts as ours.</summary>
+    private async Task<bool> IsReplacedAsync(KeyState present, CancellationToken cancellationToken)
+    {
+        if (!IsForeign(present))
+        {
+            return false;
+        }
+
+        var now = await Retry.UntilAnsweredAsync(token => store.KeyValues.IdentifyAsync(key, token), cancellationToken)
+            .ConfigureAwait(false);
+        if (!RevisionLeap.IsLeap(now.Revision - present.Revision, Stopwatch.GetElapsedTime(Volatile.Read(ref _writtenTime))))
+        {
+            return true;
+        }
+
+        lock (_lock)
+        {
+            _leases.Add(present.Lease);
+        }
+
+        return false;
+    }
+
+    private bool IsForeign(KeyState present)
     {
         lock (_lock)
         {
-            return present.Revision > _firstRevision && present.Lease != LeaseId.None && !_leases.Contains(present.Lease);
+            return present.Lease != LeaseId.None && !_leases.Contains(present.Lease);
         }
     }
 
@@ -274,9 +307,10 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>Writes the key if it still has the last known revision. Returns false if it has another, which is then known.</summary>
     private async Task<bool> TryReplaceAsync(LeaseId lease, Value? value, CancellationToken cancellationToken)
     {
+        var began = Stopwatch.GetTimestamp();
         var (isWritten, present) = await Retry.UntilAnsweredAsync(
             token => _key.WriteAsync(value, lease, _revision, token), cancellationToken).ConfigureAwait(false);
-        if (IsReplaced(present))
+        if (await IsReplacedAsync(present, cancellationToken).ConfigureAwait(false))
         {
             CancelReplacedToken();
             return true;
@@ -289,6 +323,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         }
 
         _revision = present.Revision;
+        Volatile.Write(ref _writtenTime, isWritten ? began : _writtenTime);
         return isWritten;
     }
 }

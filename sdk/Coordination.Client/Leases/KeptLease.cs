@@ -5,9 +5,6 @@ namespace Coordination.Client;
 /// <summary>The state of the renewals of one session. Only the keeper's loop uses its times.</summary>
 internal sealed class KeptLease(LeaseSession session, long dueAt)
 {
-    /// <summary>More than any store writes. Revisions that are raised to the clock skip a million for each second.</summary>
-    private const int RevisionsPerSecondMax = 500_000;
-
     private readonly Lock _lock = new();
     private readonly long _grantedAt = Stopwatch.GetTimestamp();
     private ulong _firstClusterId;
@@ -40,8 +37,8 @@ internal sealed class KeptLease(LeaseSession session, long dueAt)
 
         lock (_lock)
         {
-            var stepMax = session.TimeToLive.TotalSeconds * RevisionsPerSecondMax;
-            var isRestored = _revision > 0 && (header.ClusterId != _clusterId || header.Revision - _revision > stepMax);
+            var isRestored = _revision > 0
+                && (header.ClusterId != _clusterId || RevisionLeap.IsLeap(header.Revision - _revision, session.TimeToLive));
             _firstClusterId = _revision == 0 ? header.ClusterId : _firstClusterId;
             _clusterId = header.ClusterId;
             _revision = isRestored ? header.Revision : Math.Max(_revision, header.Revision);
@@ -55,7 +52,7 @@ internal sealed class KeptLease(LeaseSession session, long dueAt)
         lock (_lock)
         {
             return (_revision > 0 && header.ClusterId != _firstClusterId)
-                || header.Revision - createRevision > (1 + Stopwatch.GetElapsedTime(_grantedAt).TotalSeconds) * RevisionsPerSecondMax;
+                || RevisionLeap.IsLeap(header.Revision - createRevision, Stopwatch.GetElapsedTime(_grantedAt));
         }
     }
 }
