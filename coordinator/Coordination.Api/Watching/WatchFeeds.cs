@@ -32,7 +32,7 @@ internal sealed class WatchFeeds(PartitionHost host, PartitionMaps maps, Partiti
             return new LocalWatchFeed(replica);
         }
 
-        ulong[] others = maps.Current.Find(partition) is { } entry ? [.. entry.Replicas.Where(id => id != host.MemberId)] : [];
+        ulong[] others = maps.Current.Find(partition) is { } entry ? [.. entry.Servers.Where(id => id != host.MemberId)] : [];
         return others.Length == 0 ? null : peers.Open(partition, others[failures % others.Length], failures / others.Length);
     }
 

@@ -83,6 +83,10 @@ internal sealed record PartitionEntry
     [JsonIgnore]
     public IReadOnlyList<ulong> Voters => Witness is { } witness ? [.. Replicas, witness] : Replicas;
 
+    /// <summary>Gets the members to ask for its keys. One that leaves serves them until another one can.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<ulong> Servers => Leaving is [_, ..] leaving ? [.. Replicas, .. leaving] : Replicas;
+
     /// <summary>Whether its group is on its way to other members.</summary>
     [JsonIgnore]
     public bool IsChanging => Leaving is not null;

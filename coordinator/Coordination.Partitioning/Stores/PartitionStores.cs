@@ -153,14 +153,18 @@ internal sealed class PartitionStores(
     }
 
     /// <summary>
-    /// Returns the replica of this member, unless it is a witness, or about to be removed from its group, or has joined and has not caught
-    /// up yet.
+    /// Returns the replica of this member, unless it is a witness, or about to be removed from a group that has another voter, or has
+    /// joined and has not caught up yet.
     /// </summary>
     private PartitionReplica? FindReplica(PartitionEntry entry) =>
         !host.IsWitness && host.Find(entry.Id) is { } replica
-        && (!entry.HasChanged || (entry.Replicas.Contains(host.MemberId) && (IsUsed(replica) || HasCaughtUp(replica))))
+        && (!entry.HasChanged || (entry.Replicas.Contains(host.MemberId) && (IsUsed(replica) || HasCaughtUp(replica)))
+            || (entry.Leaving?.Contains(host.MemberId) == true && IsLastVoter(entry, replica)))
             ? replica
             : null;
+
+    private bool IsLastVoter(PartitionEntry entry, PartitionReplica replica) =>
+        replica.GetMembers().Voters is var voters && voters.Contains(host.MemberId) && !entry.Replicas.Any(voters.Contains);
 
     /// <summary>Whether requests went to it before. If it has fallen behind since, it says so itself.</summary>
     private bool IsUsed(PartitionReplica replica) =>

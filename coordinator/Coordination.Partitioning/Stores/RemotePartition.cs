@@ -160,7 +160,7 @@ internal sealed class RemotePartition(
         var began = time.GetTimestamp();
         while (true)
         {
-            foreach (var member in entry.Replicas)
+            foreach (var member in entry.Servers)
             {
                 var left = options.RequestTimeout - time.GetElapsedTime(began);
                 var result = await CallAsync(member, request, isRead && left > ReadPatience ? ReadPatience : left).ConfigureAwait(false);
