@@ -38,6 +38,8 @@ internal static class PartitionRepairCommand
         ];
         return lost.Length == 0
             ? $"all replicas of partition {id} respond, so it needs no repair"
+            : partition.Stage == Stage.Creating
+            ? $"the creation of partition {id} waits for {string.Join(", ", lost)}. Start these members, or repeat the command with --force"
             : $"the replicas of partition {id} on {string.Join(", ", lost)} do not respond. If you can start these members, do that "
                 + "instead. A repair loses the changes that only they have, and the partition's history; they delete their replicas when "
                 + "they return. Make sure that they do not run now, and repeat the command with --force";

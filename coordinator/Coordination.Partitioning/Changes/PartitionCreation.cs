@@ -74,12 +74,6 @@ internal sealed class PartitionCreation(
 
         // Before clients come, who might create later leases with the same ids.
         await MoveSteps.EndLeasesAsync(target, ended).ConfigureAwait(false);
-        if (lost is not null)
-        {
-            await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, lost.Partition, 0, [lost with { Partition = entry.Id }]))
-                .ConfigureAwait(false);
-        }
-
         await editor.ReplaceAsync(
             partition, static entry => entry.Stage == PartitionStage.Creating ? entry with { Stage = PartitionStage.Serving } : null)
             .ConfigureAwait(false);
@@ -95,6 +89,13 @@ internal sealed class PartitionCreation(
             if (map.Find(copy.Partition) is { IsRouted: true })
             {
                 await ProposeAsync(giver, new DelegationFinishedCommand(copy.Prefix, copy.Partition)).ConfigureAwait(false);
+            }
+            else if (map.OwnerOf(copy.Prefix) is var owner && owner.Id > copy.Partition && owner.Prefix.AsSpan().SequenceEqual(copy.Prefix)
+                && giver.View.Ownership.Delegations.FirstOrDefault(other => other.Partition == copy.Partition) is { } lost)
+            {
+                // The creation has begun again after a repair.
+                await ProposeAsync(giver, new AdoptPrefixCommand(copy.Prefix, lost.Partition, 0, [lost with { Partition = owner.Id }]))
+                    .ConfigureAwait(false);
             }
         }
     }

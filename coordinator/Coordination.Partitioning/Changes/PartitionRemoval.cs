@@ -56,11 +56,13 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
             return;
         }
 
-        // Only a lost partition is dropped with others inside. If it was to replace a lost one and never did, the prefix belongs to that.
+        // Only a lost partition is dropped with others inside. If it has replaced lost ones, the parent can still name one of those.
         var inner = MoveSteps.DelegationsInside(entry.Prefix, map);
-        if (entry.Repair is { } lost)
+        var named = parent.View.Ownership.Delegations.Where(other => other.Prefix.AsSpan().SequenceEqual(entry.Prefix))
+            .Select(static other => other.Partition);
+        foreach (var lost in named.Append(entry.Repair?.Id ?? partition).Where(other => other < partition).Distinct())
         {
-            await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, lost.Id, entry.Revision + 1, inner)).ConfigureAwait(false);
+            await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, lost, entry.Revision + 1, inner)).ConfigureAwait(false);
         }
 
         var outcome = await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, partition, entry.Revision + 1, inner))

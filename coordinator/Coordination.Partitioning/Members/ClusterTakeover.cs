@@ -40,7 +40,8 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
             LogRemoved(other.Id, other.Name, string.Join(',', other.PeerUrls));
         }
 
-        foreach (var rows in PartitionMapRows.Decode(known).Select(WritePartition).Chunk(RowsMax))
+        PartitionEntry[] entries = [.. PartitionMapRows.Decode(known)];
+        foreach (var rows in entries.Select(entry => WritePartition(entry, entries)).Chunk(RowsMax))
         {
             await WriteAsync(metadata, rows, cancellationToken).ConfigureAwait(false);
         }
@@ -75,9 +76,11 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
     /// Returns the row of a partition with this member alone. The keys of a partition without a replica here are lost. It retires, so that
     /// the partition around it takes its prefix back, and clients can write these keys again.
     /// </summary>
-    private MetadataWrite WritePartition(PartitionEntry entry)
+    private MetadataWrite WritePartition(PartitionEntry entry, PartitionEntry[] all)
     {
-        var isLost = entry.Stage != PartitionStage.Retired && host.Find(entry.Id) is null;
+        var isMissing = entry.Stage != PartitionStage.Retired && host.Find(entry.Id) is null;
+        var beginsAgain = isMissing && entry is { Stage: PartitionStage.Creating, Repair: null } && HasKeysInParent(entry, all);
+        var isLost = isMissing && !beginsAgain;
         if (isLost)
         {
             var holders = entry.Replicas.Union(entry.Leaving ?? []).Where(member => member != host.MemberId);
@@ -90,11 +93,20 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
             Witness = null,
             Leaving = null,
             Left = null,
-            HasChanged = true,
+            HasChanged = !beginsAgain,
             Stage = isLost ? PartitionStage.Retired : entry.Stage,
             Revision = isLost ? host.Default.View.Revision : entry.Revision,
         };
         return new MetadataWrite(PartitionMapRows.KeyOf(entry.Id), MetadataCondition.None, PartitionMapRows.Encode(changed));
+    }
+
+    /// <summary>Returns whether the replica of the parent still has the keys of a creation.</summary>
+    private bool HasKeysInParent(PartitionEntry created, PartitionEntry[] all)
+    {
+        var parent = all.Where(other => other.IsRouted && created.Prefix.AsSpan().StartsWith(other.Prefix))
+            .MaxBy(static other => other.Prefix.Length);
+        return host.Find(parent?.Id ?? 0)?.View.Ownership is { } ownership
+            && (ownership.FindCopy(created.Prefix) is not null || ownership.Owns(created.Prefix));
     }
 
     private string NameOf(ulong member) => members.Find(member)?.Name is { Length: > 0 } name ? name : $"{member:x}";

@@ -1,5 +1,7 @@
 using Coordination.EmbeddedNodes;
+using Coordination.Partitioning.Maps;
 using Coordination.Protocol.Etcd;
+using Coordination.StateMachine.Partitions;
 using Google.Protobuf;
 using Partition = Coordination.Protocol.V1.Partition;
 
@@ -31,6 +33,26 @@ public sealed class ForceNewClusterTests
         await PutAsync(cluster, last, "lost/b");
         Assert.Equal(["kept", "lost/b"], await ReadKeysAsync(cluster, last));
         Assert.Equal([cluster[last].MemberId], cluster[last].Foundation.Store.Default.GetMembers().Voters);
+    }
+
+    [Fact]
+    public async Task Keys_that_were_on_their_way_to_a_lost_member_are_kept()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await cluster.UntilAllAnswerAsync("n1");
+        await PutAsync(cluster, "n1", "new/a");
+        var (home, lost) = (cluster["n1"].Foundation, cluster["n3"].MemberId);
+        await cluster.StopAsync("n3");
+        await cluster.UntilLeaderAsync();
+        var entry = await home.MapEditor.AddAsync(
+            map => new PartitionEntry { Id = map.NextId, Prefix = [.. "new/"u8], Replicas = [lost], Stage = PartitionStage.Creating });
+        await home.Store.Default.ProposeAsync(new DelegatePrefixCommand(entry.Prefix, entry.Id));
+        await Task.WhenAll(cluster.StopAsync("n1"), cluster.StopAsync("n2"));
+
+        await cluster.StartAloneAsync("n1");
+
+        await PutAsync(cluster, "n1", "new/b");
+        Assert.Equal(["new/a", "new/b"], await ReadKeysAsync(cluster, "n1"));
     }
 
     [Fact]
