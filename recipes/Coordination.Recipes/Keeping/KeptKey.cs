@@ -38,6 +38,9 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>The time before the last write that has succeeded.</summary>
     private long _writtenTime = Stopwatch.GetTimestamp();
 
+    /// <summary>The revision of the first write. The key of a successor is newer.</summary>
+    private long _firstRevision;
+
     // Used only by the loop once it runs: the session of the key, and the last known revision of the key.
     private LeaseSession? _session;
     private long _revision;
@@ -58,7 +61,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         _session = await OpenSessionAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            _revision = await _key.TakeOverAsync(first, _session.Id, cancellationToken).ConfigureAwait(false);
+            _firstRevision = _revision = await _key.TakeOverAsync(first, _session.Id, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -170,7 +173,8 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
 
         var now = await Retry.UntilAnsweredAsync(token => store.KeyValues.IdentifyAsync(key, token), cancellationToken)
             .ConfigureAwait(false);
-        if (!RevisionLeap.IsLeap(now.Revision - present.Revision, Stopwatch.GetElapsedTime(Volatile.Read(ref _writtenTime))))
+        if (present.Revision > _firstRevision
+            && !RevisionLeap.IsLeap(now.Revision - present.Revision, Stopwatch.GetElapsedTime(Volatile.Read(ref _writtenTime))))
         {
             return true;
         }

@@ -9,6 +9,7 @@ internal sealed class KeyOwnership : IHeldKey
     private readonly CancellationTokenSource _watching = new();
     private readonly CoordinationNamespace _store;
     private readonly LeaseSession _session;
+    private readonly QueueEntry? _entry;
     private readonly CancellationTokenRegistration _sessionLoss;
 
     /// <summary>Null if the session ends with the ownership, so that its token can be used.</summary>
@@ -23,7 +24,7 @@ internal sealed class KeyOwnership : IHeldKey
     /// <param name="entry">The entry of the key, if it is in a queue.</param>
     public KeyOwnership(CoordinationNamespace store, LeaseSession session, OwnedKey holder, bool endsSession, QueueEntry? entry = null)
     {
-        (_store, _session, Holder) = (store, session, holder);
+        (_store, _session, _entry, Holder) = (store, session, entry, holder);
         _lost = endsSession ? null : new CancellationTokenSource();
         store.Standby?.Add(this);
         _sessionLoss = session.LostToken.UnsafeRegister(static ownership => ((KeyOwnership)ownership!).OnSessionLost(), this);
@@ -45,6 +46,8 @@ internal sealed class KeyOwnership : IHeldKey
 
     LeaseId IHeldKey.Lease => _session.Id;
 
+    LockEntry? IHeldKey.Entry => _entry?.Rules;
+
     /// <summary>Called before the holder tries to delete the key itself. The loss of the session still counts.</summary>
     public void IgnoreRemoval()
     {
@@ -63,6 +66,8 @@ internal sealed class KeyOwnership : IHeldKey
             _sessionLoss.Unregister();
         }
     }
+
+    bool IHeldKey.IsWaiterName(ReadOnlySpan<byte> name) => WaiterKeys.IsWaiterName(name);
 
     void IHeldKey.OnRemoved() => _ = WatchAsync(Task.FromResult(!_watching.IsCancellationRequested));
 

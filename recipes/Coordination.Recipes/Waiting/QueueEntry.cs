@@ -24,6 +24,9 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     /// <summary>Gets a value that indicates whether a server has already pushed the loss of the key.</summary>
     public bool IsRemoved => _streamed?.Ended is { IsCompletedSuccessfully: true, Result: LockOutcome.Lost };
 
+    /// <summary>Gets the rules of the queue.</summary>
+    public LockEntry Rules => queue.Describe(key, value: default, session.Id, canWait: true, retriedKey: default);
+
     /// <summary>Adds a waiter whose lease has no other key; see <see cref="WaiterQueue.TryEnterAsync"/>.</summary>
     public async Task<WaiterStatus?> TryEnterAsync(Value value, bool canWait, CancellationToken cancellationToken)
     {

@@ -1,13 +1,9 @@
-using System.Diagnostics;
-
 namespace Coordination.Client;
 
 /// <summary>The state of the renewals of one session. Only the keeper's loop uses its times.</summary>
 internal sealed class KeptLease(LeaseSession session, long dueAt)
 {
     private readonly Lock _lock = new();
-    private readonly long _grantedAt = Stopwatch.GetTimestamp();
-    private ulong _firstClusterId;
     private ulong _clusterId;
     private long _revision;
 
@@ -39,20 +35,9 @@ internal sealed class KeptLease(LeaseSession session, long dueAt)
         {
             var isRestored = _revision > 0
                 && (header.ClusterId != _clusterId || RevisionLeap.IsLeap(header.Revision - _revision, session.TimeToLive));
-            _firstClusterId = _revision == 0 ? header.ClusterId : _firstClusterId;
             _clusterId = header.ClusterId;
             _revision = isRestored ? header.Revision : Math.Max(_revision, header.Revision);
             return isRestored;
-        }
-    }
-
-    /// <summary>Returns whether the header of a read shows a restore since the creation of one of the lease's keys. Any thread.</summary>
-    public bool ShowsRestore(Etcd.ResponseHeader header, long createRevision)
-    {
-        lock (_lock)
-        {
-            return (_revision > 0 && header.ClusterId != _firstClusterId)
-                || RevisionLeap.IsLeap(header.Revision - createRevision, Stopwatch.GetElapsedTime(_grantedAt));
         }
     }
 }

@@ -10,6 +10,12 @@ internal interface IHeldKey
 
     LeaseId Lease { get; }
 
-    /// <summary>Called on a dedicated thread, if the key was deleted, has lost its lease, or may no longer be read.</summary>
+    /// <summary>Gets the key's entry into a queue; null if it is in none.</summary>
+    LockEntry? Entry { get; }
+
+    /// <summary>Returns whether the part of a key after the prefix of the queue is that of a waiter.</summary>
+    bool IsWaiterName(ReadOnlySpan<byte> name);
+
+    /// <summary>Called on a dedicated thread, if the key no longer gives its right, or may no longer be read.</summary>
     void OnRemoved();
 }

@@ -17,7 +17,7 @@ internal sealed class StandbyKeeper(
     IReadOnlyList<Endpoint> endpoints, BlockingGateway gateway, TimeProvider time,
     Action<KeptLease, long, Etcd.LeaseKeepAliveResponse> accept)
 {
-    /// <summary>Each read costs a connection, and the next renewals must not wait long.</summary>
+    /// <summary>Each key costs two connections, and the next renewals must not wait long.</summary>
     private const int ReadsPerRoundMax = 16;
 
     /// <summary>The time after which a round leaves its remaining renewals to the next one, and reads the keys.</summary>
@@ -49,6 +49,8 @@ internal sealed class StandbyKeeper(
     private static long GetInt64(JsonElement message, string name) =>
         long.Parse(BlockingGateway.GetNumber(message, name), CultureInfo.InvariantCulture);
 
+    private static string Encode(Key key) => Convert.ToBase64String(key.Bytes.Span);
+
     private static Etcd.ResponseHeader GetHeader(JsonElement response) => new()
     {
         ClusterId = ulong.Parse(BlockingGateway.GetNumber(response.GetProperty("header"), "cluster_id"), CultureInfo.InvariantCulture),
@@ -74,7 +76,7 @@ internal sealed class StandbyKeeper(
             {
                 // First, so that a key in a partition without a majority does not keep the others from their turn.
                 _keys.TryUpdate(key, _round, lastRound);
-                if (!IsHeld(key, leases.FirstOrDefault(lease => lease.Session.Id == key.Lease)))
+                if (!IsHeld(key))
                 {
                     Remove(key);
                     ExpiryThread.Start(key.OnRemoved);
@@ -103,24 +105,35 @@ internal sealed class StandbyKeeper(
         }
     }
 
-    /// <summary>
-    /// A key that the user may no longer read counts as removed, because its removal would go unnoticed. So does a key in a restored store,
-    /// which can have brought back an earlier holder.
-    /// </summary>
-    private bool IsHeld(IHeldKey key, KeptLease? lease)
+    /// <summary>A key that the user may no longer read counts as removed, because its removal would go unnoticed.</summary>
+    private bool IsHeld(IHeldKey key)
     {
         try
         {
-            var response = Post("kv/range", $$"""{"key":"{{Convert.ToBase64String(key.Key.Bytes.Span)}}"}""");
-            return lease?.ShowsRestore(GetHeader(response), key.CreateRevision) != true && response.TryGetProperty("kvs", out var found)
-                && found.EnumerateArray()
-                    .Any(stored => GetInt64(stored, "create_revision") == key.CreateRevision && GetInt64(stored, "lease") != 0);
+            return Read($$"""{"key":"{{Encode(key.Key)}}"}""")
+                    .Any(stored => GetInt64(stored, "create_revision") == key.CreateRevision && GetInt64(stored, "lease") != 0)
+                && (key.Entry is not { } entry || CountAhead(key, entry) < entry.Permits);
         }
         catch (RpcException error) when (gateway.IsAccessLost(error))
         {
             return false;
         }
     }
+
+    /// <summary>Counts the older waiters. A restore can bring back an earlier holder, and the own key as that of a waiter.</summary>
+    private int CountAhead(IHeldKey key, LockEntry entry)
+    {
+        var queue = KeyRange.Prefix(entry.Namespace.Append(entry.Queue));
+        var older = Read(string.Create(CultureInfo.InvariantCulture, $$"""
+            {"key":"{{Encode(queue.Start)}}","range_end":"{{Encode(queue.End)}}","max_create_revision":"{{key.CreateRevision - 1}}",
+             "keys_only":true,"leased_only":{{(entry.CountsAllKeys ? "false" : "true")}}}
+            """));
+        return older.Count(stored => entry.CountsAllKeys || (GetInt64(stored, "lease") != 0
+            && key.IsWaiterName(stored.GetProperty("key").GetBytesFromBase64().AsSpan(queue.Start.Bytes.Length))));
+    }
+
+    private JsonElement[] Read(string range) =>
+        Post("kv/range", range).TryGetProperty("kvs", out var found) ? [.. found.EnumerateArray()] : [];
 
     private JsonElement Post(string path, string json) => gateway.Post(endpoints[_endpoint].Address, path, json);
 }

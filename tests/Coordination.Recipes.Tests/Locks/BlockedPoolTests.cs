@@ -46,6 +46,7 @@ public sealed class BlockedPoolTests(SingleServers servers)
         await using var server = await ServerCluster.Start(kind, size: 1, Cancelled, authority);
         await using var client = await server.ConnectUser("a/", authority);
         var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(8) };
+        await using var nested = await new DistributedMutex(client.Root, "lock/nested", options).AcquireAsync(Cancelled);
         await using var handle = await new DistributedMutex(client.Root, "lock", options).AcquireAsync(Cancelled);
         var user = new CoordinationClientOptions { UserName = ClusterUsers.Name, Password = ClusterUsers.Password, Tls = server.ClientTls };
         var gateway = new BlockingGateway(user, new Authenticator(user, new Telemetry(user)));
@@ -58,6 +59,20 @@ public sealed class BlockedPoolTests(SingleServers servers)
             gateway.Post(client.Endpoints[0], "kv/deleterange", deletion);
             return handle.LostToken.WaitHandle.WaitOne(BlockedPool.Patience);
         }));
+    }
+
+    /// <summary>An older key that gets a lease is ahead of the holder, like one that a restore has brought back.</summary>
+    [Theory, EveryServer]
+    public async Task A_holder_that_is_no_longer_first_is_notified_without_the_pool(ServerKind kind)
+    {
+        await using var client = servers.Connect(kind);
+        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromHours(1), Cancelled);
+        await client.KeyValues.PutAsync("lock/earlier", "", cancellationToken: Cancelled);
+        await using var handle = await new DistributedMutex(client.Root, "lock", new() { TimeToLive = session.TimeToLive })
+            .AcquireAsync(Cancelled);
+        await client.KeyValues.PutAsync("lock/earlier", "", new PutOptions { Lease = session.Id }, Cancelled);
+
+        Assert.True(await BlockedPool.RunAsync(blockers: 2000, () => handle.LostToken.WaitHandle.WaitOne(BlockedPool.Patience)));
     }
 
     [Fact]
