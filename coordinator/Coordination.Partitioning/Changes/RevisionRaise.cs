@@ -62,7 +62,7 @@ internal sealed partial class RevisionRaise(PartitionHost host, TimeProvider tim
     }
 
     /// <summary>Waits until a replica without other members has applied its log.</summary>
-    private static async Task LeadAsync(PartitionReplica replica, CancellationToken cancellationToken)
+    public static async Task LeadAsync(PartitionReplica replica, CancellationToken cancellationToken)
     {
         do
         {

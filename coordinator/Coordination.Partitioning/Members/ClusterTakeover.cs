@@ -1,3 +1,4 @@
+using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Metadata;
@@ -41,7 +42,12 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
         }
 
         PartitionEntry[] entries = [.. PartitionMapRows.Decode(known)];
-        foreach (var rows in entries.Select(entry => WritePartition(entry, entries)).Chunk(RowsMax))
+        foreach (var created in entries.Where(static entry => entry is { Stage: PartitionStage.Creating, Repair: null }))
+        {
+            await CreateAgainAsync(created, entries, cancellationToken).ConfigureAwait(false);
+        }
+
+        foreach (var rows in entries.Select(WritePartition).Chunk(RowsMax))
         {
             await WriteAsync(metadata, rows, cancellationToken).ConfigureAwait(false);
         }
@@ -76,11 +82,9 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
     /// Returns the row of a partition with this member alone. The keys of a partition without a replica here are lost. It retires, so that
     /// the partition around it takes its prefix back, and clients can write these keys again.
     /// </summary>
-    private MetadataWrite WritePartition(PartitionEntry entry, PartitionEntry[] all)
+    private MetadataWrite WritePartition(PartitionEntry entry)
     {
-        var isMissing = entry.Stage != PartitionStage.Retired && host.Find(entry.Id) is null;
-        var beginsAgain = isMissing && entry is { Stage: PartitionStage.Creating, Repair: null } && HasKeysInParent(entry, all);
-        var isLost = isMissing && !beginsAgain;
+        var isLost = entry.Stage != PartitionStage.Retired && host.Find(entry.Id) is null;
         if (isLost)
         {
             var holders = entry.Replicas.Union(entry.Leaving ?? []).Where(member => member != host.MemberId);
@@ -93,20 +97,30 @@ internal sealed partial class ClusterTakeover(PartitionHost host, ClusterMembers
             Witness = null,
             Leaving = null,
             Left = null,
-            HasChanged = !beginsAgain,
+            HasChanged = true,
             Stage = isLost ? PartitionStage.Retired : entry.Stage,
             Revision = isLost ? host.Default.View.Revision : entry.Revision,
         };
         return new MetadataWrite(PartitionMapRows.KeyOf(entry.Id), MetadataCondition.None, PartitionMapRows.Encode(changed));
     }
 
-    /// <summary>Returns whether the replica of the parent still has the keys of a creation.</summary>
-    private bool HasKeysInParent(PartitionEntry created, PartitionEntry[] all)
+    /// <summary>
+    /// Lets a creation begin again here if the parent still has its keys. The replica must exist now, so that its revisions are raised.
+    /// </summary>
+    private async Task CreateAgainAsync(PartitionEntry created, PartitionEntry[] all, CancellationToken cancellationToken)
     {
-        var parent = all.Where(other => other.IsRouted && created.Prefix.AsSpan().StartsWith(other.Prefix))
+        var around = all.Where(other => other.IsRouted && created.Prefix.AsSpan().StartsWith(other.Prefix))
             .MaxBy(static other => other.Prefix.Length);
-        return host.Find(parent?.Id ?? 0)?.View.Ownership is { } ownership
-            && (ownership.FindCopy(created.Prefix) is not null || ownership.Owns(created.Prefix));
+        if (host.Find(created.Id) is not null || host.Find(around?.Id ?? 0) is not { } parent)
+        {
+            return;
+        }
+
+        await RevisionRaise.LeadAsync(parent, cancellationToken).ConfigureAwait(false);
+        if (parent.View.Ownership is var ownership && (ownership.FindCopy(created.Prefix) is not null || ownership.Owns(created.Prefix)))
+        {
+            await host.CreateAsync([new NewReplica(created.Id, [host.MemberId], [])]).ConfigureAwait(false);
+        }
     }
 
     private string NameOf(ulong member) => members.Find(member)?.Name is { Length: > 0 } name ? name : $"{member:x}";

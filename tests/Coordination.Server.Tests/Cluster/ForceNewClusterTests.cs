@@ -49,9 +49,10 @@ public sealed class ForceNewClusterTests
         await home.Store.Default.ProposeAsync(new DelegatePrefixCommand(entry.Prefix, entry.Id));
         await Task.WhenAll(cluster.StopAsync("n1"), cluster.StopAsync("n2"));
 
+        cluster.Configure = static options => options with { RaiseRevisions = true };
         await cluster.StartAloneAsync("n1");
 
-        await PutAsync(cluster, "n1", "new/b");
+        Assert.InRange(await PutAsync(cluster, "n1", "new/b"), 1L << 50, 1L << 53);
         Assert.Equal(["new/a", "new/b"], await ReadKeysAsync(cluster, "n1"));
     }
 
