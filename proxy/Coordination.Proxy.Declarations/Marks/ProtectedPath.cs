@@ -31,6 +31,9 @@ internal sealed record ProtectedPath(
     /// <summary>Gets a value that indicates whether the store has lost its version. The next one must then also be in force.</summary>
     public bool Lost { get; init; }
 
+    /// <summary>Gets the revision of a document at the old place that this path's document has replaced; 0 for none.</summary>
+    public long Replaced { get; init; }
+
     /// <summary>Gets a value that indicates whether a later version has dropped its rule without declaring the path public.</summary>
     public bool Omitted { get; init; }
 

@@ -18,6 +18,8 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
     /// <summary>Gets a value that indicates whether the store's history confirms <see cref="InForce"/>.</summary>
     public bool IsHistoryKnown { get; init; }
 
+    private long ReplacedRevision => Found.IsAtOldPlace ? 0 : Found.OldPlaceRevision;
+
     /// <summary>Parses a state for a reader that knows no earlier version.</summary>
     public static Task<Publication> ReadAsync(CoordinationNamespace root, NamedVersion found, CancellationToken cancellationToken) =>
         ReadAsync(root, found, before: null, seenRevision: null, cancellationToken);
@@ -97,7 +99,9 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
         // A path that is newer than the document starts again at this state, so that the next version can end it in any store. The
         // version's own paths are computed again, because another release may have described them differently.
         var kept = earlier
-            .Select(path => IsOlderThan(path) ? path with { Revision = Found.Revision, Last = Found.Last + 1, Lost = true } : path)
+            .Select(path => IsOlderThan(path)
+                ? path with { Revision = Found.Revision, Last = Found.Last + 1, Lost = true, Replaced = ReplacedRevision }
+                : path)
             .Where(path => Accepted is null || path.Revision != Found.Revision || path.Lost || path.Omitted)
             .Select(path => Accepted is null || path.Revision == Found.Revision ? path
                 : path.Pending ? null
@@ -110,6 +114,7 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
             Headers = Accepted is null ? path.Headers : JoinHeaders(accepted[path.Service].Append(path)),
             Revision = Found.Revision,
             Last = Found.Last,
+            Replaced = ReplacedRevision,
             Pending = Accepted is null,
             Route = Accepted is null ? path.Route : null,
         });
@@ -179,16 +184,26 @@ internal sealed record Publication(NamedVersion Found, ProxyDocument Document, S
     private ProtectedPath? FindOmitted(ProtectedPath path, IEnumerable<RouteDeclaration> routes)
     {
         var all = new ServiceRoutes([.. routes]);
-        var omitted = path with { Omitted = true, Hash = null, Lost = false, Revision = Found.Revision, Last = Found.Last };
+        var omitted = path with
+        {
+            Omitted = true,
+            Hash = null,
+            Lost = false,
+            Revision = Found.Revision,
+            Last = Found.Last,
+            Replaced = ReplacedRevision,
+        };
         return IsExposed(path.Service) || all.Declares(path) ? null : omitted with { Refused = all.WouldOpen(path) };
     }
 
     /// <summary>
     /// A restore can give keys new revisions. The version numbers then reveal it, unless the document was created again. A gray release
     /// raises the newest number, but leaves the restored version in force. Restored keys in a running cluster can look like a rollback or
-    /// like a new document, so their state says that they are restored.
+    /// like a new document, so their state says that they are restored. The old place can have the higher revisions of another partition,
+    /// so a return to its unchanged document is no later change.
     /// </summary>
     private bool IsOlderThan(ProtectedPath path) => Found.Revision < path.Revision
+        || (Found.IsAtOldPlace && path.Replaced == Found.OldPlaceRevision)
         || (Found.IsRestored && Found.Revision != path.Revision)
         || ((path.Lost ? Found.Version?.Number ?? 0 : Found.Last) < path.Last && Found.CreateRevision <= path.Revision);
 }

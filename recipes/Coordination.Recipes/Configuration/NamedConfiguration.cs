@@ -13,6 +13,12 @@ internal sealed record NamedVersion(Key Key, ConfigurationVersion? Version, stri
     /// <summary>Gets the other place that the document can have; see <see cref="NamedConfiguration"/>.</summary>
     public Key? OtherKey { get; init; }
 
+    /// <summary>Gets a value that indicates whether the document is at the place without the prefix.</summary>
+    public bool IsAtOldPlace { get; init; }
+
+    /// <summary>Gets the revision of the state at the old place; 0 if it has none.</summary>
+    public long OldPlaceRevision { get; init; }
+
     /// <summary>Gets the revision of the document's last change; 0 if it does not exist.</summary>
     public long Revision { get; init; }
 
@@ -62,11 +68,16 @@ internal static class NamedConfiguration
         NamedVersion? shown = null;
         while (true)
         {
-            var areApart = Array.TrueForAll(states, static state => state is not null)
+            var areApart = Array.Exists(states, static state => state is not null)
                 && await AreApartAsync(store, documents, cancellationToken).ConfigureAwait(false);
-            var newest = areApart ? 0 : Array.IndexOf(states, states.MaxBy(RevisionOf));
+            var newest = areApart && states[0] is not null ? 0 : Array.IndexOf(states, states.MaxBy(RevisionOf));
             var (found, missing) = await FindAsync(store, documents[newest], states[newest], cancellationToken).ConfigureAwait(false);
-            found = found with { OtherKey = areApart ? (Key?)null : documents[1 - newest] };
+            found = found with
+            {
+                OtherKey = areApart ? (Key?)null : documents[1 - newest],
+                IsAtOldPlace = newest == 1,
+                OldPlaceRevision = RevisionOf(states[1]),
+            };
             if (found != shown)
             {
                 shown = found;

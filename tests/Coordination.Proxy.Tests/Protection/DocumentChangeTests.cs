@@ -105,6 +105,23 @@ public sealed class DocumentChangeTests(TestStore store) : IClassFixture<TestSto
     }
 
     [Fact]
+    public void A_return_to_the_old_place_changes_a_rule_only_with_its_next_version()
+    {
+        var newer = At(10, 2, 9, Office);
+        var known = KnownProtection.None.With(string.Empty, "proxy", newer with { Found = newer.Found with { OldPlaceRevision = 40 } });
+
+        Assert.True(IsClosedAfter(At(40, 1, 40, Local)));
+        Assert.False(IsClosedAfter(At(41, 2, 40, Local)));
+
+        bool IsClosedAfter(Publication old)
+        {
+            var found = old.Found with { IsAtOldPlace = true, OldPlaceRevision = old.Found.Revision };
+            known = known.With(string.Empty, "proxy", old with { Found = found });
+            return new ProtectionPlanner(old.Document, "proxy", known, []).Document.Routes.Single().Rules.Protection!.IsClosed;
+        }
+    }
+
+    [Fact]
     public void A_dropped_identity_header_is_removed_until_the_mark_is_reset()
     {
         var first = At(1, 1, 1, """ "access": { "forward": { "service": "auth", "headers": ["X-User"] } } """);
