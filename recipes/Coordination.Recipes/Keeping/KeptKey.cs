@@ -38,7 +38,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>The time before the last write that has succeeded.</summary>
     private long _writtenTime = Stopwatch.GetTimestamp();
 
-    /// <summary>The revision of the first write. The key of a successor is newer.</summary>
+    /// <summary>The lowest revision of its writes, since a restore can lower revisions. The key of a successor is newer.</summary>
     private long _firstRevision;
 
     // Used only by the loop once it runs: the session of the key, and the last known revision of the key.
@@ -173,7 +173,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
 
         var now = await Retry.UntilAnsweredAsync(token => store.KeyValues.IdentifyAsync(key, token), cancellationToken)
             .ConfigureAwait(false);
-        if (present.Revision > _firstRevision
+        if (present.Revision > Volatile.Read(ref _firstRevision)
             && !RevisionLeap.IsLeap(now.Revision - present.Revision, Stopwatch.GetElapsedTime(Volatile.Read(ref _writtenTime))))
         {
             return true;
@@ -328,6 +328,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
 
         _revision = present.Revision;
         Volatile.Write(ref _writtenTime, isWritten ? began : _writtenTime);
+        Volatile.Write(ref _firstRevision, isWritten && present.Exists ? Math.Min(_firstRevision, _revision) : _firstRevision);
         return isWritten;
     }
 }

@@ -126,7 +126,7 @@ internal sealed class StandbyKeeper(
         var queue = KeyRange.Prefix(entry.Namespace.Append(entry.Queue));
         var older = Read(string.Create(CultureInfo.InvariantCulture, $$"""
             {"key":"{{Encode(queue.Start)}}","range_end":"{{Encode(queue.End)}}","max_create_revision":"{{key.CreateRevision - 1}}",
-             "keys_only":true,"leased_only":{{(entry.CountsAllKeys ? "false" : "true")}}}
+             "{{(entry.CountsAllKeys ? "keys_only" : "leased_only")}}":true}
             """));
         return older.Count(stored => entry.CountsAllKeys || (GetInt64(stored, "lease") != 0
             && key.IsWaiterName(stored.GetProperty("key").GetBytesFromBase64().AsSpan(queue.Start.Bytes.Length))));
