@@ -69,10 +69,7 @@ run() {
 compiler=
 if [ -z "${COORDINATOR_EXECUTABLE:-}" ]; then
     echo "Building the Native AOT programs."
-
-    # The remaining tests wait for it, and much of its work is serial. So it gets one core for itself.
-    DOTNET_gcServer=0 nice --adjustment=-10 dotnet publish tests/CompiledPrograms --configuration Release --verbosity quiet \
-        --property:Native=true,BuildProjectReferences=false,IlcSingleThreaded="$([ "$(nproc)" -gt 2 ] && echo false || echo true)" &
+    dotnet publish tests/CompiledPrograms --configuration Release --property:Native=true,BuildProjectReferences=false --verbosity quiet &
     compiler=$!
 fi
 
