@@ -29,6 +29,9 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     {
         var bytes = use == MemoryUse.Call ? CallBytes : StreamBytes + Math.Max(0, MeasureHeaders() - IncludedHeaderBytes);
         _connection = features.Get<ConnectionMemory>();
+
+        // Many connections can use up the memory for streams. A quiet one must still be able to renew its leases.
+        use = use == MemoryUse.Stream && _connection?.Bytes <= StreamBytes ? MemoryUse.Call : use;
         _bytes = Memory.TryTake(use, bytes, SparedBytes) ? bytes : 0;
         _connection?.Add(_bytes);
         if (_bytes == 0)
