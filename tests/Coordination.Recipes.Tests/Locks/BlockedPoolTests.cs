@@ -56,7 +56,7 @@ public sealed class BlockedPoolTests(SingleServers servers)
         Assert.True(await BlockedPool.RunAsync(blockers: 2000, () =>
         {
             Assert.False(handle.LostToken.WaitHandle.WaitOne(options.TimeToLive), "The lease was not renewed.");
-            gateway.Post(client.Endpoints[0], "kv/deleterange", deletion);
+            Post(gateway, client.Endpoints[0], "kv/deleterange", deletion);
             return handle.LostToken.WaitHandle.WaitOne(BlockedPool.Patience);
         }));
     }
@@ -88,7 +88,7 @@ public sealed class BlockedPoolTests(SingleServers servers)
 
         Assert.True(await BlockedPool.RunAsync(blockers: 2000, () =>
         {
-            gateway.Post(client.Endpoints[0], "auth/user/changepw", $$"""{"name":"{{ClusterUsers.Name}}","password":"another"}""");
+            Post(gateway, client.Endpoints[0], "auth/user/changepw", $$"""{"name":"{{ClusterUsers.Name}}","password":"another"}""");
             return handle.LostToken.WaitHandle.WaitOne(BlockedPool.Patience);
         }));
     }
@@ -118,6 +118,15 @@ public sealed class BlockedPoolTests(SingleServers servers)
             notified.Signal();
             notified.Wait(BlockedPool.Patience);
             throw new InvalidOperationException("The callback fails.");
+        }
+    }
+
+    /// <summary>Repeats an idempotent request. The gateway's timeout is a second, which a busy machine can exceed.</summary>
+    private static void Post(BlockingGateway gateway, Uri server, string path, string json)
+    {
+        for (var attempt = 1; Record.Exception(() => gateway.Post(server, path, json)) is { } failure; attempt++)
+        {
+            Assert.True(failure is IOException && attempt < BlockedPool.Patience.TotalSeconds, $"{failure}");
         }
     }
 }
