@@ -18,7 +18,7 @@ internal sealed class Registrations(StepQueue steps, DeletionWatches watches, Qu
 
     public long Bytes { get; private set; }
 
-    /// <summary>Begins a write. It shares no revision with others, because readers order the members of a group by revision.</summary>
+    /// <summary>Begins a write. Each write gets its own revision, because readers order group members by revision.</summary>
     public void Register(long number, RegisterOperation request)
     {
         var write = new TxnRequest
@@ -43,7 +43,7 @@ internal sealed class Registrations(StepQueue steps, DeletionWatches watches, Qu
         Read(observation);
     }
 
-    /// <summary>Ends the observation with a number, if there is one.</summary>
+    /// <summary>Ends an observation. Ignores unknown numbers.</summary>
     public void End(long number)
     {
         if (_observations.Remove(number, out var observation))

@@ -56,7 +56,7 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
             return;
         }
 
-        // Only a lost partition is dropped with others inside. If it has replaced lost ones, the parent can still name one of those.
+        // Only a lost partition is dropped with others inside. After a repair, the parent can still name the old number.
         var inner = MoveSteps.DelegationsInside(entry.Prefix, map);
         var named = parent.View.Ownership.Delegations.Where(other => other.Prefix.AsSpan().SequenceEqual(entry.Prefix))
             .Select(static other => other.Partition);

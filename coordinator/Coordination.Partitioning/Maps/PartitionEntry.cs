@@ -83,7 +83,7 @@ internal sealed record PartitionEntry
     [JsonIgnore]
     public IReadOnlyList<ulong> Voters => Witness is { } witness ? [.. Replicas, witness] : Replicas;
 
-    /// <summary>Gets the members to ask for its keys. One that leaves serves them until another one can.</summary>
+    /// <summary>Gets the members that can serve the keys. A leaving replica serves until its replacement votes.</summary>
     [JsonIgnore]
     public IReadOnlyList<ulong> Servers => Leaving is [_, ..] leaving ? [.. Replicas, .. leaving] : Replicas;
 

@@ -38,7 +38,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>The time before the last write that has succeeded.</summary>
     private long _writtenTime = Stopwatch.GetTimestamp();
 
-    /// <summary>The lowest revision of its writes, since a restore can lower revisions. The key of a successor is newer.</summary>
+    /// <summary>The lowest revision that this owner has written. A successor's key has a higher revision.</summary>
     private long _firstRevision;
 
     // Used only by the loop once it runs: the session of the key, and the last known revision of the key.
@@ -308,7 +308,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
         }
     }
 
-    /// <summary>Writes the key if it still has the last known revision. Returns false if it has another, which is then known.</summary>
+    /// <summary>Writes the key if it still has the last known revision. Otherwise stores the new revision and returns false.</summary>
     private async Task<bool> TryReplaceAsync(LeaseId lease, Value? value, CancellationToken cancellationToken)
     {
         var began = Stopwatch.GetTimestamp();

@@ -74,7 +74,7 @@ internal sealed class StandbyKeeper(
 
             foreach (var (key, lastRound) in keys.OrderBy(static key => key.Value).Take(ReadsPerRoundMax))
             {
-                // First, so that a key in a partition without a majority does not keep the others from their turn.
+                // Mark the key before the read. Otherwise an unreachable key would come first in every round.
                 _keys.TryUpdate(key, _round, lastRound);
                 if (!IsHeld(key))
                 {
@@ -120,7 +120,7 @@ internal sealed class StandbyKeeper(
         }
     }
 
-    /// <summary>Counts the older waiters. A restore can bring back an earlier holder, and the own key as that of a waiter.</summary>
+    /// <summary>Counts the older waiters. After a restore, the held key can be behind an earlier holder.</summary>
     private int CountAhead(IHeldKey key, LockEntry entry)
     {
         var queue = KeyRange.Prefix(entry.Namespace.Append(entry.Queue));
