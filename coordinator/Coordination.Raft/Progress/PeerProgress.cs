@@ -9,8 +9,11 @@ namespace Coordination.Raft.Progress;
 /// </summary>
 internal sealed class PeerProgress(ReplicaId id, LogIndex next, RaftOptions options)
 {
+    private const int RepeatedProbeBytesMax = 4096;
+
     private readonly InflightWindow _window = new(options.MaxInflightAppends, options.MaxInflightBytes);
     private bool _probeUnanswered;
+    private LogIndex? _probed;
 
     public ReplicaId Id { get; } = id;
 
@@ -43,6 +46,12 @@ internal sealed class PeerProgress(ReplicaId id, LogIndex next, RaftOptions opti
     public int InflightAppends => _window.Count;
 
     public long InflightBytes => _window.Bytes;
+
+    /// <summary>
+    /// Gets a value that indicates whether the next probe repeats a large probe. The repetition has no entries, because the first ones may
+    /// still be on their way over a slow link.
+    /// </summary>
+    public bool RepeatsLargeProbe => State == ProgressState.Probe && _probed == Next;
 
     /// <summary>Gets a value that indicates whether an append can be sent now.</summary>
     public bool CanSend => State switch
@@ -83,6 +92,7 @@ internal sealed class PeerProgress(ReplicaId id, LogIndex next, RaftOptions opti
             case ProgressState.Probe when previous == Next.Previous():
                 Next = LogIndex.Max(Match.Next(), LogIndex.Min(previous, agreement.Next()));
                 _probeUnanswered = false;
+                _probed = null;
                 return true;
             default:
                 return false;
@@ -99,6 +109,7 @@ internal sealed class PeerProgress(ReplicaId id, LogIndex next, RaftOptions opti
         if (State == ProgressState.Probe)
         {
             _probeUnanswered = true;
+            _probed = bytes > RepeatedProbeBytesMax ? Next : _probed;
         }
         else if (last >= Next)
         {
@@ -128,6 +139,7 @@ internal sealed class PeerProgress(ReplicaId id, LogIndex next, RaftOptions opti
     {
         State = ProgressState.Probe;
         Next = LogIndex.Max(next, Match.Next());
+        _probed = null;
         Snapshot = null;
         _probeUnanswered = false;
         _window.Clear();

@@ -166,7 +166,8 @@ internal sealed class Replicator(RaftCore core, ProgressTracker tracker, Witness
     private void SendAppend(PeerProgress member)
     {
         var previous = member.Next.Previous();
-        var entries = core.Log.Slice(member.Next, core.Log.LastIndex, core.Options.MaxAppendBytes, int.MaxValue);
+        var last = member.RepeatsLargeProbe ? previous : core.Log.LastIndex;
+        var entries = core.Log.Slice(member.Next, last, core.Options.MaxAppendBytes, int.MaxValue);
         long bytes = 0;
         foreach (var entry in entries.Span)
         {

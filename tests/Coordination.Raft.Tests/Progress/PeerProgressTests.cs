@@ -16,6 +16,22 @@ public sealed class PeerProgressTests
     }
 
     [Fact]
+    public void Only_a_large_probe_at_the_same_index_is_repeated_without_entries()
+    {
+        var progress = Probing(next: 5);
+        progress.Sent(Given.At(9), 100);
+        progress.AnsweredHeartbeat(1);
+        Assert.False(progress.RepeatsLargeProbe);
+
+        progress.Sent(Given.At(9), 1 << 20);
+        progress.AnsweredHeartbeat(2);
+        Assert.True(progress.CanSend && progress.RepeatsLargeProbe);
+
+        progress.Reject(Given.At(4), Given.At(2));
+        Assert.False(progress.RepeatsLargeProbe);
+    }
+
+    [Fact]
     public void Rejected_probe_continues_after_the_agreement()
     {
         var progress = Probing(next: 10);
