@@ -10,6 +10,9 @@ namespace Coordination.EmbeddedNodes;
 /// <summary>What a client of one member does to keys, leases and partitions, in few words.</summary>
 internal sealed class PartitionClient(CallInvoker calls)
 {
+    /// <summary>Repeats a request that times out or meets an election.</summary>
+    public static readonly WaitOptions Busy = WaitOptions.Despite<RpcException>(static busy => busy.StatusCode == StatusCode.Unavailable);
+
     private readonly KV.KVClient _kv = new(calls);
     private readonly Lease.LeaseClient _leases = new(calls);
     private readonly Partitions.PartitionsClient _partitions = new(calls);
@@ -35,16 +38,22 @@ internal sealed class PartitionClient(CallInvoker calls)
     public async Task<uint> JoinAsync(uint partition) => (await _partitions.JoinPartitionAsync(
         new JoinPartitionRequest { PartitionId = partition }, cancellationToken: Token)).PartitionId;
 
-    public Task<Partition> RepairAsync(uint partition) => FinishAsync(
-        async () => (await _partitions.RepairPartitionAsync(
-            new RepairPartitionRequest { PartitionId = partition }, cancellationToken: Token)).Partition,
-        replacement => replacement.Id > partition);
+    public async Task<Partition> RepairAsync(uint partition)
+    {
+        var listed = await Eventually.Returns(ListAsync, static _ => true, options: Busy);
+        var prefix = listed.SingleOrDefault(one => one.Id == partition)?.Prefix;
+        return await FinishAsync(() => RequestRepairAsync(partition), next => next.Id > partition && next.Prefix == prefix);
+    }
+
+    /// <summary>Sends one request for a repair.</summary>
+    public async Task<Partition> RequestRepairAsync(uint partition) => (await _partitions.RepairPartitionAsync(
+        new RepairPartitionRequest { PartitionId = partition }, cancellationToken: Token)).Partition;
 
     /// <summary>Moves a leader. On a busy machine, a request can time out or meet an election, and is repeated.</summary>
     public Task MoveLeaderAsync(uint partition, ulong member) => Eventually.Succeeds(
         async () => await _partitions.MoveLeaderAsync(
             new MoveLeaderRequest { PartitionId = partition, MemberId = member }, cancellationToken: Token),
-        WaitOptions.Despite<RpcException>(static busy => busy.StatusCode == StatusCode.Unavailable));
+        Busy);
 
     public async Task<Partition> MoveReplicaAsync(uint partition, ulong from, ulong to) => (await _partitions.MoveReplicaAsync(
         new MoveReplicaRequest { PartitionId = partition, FromMemberId = from, ToMemberId = to }, cancellationToken: Token)).Partition;

@@ -27,7 +27,7 @@ internal static class SlowChange
             await client.JoinAsync(partition);
             return true;
         }
-        catch (RpcException busy) when (busy.StatusCode is StatusCode.Unavailable or StatusCode.NotFound)
+        catch (RpcException busy) when (IsBusyOrDone(busy))
         {
             return busy.StatusCode == StatusCode.NotFound;
         }
@@ -36,7 +36,22 @@ internal static class SlowChange
     /// <summary>Drops a partition, and waits until the member's map no longer has it.</summary>
     public static async Task DropAsync(PartitionClient client, uint partition, bool force = false)
     {
-        await BeginAsync(() => client.DropAsync(partition, force));
+        await Eventually.Holds(async () =>
+        {
+            try
+            {
+                await BeginAsync(() => client.DropAsync(partition, force));
+                return true;
+            }
+            catch (RpcException busy) when (IsBusyOrDone(busy))
+            {
+                return busy.StatusCode == StatusCode.NotFound;
+            }
+        });
         await Eventually.Holds(async () => (await client.ListAsync()).All(listed => listed.Id != partition));
     }
+
+    /// <summary>The cluster can begin to move a replica at any time, for example after a repair.</summary>
+    private static bool IsBusyOrDone(RpcException refusal) => refusal.StatusCode is StatusCode.Unavailable or StatusCode.NotFound
+        || refusal.Status.Detail.Contains("is just being", StringComparison.Ordinal);
 }

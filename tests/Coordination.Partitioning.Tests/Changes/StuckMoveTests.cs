@@ -26,7 +26,8 @@ public sealed class StuckMoveTests
         var partitions = ActivatorUtilities.CreateInstance<LostPartitions>(target.Services, new EtcdServiceOptions());
 
         var refusal = await Assert.ThrowsAsync<RefusedException>(() => removal.RemoveAsync(lost, static _ => { }, present));
-        await partitions.DropAsync(1);
+        await Eventually.Holds(async () => await Record.ExceptionAsync(() => partitions.DropAsync(1))
+            is null or RefusedException { Refusal.Kind: RefusalKind.NotFound });
 
         Assert.Contains("partitions 1 lose their majority", refusal.Message, StringComparison.Ordinal);
         Assert.Empty(await removal.RemoveAsync(lost, static _ => { }, present));

@@ -11,6 +11,7 @@ const client = new Client({
   password: settings.password ?? undefined,
   tls: settings.ca ? { ca: readFileSync(settings.ca), cert: readFileSync(settings.cert), key: readFileSync(settings.key) } : undefined,
   ttlMs: settings.ttl * 1000,
+  attemptTimeoutMs: settings.attemptTimeout * 1000,
   requestTimeoutMs: settings.timeout * 1000,
 });
 const held = new Map();

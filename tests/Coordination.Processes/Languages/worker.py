@@ -19,7 +19,7 @@ if settings["ca"]:
     tls.load_cert_chain(settings["cert"], settings["key"])
 client = Client(
     settings["endpoints"], user=settings["user"], password=settings["password"] or "", tls=tls, ttl=settings["ttl"],
-    request_timeout=settings["timeout"])
+    attempt_timeout=settings["attemptTimeout"], request_timeout=settings["timeout"])
 held = {}
 cancellations = {}
 output = threading.Lock()

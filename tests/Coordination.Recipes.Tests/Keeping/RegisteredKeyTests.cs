@@ -56,6 +56,15 @@ public sealed class RegisteredKeyTests(SharedServers servers)
         }
     }
 
-    private CoordinationClient Connect(CoordinationClient other, Road road) => servers[ServerKind.Coordinator].ConnectWith(
-        new() { Namespace = other.Root.Prefix, CallInvokers = road.Open, CallInvokersServeExtensions = true, TimeProvider = _clock });
+    private CoordinationClient Connect(CoordinationClient other, Road road) => servers[ServerKind.Coordinator].ConnectWith(new()
+    {
+        Namespace = other.Root.Prefix,
+        CallInvokers = road.Open,
+        CallInvokersServeExtensions = true,
+        TimeProvider = _clock,
+
+        // After a late response, the client would leave the lock stream.
+        AttemptTimeout = TimeSpan.FromMinutes(1),
+        RequestTimeout = TimeSpan.FromMinutes(1),
+    });
 }

@@ -91,7 +91,7 @@ public sealed class RenewalTests : IDisposable
     private static async Task<Worker> StartAsync(Language language, params string[] urls)
     {
         await ClientPackages.PrepareAsync();
-        return new Worker(language, new WorkerSettings(urls));
+        return new Worker(language, new WorkerSettings(urls, AttemptTimeout: 30));
     }
 
     private static void Respond(HttpListenerResponse response, int status, string body)

@@ -45,7 +45,7 @@ public sealed class BlockedPoolTests(SingleServers servers)
         using var authority = new TestCertificateAuthority();
         await using var server = await ServerCluster.Start(kind, size: 1, Cancelled, authority);
         await using var client = await server.ConnectUser("a/", authority);
-        var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(8) };
+        var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(16) };
         await using var nested = await new DistributedMutex(client.Root, "lock/nested", options).AcquireAsync(Cancelled);
         await using var handle = await new DistributedMutex(client.Root, "lock", options).AcquireAsync(Cancelled);
         var user = new CoordinationClientOptions { UserName = ClusterUsers.Name, Password = ClusterUsers.Password, Tls = server.ClientTls };

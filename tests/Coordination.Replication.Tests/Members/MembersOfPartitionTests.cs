@@ -1,6 +1,7 @@
 using Coordination.Raft.Identity;
 using Coordination.Replication.Members;
 using Coordination.Replication.Proposals;
+using Coordination.Replication.Tests.Hosting;
 using Coordination.Replication.Tests.Network;
 
 namespace Coordination.Replication.Tests.Members;
@@ -125,9 +126,8 @@ public sealed class MembersOfPartitionTests
     {
         await using var partition = await PartitionFixture.StartAsync();
         await partition.ChangeAsync(new MembersChange { AddLearners = [4] }, 1, 2, 3);
+        Assert.Equal(ProposalEnd.NotCaughtUp, await PutAndPromoteAsync(partition));
         var leader = await partition.LeaderAsync(1, 2, 3);
-        await partition.PutAsync(leader, "key", "1");
-        Assert.Equal(ProposalEnd.NotCaughtUp, await partition[leader].ChangeMembersAsync(new MembersChange { Promote = [4] }, Token));
         await Eventually.Holds(() => ProgressOf(partition, 4) is { IsRecentlyActive: false, MatchIndex: 0, IsLearner: true });
         Assert.True(ProgressOf(partition, leader).IsRecentlyActive);
 
@@ -148,9 +148,8 @@ public sealed class MembersOfPartitionTests
         await Eventually.Holds(() => ProgressOf(partition, 4).MatchIndex == partition[leader].GetMembers().CommitIndex);
 
         await partition.Cluster.CloseAsync(4);
-        await partition.PutAsync(leader, "key", "1");
 
-        Assert.Equal(ProposalEnd.NotCaughtUp, await partition[leader].ChangeMembersAsync(new MembersChange { Promote = [4] }, Token));
+        Assert.Equal(ProposalEnd.NotCaughtUp, await PutAndPromoteAsync(partition));
     }
 
     [Fact]
@@ -239,6 +238,17 @@ public sealed class MembersOfPartitionTests
         await impatience.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
     }
+
+    /// <summary>Writes a key and tries to promote member 4. On a busy machine, an election can interrupt either step.</summary>
+    private static Task<ProposalEnd> PutAndPromoteAsync(PartitionFixture partition) => Eventually.Returns(
+        async () =>
+        {
+            var leader = partition[await partition.LeaderAsync(1, 2, 3)];
+            return (await HostFixture.PutAsync(leader, "key", "1")).End is var end and not ProposalEnd.Applied
+                ? end
+                : await leader.ChangeMembersAsync(new MembersChange { Promote = [4] }, Token);
+        },
+        static end => end is not (ProposalEnd.NotLeader or ProposalEnd.Superseded or ProposalEnd.TooManyRequests));
 
     private static MemberProgress ProgressOf(PartitionFixture partition, ulong member)
     {

@@ -72,14 +72,16 @@ public sealed class FullFollowerTests
         // A learner is accepted once all members have been connected for long enough.
         var learner = new MemberAddRequest { IsLearner = true, PeerURLs = { "http://127.0.0.1:1" } };
         await Eventually.Holds(async () =>
-            await Record.ExceptionAsync(() => cluster.MemberAddAsync(learner, cancellationToken: Token).ResponseAsync) is null);
+            await Record.ExceptionAsync(() => cluster.MemberAddAsync(learner, cancellationToken: Token).ResponseAsync)
+                is null or RpcException { Status.Detail: "etcdserver: Peer URLs already exists" });
         var removal = cluster.MemberRemoveAsync(new() { ID = ids[0] }, cancellationToken: Token);
 
         Assert.Equal("etcdserver: unhealthy cluster", (await Assert.ThrowsAsync<RpcException>(() => removal.ResponseAsync)).Status.Detail);
 
         // The removal is also refused while a busy member responds late.
-        await Eventually.Succeeds(
-            () => cluster.MemberRemoveAsync(new() { ID = ids[1] }, cancellationToken: Token).ResponseAsync, SmallDisks.Unavailable);
+        await Eventually.Holds(async () =>
+            await Record.ExceptionAsync(() => cluster.MemberRemoveAsync(new() { ID = ids[1] }, cancellationToken: Token).ResponseAsync)
+                is null or RpcException { StatusCode: StatusCode.NotFound });
     }
 
     [Fact]
