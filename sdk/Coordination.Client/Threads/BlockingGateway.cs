@@ -18,6 +18,9 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
     private const int ResponseBytesMax = 4 << 20;
     private const int TimeoutMilliseconds = 1_000;
 
+    /// <summary>A server counts a wrong password even if the client has stopped waiting, and then delays sign-ins by up to 5 s.</summary>
+    private const int SignInTimeoutMilliseconds = 7_000;
+
     /// <summary>Servers delay the sign-ins of an address that often sends a wrong password.</summary>
     private static readonly TimeSpan RejectedPause = TimeSpan.FromSeconds(30);
 
@@ -105,7 +108,7 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
         try
         {
             var request = $$"""{"name":"{{JsonEncodedText.Encode(user)}}","password":"{{JsonEncodedText.Encode(password)}}"}""";
-            _token = Send(server, "auth/authenticate", request, token: null).GetProperty("token").GetString();
+            _token = Send(server, "auth/authenticate", request, token: null, SignInTimeoutMilliseconds).GetProperty("token").GetString();
         }
         catch (RpcException error) when (error.Status.Detail == CallFailure.PasswordRejected)
         {
@@ -114,7 +117,7 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
         }
     }
 
-    private JsonElement Send(Uri server, string path, string json, string? token)
+    private JsonElement Send(Uri server, string path, string json, string? token, int timeoutMilliseconds = TimeoutMilliseconds)
     {
         var isLocal = EndpointAddress.FindSocketFile(server) is not null;
         using var socket = Connect(server);
@@ -123,6 +126,7 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
         connection.Write(Encoding.UTF8.GetBytes(
             $"POST /v3/{path} HTTP/1.0\r\nHost: {(isLocal ? "localhost" : server.Authority)}\r\n{authorization}"
             + $"Content-Type: application/json\r\nContent-Length: {Encoding.UTF8.GetByteCount(json)}\r\n\r\n{json}"));
+        socket.ReceiveTimeout = timeoutMilliseconds;
         using var response = new MemoryStream();
         Span<byte> buffer = stackalloc byte[4096];
         while (response.Length < ResponseBytesMax && connection.Read(buffer) is > 0 and var count)
