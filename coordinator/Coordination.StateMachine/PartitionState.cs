@@ -186,7 +186,8 @@ public sealed class PartitionState
 
     /// <summary>Returns the most that a command adds to the store beyond its own size. For the applying thread.</summary>
     public long EstimateAddedBytes(Command command) =>
-        EstimateDeletionBytes(command) + new StoredBytes(_writer.Tree, _leases).OfPuts(command);
+        EstimateDeletionBytes(command) + new StoredBytes(_writer.Tree, _leases).OfPuts(command)
+        + (command is JoinPartCommand { IsLast: true } ? _partition.JoinParts.Bytes : 0);
 
     /// <summary>
     /// Gets the other partitions that may have keys of one of this partition's leases; null if the lease does not exist. For the applying
@@ -296,7 +297,7 @@ public sealed class PartitionState
             Access = _access,
             Ownership = _partition.Ownership,
             Received = _partition.Received,
-            MemoryBytes = StateMemory.Estimate(_writer.Tree, _versionCount, _leases),
+            MemoryBytes = StateMemory.Estimate(_writer.Tree, _versionCount, _leases) + _partition.JoinParts.Bytes,
             HistoryMemoryBytes = StateMemory.EstimateHistory(_writer.Tree, _versionCount),
             DeletionBytes = new StoredBytes(_writer.Tree, _leases).OfAllDeletions(),
             VersionCount = _versionCount,
@@ -327,6 +328,9 @@ public sealed class PartitionState
                     break;
                 case var _ when key.StartsWith(PartitionRows.RevocationsBegin, StringComparison.Ordinal):
                     revocations.Add(PartitionRows.DecodeRevocation(row));
+                    break;
+                case var _ when key.StartsWith(PartitionRows.JoinPartsBegin, StringComparison.Ordinal):
+                    _partition.JoinParts.Restore(row);
                     break;
                 default:
                     throw new FormatException($"There is no row {key} about a partition.");

@@ -6,8 +6,10 @@ namespace Coordination.Faults.Tests;
 /// <summary>A partition looks lost to one member, because of a cut link.</summary>
 public sealed class CutPartitionTests
 {
-    [Fact]
-    public async Task A_member_behind_a_cut_link_does_not_drop_a_partition_that_serves()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_member_behind_a_cut_link_does_not_drop_a_partition_that_serves(bool closesConnections)
     {
         await using var cluster = await FaultyCluster.Start();
         var leader = await cluster.FindLeader();
@@ -21,8 +23,11 @@ public sealed class CutPartitionTests
         var partition = (await leader.Calls.Partitions())[1];
         var holder = cluster.Members.Single(member => member.Name == partition.Replicas[0].MemberName);
         var asked = cluster.Members.First(member => member != holder && member != leader);
-        cluster.Links[asked.Number, holder.Number].Cut();
-        cluster.Links[holder.Number, asked.Number].Cut();
+        cluster.Links.Separate(asked.Number, holder.Number);
+        if (closesConnections)
+        {
+            cluster.ResetConnections(asked.Number, holder.Number);
+        }
 
         // The first attempts can fail for other reasons, while the members notice the fault.
         await Eventually.Holds(

@@ -18,6 +18,7 @@ using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
 using Coordination.StateMachine.Mvcc.Index;
+using Coordination.StateMachine.Partitions;
 using Google.Protobuf;
 
 namespace Coordination.Api.Requests;
@@ -140,6 +141,9 @@ internal sealed class LocalPartition(
         var outcome = await replica.ProposeAsync(command).ConfigureAwait(false);
         return outcome.End == ProposalEnd.Applied
             ? new CommandOutcome(outcome.Result.Error, outcome.Result.Revision)
+            {
+                JoinedKeys = (outcome.Result.Result as JoinProgress)?.Keys ?? 0,
+            }
             : throw new RefusedException(Refusals.Of(outcome.End));
     }
 

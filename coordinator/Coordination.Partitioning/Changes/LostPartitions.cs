@@ -3,8 +3,6 @@ using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Replication.Hosting;
-using Coordination.Replication.Network;
-using Coordination.Transport;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -14,7 +12,7 @@ namespace Coordination.Partitioning.Changes;
 /// </summary>
 internal sealed class LostPartitions(
     PartitionMapEditor editor, PartitionMaps maps, PartitionStores stores, ClusterMembers members, IReplicaRequests replicas,
-    RevisionRaise raise, PartitionHost host, ReplicaNetwork network, EtcdServiceOptions options, TimeProvider time)
+    RevisionRaise raise, PartitionHost host, EtcdServiceOptions options, TimeProvider time)
 {
     /// <summary>A partition with a state of this size can always be repaired.</summary>
     private const long RepairBytesMin = 8 << 20;
@@ -122,7 +120,7 @@ internal sealed class LostPartitions(
     /// <summary>Prefers the remaining members of a lost creation, which were checked for room.</summary>
     private IReadOnlyList<ulong> PlaceAgain(PartitionEntry lost, PartitionMap map)
     {
-        var connected = map.Hosts.All.Where(IsConnected).ToHashSet();
+        var connected = map.Hosts.All.Where(stores.IsConnected).ToHashSet();
         return lost.Replicas.Where(connected.Contains).ToList() is [_, ..] remaining
             ? remaining
             : Placement.Choose(map.All, map.Hosts.All, 1, connected, map.Hosts.Zones);
@@ -145,7 +143,7 @@ internal sealed class LostPartitions(
         // The connection of a member that has just frozen lasts some seconds.
         for (var attempt = 1; ; attempt++)
         {
-            var connected = holders.Where(IsConnected).ToHashSet();
+            var connected = holders.Where(stores.IsConnected).ToHashSet();
             var reports = await (entry.Repair is null
                 ? ReadWithoutMajorityAsync(entry)
                 : GroupReports.ReadAsync(replicas, entry, static _ => true)).ConfigureAwait(false);
@@ -190,7 +188,12 @@ internal sealed class LostPartitions(
     {
         if (!wasConnected)
         {
-            return !IsConnected(member) && !host.Default.IsHeardByAnyone(member);
+            // Health reports can be late, so a missing report proves nothing. Only members of earlier releases cannot be asked.
+            var others = members.All.Select(static other => other.Id)
+                .Where(other => other != host.MemberId && stores.IsConnected(other) && members.ReportsConnections(other));
+            var answers = await Task.WhenAll(others.Select(other => stores.IsConnectedAsync(other, member))).ConfigureAwait(false);
+            return Array.TrueForAll(answers, static isConnected => isConnected == false)
+                && !stores.IsConnected(member) && !host.Default.IsHeardByAnyone(member);
         }
 
         try
@@ -200,11 +203,9 @@ internal sealed class LostPartitions(
         }
         catch (RefusedException refusal)
         {
-            return refusal.Refusal != Refusals.TimedOut && IsConnected(member);
+            return refusal.Refusal == Refusals.NoReplica || refusal.Refusal == Refusals.Stopped;
         }
     }
-
-    private bool IsConnected(ulong member) => member == host.MemberId || network.Network.IsConnected(new MemberId(member));
 
     /// <summary>
     /// Returns whether a leader still reaches a majority, even if this member does not. The leader of a group that slept has to find out.

@@ -19,7 +19,6 @@ internal sealed class PartitionCreation(
     PartitionHost host, PartitionMapEditor editor, PartitionMaps maps, PartitionStores stores, TimeProvider time)
 {
     private const int ChunkKeysMax = 1000;
-    private const long ChunkBytesMax = 512 * 1024;
 
     private static readonly TimeSpan ReplicaTimeout = TimeSpan.FromSeconds(1);
 
@@ -130,8 +129,9 @@ internal sealed class PartitionCreation(
     /// <remarks>
     /// The target is asked for its progress before every chunk, because another member may copy too, with chunks of another size.
     /// </remarks>
-    private static async Task<bool> CopyAsync(PartitionReplica parent, PartitionEntry entry, IPartitionStore target)
+    private async Task<bool> CopyAsync(PartitionReplica parent, PartitionEntry entry, IPartitionStore target)
     {
+        var size = new ChunkSize(time);
         while (true)
         {
             var progress = await target.ReadProgressAsync().ConfigureAwait(false);
@@ -140,14 +140,15 @@ internal sealed class PartitionCreation(
                 return progress.Phase == PartitionPhase.Serving;
             }
 
-            switch (ReadChunk(parent, entry, progress.LastKey))
+            switch (ReadChunk(parent, entry, progress.LastKey, size.Bytes))
             {
                 case null:
                     return false;
                 case []:
                     return true;
                 case var keys:
-                    var outcome = await target.ApplyAsync(new ReceiveCommand(progress.Chunk, keys)).ConfigureAwait(false);
+                    var outcome = await size.SendAsync(() => target.ApplyAsync(new ReceiveCommand(progress.Chunk, keys)))
+                        .ConfigureAwait(false);
                     MoveSteps.ThrowUnless(outcome.Error is ApplyError.None or ApplyError.WrongPartition, outcome.Error);
                     break;
             }
@@ -159,7 +160,7 @@ internal sealed class PartitionCreation(
     {
         var leases = new HashSet<long>();
         byte[] last = [];
-        while (ReadChunk(parent, entry, last) is { Count: > 0 } keys)
+        while (ReadChunk(parent, entry, last, ChunkSize.BytesMax) is { Count: > 0 } keys)
         {
             leases.UnionWith(keys.Select(static key => key.Lease));
             last = keys[^1].Key.ToArray();
@@ -169,10 +170,11 @@ internal sealed class PartitionCreation(
     }
 
     /// <summary>Reads the next keys that move; null if the copy is finished.</summary>
-    private static IReadOnlyList<StoredVersion>? ReadChunk(PartitionReplica parent, PartitionEntry entry, ReadOnlySpan<byte> after)
+    private static IReadOnlyList<StoredVersion>? ReadChunk(
+        PartitionReplica parent, PartitionEntry entry, ReadOnlySpan<byte> after, int bytesMax)
     {
         var view = parent.View;
-        return view.ReadDelegated(entry.Prefix, after, ChunkKeysMax, ChunkBytesMax)
+        return view.ReadDelegated(entry.Prefix, after, ChunkKeysMax, bytesMax)
             ?? (view.IsUnloaded ? throw new RefusedException(Refusals.AwaitsSnapshot) : null);
     }
 

@@ -1,13 +1,16 @@
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication.Hosting;
+using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
 using Coordination.StateMachine.Mvcc.Index;
 using Coordination.StateMachine.Partitions;
+using Coordination.StateMachine.Store;
 using Google.Protobuf;
 
 namespace Coordination.Partitioning.Changes;
@@ -16,9 +19,10 @@ namespace Coordination.Partitioning.Changes;
 /// Moves the keys of a retired partition to its parent. They never change again, so any replica that has retired can do it, and every step
 /// can be repeated. Thread-safe.
 /// </summary>
-internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor editor, PartitionStores stores, AccessControl access)
+internal sealed class PartitionJoin(
+    PartitionHost host, PartitionMapEditor editor, PartitionStores stores, AccessControl access, ClusterMembers members, TimeProvider time)
 {
-    /// <summary>The size of the largest partition that can be joined. Its keys are one entry in the log of the parent.</summary>
+    /// <summary>The size of the largest partition that can be joined. The parent adds all its keys in one step.</summary>
     public const long BytesMax = 8 << 20;
 
     /// <summary>
@@ -37,7 +41,7 @@ internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor edito
             return;
         }
 
-        // The large command is sent only to a parent that has applied everything before. On a slow link, that includes an earlier attempt.
+        // Keys are sent only to a parent that has applied everything before. On a slow link, that includes an earlier attempt.
         var parent = map.ParentOf(entry.Prefix);
         var target = stores.For(parent);
         await MoveSteps.ApplyAsync(target, new LeaseCheckpointCommand([])).ConfigureAwait(false);
@@ -49,7 +53,7 @@ internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor edito
         // One revision after the last one: watches that have missed a change of the keys must be cancelled.
         if (!await OwnsAsync(target, entry.Prefix, access).ConfigureAwait(false))
         {
-            await MoveSteps.ApplyAsync(target, new JoinCommand(entry.Prefix, partition, view.Revision + 1, keys)).ConfigureAwait(false);
+            await SendAsync(target, new JoinCommand(entry.Prefix, partition, view.Revision + 1, keys)).ConfigureAwait(false);
         }
 
         // 1. A lease that ends from now on ends in the parent after the keys have arrived, once the parent is registered for it.
@@ -77,6 +81,40 @@ internal sealed class PartitionJoin(PartitionHost host, PartitionMapEditor edito
         {
             return false;
         }
+    }
+
+    private static int SizeOf(StoredVersion key) => key.Key.Length + key.Value.Length + RetireWithKeysCommand.KeyOverheadBytes;
+
+    /// <summary>Returns the keys from an index on, until they reach a size.</summary>
+    private static List<StoredVersion> ReadPart(IReadOnlyList<StoredVersion> keys, int first, int bytesMax)
+    {
+        List<StoredVersion> part = [];
+        for (var bytes = 0; bytes < bytesMax && first + part.Count < keys.Count; bytes += SizeOf(part[^1]))
+        {
+            part.Add(keys[first + part.Count]);
+        }
+
+        return part;
+    }
+
+    /// <summary>Sends the keys that the parent does not have yet. The first part is empty, and asks how far earlier attempts came.</summary>
+    private async Task SendAsync(IPartitionStore target, JoinCommand join)
+    {
+        if (join.Keys.Sum(SizeOf) <= ChunkSize.BytesMin || !members.CanJoinInParts())
+        {
+            await MoveSteps.ApplyAsync(target, join).ConfigureAwait(false);
+            return;
+        }
+
+        var size = new ChunkSize(time);
+        var outcome = await target.ApplyAsync(new JoinPartCommand(join with { Keys = [] }, 0, join.Keys.Count)).ConfigureAwait(false);
+        while (outcome is { Error: ApplyError.None, JoinedKeys: var first } && first < join.Keys.Count)
+        {
+            var part = new JoinPartCommand(join with { Keys = ReadPart(join.Keys, first, size.Bytes) }, first, join.Keys.Count);
+            outcome = await size.SendAsync(() => target.ApplyAsync(part)).ConfigureAwait(false);
+        }
+
+        MoveSteps.ThrowUnless(outcome.Error == ApplyError.None, outcome.Error);
     }
 
     private StoreView? FindRetired(uint partition) =>

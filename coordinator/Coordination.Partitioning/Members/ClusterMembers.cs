@@ -52,7 +52,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>The number of members that can drop a lost partition with others inside, and begin a lost creation again.</summary>
     private const byte LostChanges = 12;
 
-    private const byte Latest = LostChanges;
+    /// <summary>The number of members that can apply a join in parts, and that say which members they are connected to.</summary>
+    private const byte JoinParts = 13;
+
+    private const byte Latest = JoinParts;
 
     private static readonly TimeSpan PublishRetry = TimeSpan.FromMilliseconds(500);
 
@@ -237,6 +240,14 @@ internal sealed partial class ClusterMembers(
     /// <summary>Returns whether all members can drop a lost partition with others inside, and begin a lost creation again.</summary>
     public bool CanEndLostChanges() => _metadata?.Current is { } known
         && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= LostChanges);
+
+    /// <summary>Returns whether all members can apply a join in parts.</summary>
+    public bool CanJoinInParts() => _metadata?.Current is { } known
+        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= JoinParts);
+
+    /// <summary>Returns whether a member says which members it is connected to.</summary>
+    public bool ReportsConnections(ulong member) =>
+        MemberRows.FindFeatures(_metadata?.Current ?? MetadataSnapshot.Empty, member) >= JoinParts;
 
     /// <summary>Returns whether a member answers questions about the alarms of its partitions.</summary>
     public bool KnowsPartitionAlarms(ulong member) =>

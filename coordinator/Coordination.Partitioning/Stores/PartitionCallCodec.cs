@@ -67,12 +67,16 @@ internal static class PartitionCallCodec
 
     public static byte[] Answer(CommandOutcome outcome)
     {
-        var bytes = new byte[1 + OutcomeBytes];
+        // Earlier releases accept no more bytes, but they never send the parts of a join.
+        var bytes = new byte[1 + OutcomeBytes + (outcome.JoinedKeys == 0 ? 0 : sizeof(int))];
         bytes[0] = Done;
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(1), (int)outcome.Error);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1 + sizeof(int)), outcome.Revision);
+        BinaryPrimitives.TryWriteInt32LittleEndian(bytes.AsSpan(1 + OutcomeBytes), outcome.JoinedKeys);
         return bytes;
     }
+
+    public static byte[] Answer(bool isTrue) => [Done, isTrue ? (byte)1 : (byte)0];
 
     public static byte[] Answer(MoveProgress progress)
     {
@@ -151,9 +155,15 @@ internal static class PartitionCallCodec
     public static CommandOutcome DecodeOutcome(ReadOnlyMemory<byte> answer)
     {
         var payload = PayloadOf(answer);
-        var error = payload.Length == OutcomeBytes ? (ApplyError)BinaryPrimitives.ReadInt32LittleEndian(payload) : (ApplyError)(-1);
+        var hasKeys = payload.Length == OutcomeBytes + sizeof(int);
+        var error = hasKeys || payload.Length == OutcomeBytes
+            ? (ApplyError)BinaryPrimitives.ReadInt32LittleEndian(payload)
+            : (ApplyError)(-1);
         return Enum.IsDefined(error)
             ? new CommandOutcome(error, BinaryPrimitives.ReadInt64LittleEndian(payload[sizeof(int)..]))
+            {
+                JoinedKeys = hasKeys ? BinaryPrimitives.ReadInt32LittleEndian(payload[OutcomeBytes..]) : 0,
+            }
             : throw new FormatException("The answer of a member to a command makes no sense.");
     }
 
@@ -190,6 +200,12 @@ internal static class PartitionCallCodec
                 FreeMemoryBytes = reader.Remaining > 0 ? reader.ReadInt64() : null,
             };
     }
+
+    /// <summary>Decodes a yes or a no.</summary>
+    /// <inheritdoc cref="DecodeOutcome" path="/exception"/>
+    public static bool DecodeBool(ReadOnlyMemory<byte> answer) => PayloadOf(answer) is [0 or 1] and [var value]
+        ? value == 1
+        : throw new FormatException("The response of a member is neither yes nor no.");
 
     /// <summary>Decodes the last entry of a log.</summary>
     /// <inheritdoc cref="DecodeOutcome" path="/exception"/>

@@ -58,4 +58,7 @@ internal enum PartitionCallKind : byte
 
     /// <summary>The size of the keys of a prefix, and the member's disk space. The member needs no replica.</summary>
     MoveSpace = 18,
+
+    /// <summary>Whether the member is connected to a third member. Concerns no partition.</summary>
+    Connection = 19,
 }

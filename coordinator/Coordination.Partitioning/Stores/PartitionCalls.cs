@@ -36,6 +36,8 @@ internal sealed partial class PartitionCalls(
                     return PartitionCallCodec.Answer(await stores.FindLogEndAsync(partition).ConfigureAwait(false));
                 case [(byte)PartitionCallKind.MoveSpace, .. var prefix]:
                     return PartitionCallCodec.Answer(stores.MeasureMove(partition, prefix));
+                case [(byte)PartitionCallKind.Connection, .. var third] when third.Length == sizeof(ulong):
+                    return PartitionCallCodec.Answer(stores.IsConnected(BinaryPrimitives.ReadUInt64LittleEndian(third)));
             }
 
             if (stores.FindLocal(partition) is not { Replica.IsBypassed: false } store || request.IsEmpty)

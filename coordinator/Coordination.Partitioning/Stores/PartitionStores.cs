@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
@@ -10,6 +11,7 @@ using Coordination.Replication.Network;
 using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc.Index;
+using Coordination.Transport;
 using Google.Protobuf;
 
 namespace Coordination.Partitioning.Stores;
@@ -102,7 +104,9 @@ internal sealed class PartitionStores(
     }
 
     /// <summary>Returns the last entry in the log of the replica on a member.</summary>
-    /// <exception cref="RefusedException">The member does not respond within about a second, or has no replica.</exception>
+    /// <exception cref="RefusedException">
+    /// The member says that it has no replica, or <see cref="Refusals.TimedOut"/> if it does not respond within about a second.
+    /// </exception>
     public async Task<LogEnd> FindLogEndAsync(uint partition, ulong member)
     {
         if (member == host.MemberId)
@@ -117,11 +121,32 @@ internal sealed class PartitionStores(
                 .ConfigureAwait(false);
             return result.End == PartitionCallEnd.Answered
                 ? PartitionCallCodec.DecodeLogEnd(result.Answer)
-                : throw new RefusedException(Refusals.NoReplica);
+                : throw new RefusedException(Refusals.TimedOut);
         }
         catch (OperationCanceledException)
         {
             throw new RefusedException(Refusals.TimedOut);
+        }
+    }
+
+    /// <summary>Returns whether this member is connected to a member.</summary>
+    public bool IsConnected(ulong member) => member == host.MemberId || network.Network.IsConnected(new MemberId(member));
+
+    /// <summary>Asks a member whether it is connected to another member. Returns null if it does not respond in time.</summary>
+    public async Task<bool?> IsConnectedAsync(ulong asked, ulong member)
+    {
+        var request = new byte[1 + sizeof(ulong)];
+        request[0] = (byte)PartitionCallKind.Connection;
+        BinaryPrimitives.WriteUInt64LittleEndian(request.AsSpan(1), member);
+        using var patience = new CancellationTokenSource(LogEndPatience, time);
+        try
+        {
+            var result = await network.CallAsync(asked, 0, request, patience.Token).ConfigureAwait(false);
+            return result.End == PartitionCallEnd.Answered ? PartitionCallCodec.DecodeBool(result.Answer) : null;
+        }
+        catch (Exception unknown) when (unknown is OperationCanceledException or RefusedException)
+        {
+            return null;
         }
     }
 

@@ -55,6 +55,7 @@ internal sealed class UnappliedWork
             LeaseEndCommand end => Changing(state.FindLeaseKeys(end.Lease)?.Count ?? 0),
             ReceiveCommand chunk => Changing(chunk.Keys.Count),
             JoinCommand join => Changing(join.Keys.Count),
+            JoinPartCommand { IsLast: true } last => Changing(last.Total),
             _ => Changing(1),
         };
 

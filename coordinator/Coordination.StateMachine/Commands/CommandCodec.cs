@@ -101,7 +101,8 @@ public static class CommandCodec
             CommandKind.Alarm => new AlarmCommand((AlarmAction)reader.ReadByte(), reader.ReadFixed64(), (AlarmKind)reader.ReadByte()),
             CommandKind.MetadataWrite => MetadataWriteCodec.Read(ref reader),
             >= CommandKind.DelegatePrefix and <= CommandKind.AdoptPrefix => PartitionCommandCodec.Read(kind, ref reader),
-            >= CommandKind.RetireWithKeys and <= CommandKind.RaiseRevision => PartitionCommandCodec.Read(kind, ref reader),
+            (>= CommandKind.RetireWithKeys and <= CommandKind.RaiseRevision) or CommandKind.JoinPart =>
+                PartitionCommandCodec.Read(kind, ref reader),
             >= CommandKind.LeaseAttach and <= CommandKind.RevocationsFinished => SharedLeaseCodec.Read(kind, ref reader),
             _ => throw new FormatException($"There is no command of kind {(byte)kind}."),
         };

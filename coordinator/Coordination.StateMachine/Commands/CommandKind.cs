@@ -27,4 +27,5 @@ internal enum CommandKind : byte
     Join = 22,
     RaiseRevision = 23,
     TxnIgnoringQuota = 24,
+    JoinPart = 25,
 }

@@ -22,6 +22,9 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
     /// <summary>Gets the progress of receiving the partition's first keys.</summary>
     public ReceivedKeys Received { get; private set; } = ReceivedKeys.None;
 
+    /// <summary>Gets the parts of unfinished joins.</summary>
+    public JoinParts JoinParts { get; } = new(changes);
+
     /// <summary>Restores the stored rows.</summary>
     public void Restore(Ownership ownership, ReceivedKeys received)
     {
@@ -40,6 +43,7 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
         RetireWithKeysCommand retire => Retire(retire.BytesMax),
         AdoptPrefixCommand adopt => Adopt(adopt),
         JoinCommand join => Join(join),
+        JoinPartCommand part => Join(part),
         RaiseRevisionCommand raise => Raise(raise),
         _ => throw new InvariantViolationException($"A {command.GetType().Name} cannot be applied."),
     };
@@ -235,9 +239,29 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
         return bytes <= bytesMax;
     }
 
+    private bool Awaits(JoinCommand command) =>
+        Ownership.Phase == PartitionPhase.Serving && Ownership.Delegations.Any(other => Is(other, command.Prefix, command.From));
+
+    private ApplyResult Join(JoinPartCommand command)
+    {
+        var join = command.Part;
+        if (Awaits(join))
+        {
+            if (JoinParts.Add(command) is var arrived && arrived < command.Total)
+            {
+                return ApplyResult.Done(new JoinProgress(arrived));
+            }
+
+            join = join with { Keys = JoinParts.Take(join.From) };
+        }
+
+        var result = Join(join);
+        return result.Error == ApplyError.None ? result with { Result = new JoinProgress(command.Total) } : result;
+    }
+
     private ApplyResult Join(JoinCommand command)
     {
-        if (Ownership.Phase != PartitionPhase.Serving || !Ownership.Delegations.Any(other => Is(other, command.Prefix, command.From)))
+        if (!Awaits(command))
         {
             // The sender deletes the retired partition after a success, so this must be a repetition.
             return Ownership.Owns(KeyRange.OfPrefix(command.Prefix))
@@ -327,6 +351,7 @@ internal sealed class KeyOwnership(MvccWriter writer, LeaseTable leases, Compact
             HiddenRevisions = next.HiddenRevisions.RemoveAll(revision => revision < writer.CompactRevision),
         };
         writer.HoldRevision = Ownership.HoldRevision;
+        JoinParts.Retain(Ownership);
         changes.SetPartitionRow(PartitionRows.OwnershipKey, PartitionRows.Encode(Ownership));
     }
 

@@ -49,10 +49,11 @@ internal static class PartitionCommandCodec
                 break;
             case JoinCommand join:
                 writer.WriteByte((byte)CommandKind.Join);
-                writer.WriteBytes(join.Prefix);
-                writer.WriteUInt64(join.From);
-                writer.WriteInt64(join.Revision);
-                Write(ref writer, join.Keys);
+                WriteFields(ref writer, join);
+                break;
+            case JoinPartCommand part:
+                writer.WriteByte((byte)CommandKind.JoinPart);
+                WriteFields(ref writer, part);
                 break;
             case RaiseRevisionCommand raise:
                 writer.WriteByte((byte)CommandKind.RaiseRevision);
@@ -74,10 +75,39 @@ internal static class PartitionCommandCodec
         CommandKind.AdoptPrefix => new AdoptPrefixCommand(
             reader.ReadBytes().ToArray(), reader.ReadUInt32(), reader.ReadInt64(), DelegationCodec.Read(ref reader)),
         CommandKind.RetireWithKeys => new RetireWithKeysCommand(reader.ReadInt64()),
-        CommandKind.Join => new JoinCommand(reader.ReadBytes().ToArray(), reader.ReadUInt32(), reader.ReadInt64(), ReadKeys(ref reader)),
+        CommandKind.Join => ReadJoin(ref reader),
+        CommandKind.JoinPart => ReadJoinPart(ref reader),
         CommandKind.RaiseRevision => new RaiseRevisionCommand(reader.ReadInt64(), reader.ReadInt64()),
         _ => throw new FormatException($"There is no command of kind {(byte)kind} about partitions."),
     };
+
+    public static void WriteFields(ref FieldWriter writer, JoinPartCommand part)
+    {
+        WriteFields(ref writer, part.Part);
+        writer.WriteInt64(part.First);
+        writer.WriteInt64(part.Total);
+    }
+
+    public static JoinPartCommand ReadJoinPart(ref FieldReader reader)
+    {
+        var part = ReadJoin(ref reader);
+        var first = reader.ReadInt64();
+        var total = reader.ReadInt64();
+        return total is > 0 and <= int.MaxValue && first >= 0 && first <= total - part.Keys.Count
+            ? new JoinPartCommand(part, (int)first, (int)total)
+            : throw new FormatException("A part of a join has more keys than the whole join.");
+    }
+
+    private static void WriteFields(ref FieldWriter writer, JoinCommand join)
+    {
+        writer.WriteBytes(join.Prefix);
+        writer.WriteUInt64(join.From);
+        writer.WriteInt64(join.Revision);
+        Write(ref writer, join.Keys);
+    }
+
+    private static JoinCommand ReadJoin(ref FieldReader reader) =>
+        new(reader.ReadBytes().ToArray(), reader.ReadUInt32(), reader.ReadInt64(), ReadKeys(ref reader));
 
     private static void Write(ref FieldWriter writer, IReadOnlyList<StoredVersion> keys)
     {

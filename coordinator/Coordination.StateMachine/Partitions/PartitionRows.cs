@@ -26,7 +26,13 @@ internal static class PartitionRows
     /// <summary>The prefix of the keys of pending revocations.</summary>
     public const string RevocationsBegin = "revocation/";
 
+    /// <summary>The prefix of the keys of the parts of unfinished joins.</summary>
+    public const string JoinPartsBegin = "join-part/";
+
     private const byte Version = 1;
+
+    /// <summary>Returns the key of the row with a part of a join.</summary>
+    public static string KeyOf(JoinPartCommand command) => $"{JoinPartsBegin}{command.Part.From:x8}/{command.First:x8}";
 
     /// <summary>Returns the key of a pending revocation's row.</summary>
     public static string KeyOf(PendingRevocation revocation) => $"{RevocationsBegin}{revocation.Lease:x16}/{revocation.Incarnation:x16}";
@@ -103,6 +109,22 @@ internal static class PartitionRows
         var reader = Begin(row);
         var received = new ReceivedKeys(reader.ReadInt64(), reader.ReadBytes().ToArray(), reader.ReadInt64());
         return End(reader, received);
+    }
+
+    public static ReadOnlyMemory<byte> Encode(JoinPartCommand command)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = Begin(output);
+        PartitionCommandCodec.WriteFields(ref writer, command);
+        writer.Flush();
+        return output.WrittenSpan.ToArray();
+    }
+
+    public static JoinPartCommand DecodeJoinPart(ReadOnlyMemory<byte> row)
+    {
+        var reader = Begin(row);
+        var command = PartitionCommandCodec.ReadJoinPart(ref reader);
+        return End(reader, command);
     }
 
     public static ReadOnlyMemory<byte> EncodeNumber(ulong number)

@@ -65,6 +65,24 @@ public sealed class JoinTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_large_join_continues_after_the_parts_of_an_earlier_attempt()
+    {
+        var child = (await Client.CreateAsync("b/")).Id;
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(i => Client.PutAsync($"b/{i}", new string('v', 10_000 + i))));
+        var before = await Client.RangeAsync("b/", "b0");
+        await HoldAsync();
+        await ApplyAsync(child, new RetireWithKeysCommand(PartitionJoin.BytesMax));
+        var view = Node.Node.Foundation.Store.Find(child)!.View;
+        var keys = view.ReadPart(KeyRange.OfPrefix([]), view.Revision, [], 3, long.MaxValue)!;
+        await ApplyAsync(0, new JoinPartCommand(new JoinCommand("b/"u8.ToArray(), child, view.Revision + 1, keys), 0, 20));
+
+        await Node.RestartAsync();
+
+        await Eventually.Equal("0::1:Serving", Client.DescribeAsync);
+        Assert.Equal(before.Kvs, (await Client.RangeAsync("b/", "b0")).Kvs);
+    }
+
+    [Fact]
     public async Task A_partition_that_a_late_command_retires_is_joined_and_keeps_its_keys()
     {
         await Client.CreateAsync("b/");

@@ -1,10 +1,13 @@
 using Coordination.EmbeddedNodes;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Requests;
+using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
 using Coordination.StateMachine.Partitions;
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
 using static Coordination.EmbeddedNodes.PartitionClient;
 using Partition = Coordination.Protocol.V1.Partition;
 
@@ -100,9 +103,11 @@ public sealed class LostPartitionTests
         await cluster.UntilLeaderAsync();
         var client = new PartitionClient(cluster.Channel(cluster.Names.First(name => name != lost)));
 
-        foreach (var change in new Func<Task>[] { () => client.RepairAsync(inner.Id), () => client.DropAsync(inner.Id, force: true) })
+        Func<Task>[] changes = [() => client.RequestRepairAsync(inner.Id), () => client.DropAsync(inner.Id, force: true)];
+        foreach (var change in changes)
         {
-            var refusal = await Assert.ThrowsAsync<RpcException>(change);
+            var refusal = await Eventually.Returns(
+                () => Assert.ThrowsAsync<RpcException>(change), static refusal => refusal.StatusCode != StatusCode.Unavailable);
             Assert.Contains($"repair partition {outer.Id} first", refusal.Status.Detail, StringComparison.Ordinal);
         }
 
@@ -118,19 +123,20 @@ public sealed class LostPartitionTests
         var outer = await new PartitionClient(cluster.Channel("n1")).CreateAsync("b/", 3);
         string[] holders = [.. outer.Replicas.Select(static replica => replica.MemberName)];
         var client = new PartitionClient(cluster.Channel(cluster.Names.Except(holders).First()));
-        await client.PutAsync("b/in/1", "old");
+        await Eventually.Succeeds(() => client.PutAsync("b/in/1", "old"), Busy);
+        await Eventually.Holds(() => cluster[holders[2]].Foundation.Store.Find(outer.Id)?.View.KeyCount == 1);
 
         // The remaining replica misses the creation.
         await cluster.StopAsync(holders[2]);
         await Task.WhenAll(cluster.UntilLeaderAsync(), cluster.UntilLeaderAsync(outer.Id));
         var inner = await client.CreateAsync("b/in/", 1);
-        await client.PutAsync("b/in/1", "new");
+        await Eventually.Succeeds(() => client.PutAsync("b/in/1", "new"), Busy);
         await Task.WhenAll(holders[..2].Select(cluster.StopAsync));
         await cluster.StartAsync(holders[2]);
         await cluster.UntilLeaderAsync();
 
-        await (repairs ? client.RepairAsync(outer.Id) : client.DropAsync(outer.Id, force: true));
-        await client.JoinAsync(inner.Id);
+        await (repairs ? client.RepairAsync(outer.Id) : SlowChange.DropAsync(client, outer.Id, force: true));
+        await SlowChange.JoinAsync(client, inner.Id);
 
         Assert.Equal("new", (await client.RangeAsync("b/in/1")).Kvs[0].Value.ToStringUtf8());
     }
@@ -160,7 +166,7 @@ public sealed class LostPartitionTests
 
         Assert.Equal("b/1 b/leased", await client.KeysAsync("b/", "b0"));
         await client.RevokeAsync(lease);
-        await client.JoinAsync(repaired.Id);
+        await SlowChange.JoinAsync(client, repaired.Id);
         Assert.Equal("b/1", await client.KeysAsync("b/", "b0"));
     }
 
@@ -226,6 +232,18 @@ public sealed class LostPartitionTests
         await AssertRefusedAsync(StatusCode.FailedPrecondition, Reason, () => client.RepairAsync(1));
         await AssertRefusedAsync(StatusCode.FailedPrecondition, Reason, () => client.DropAsync(1, force: true));
         Assert.Equal("b/1", await client.KeysAsync("b/", "b0"));
+    }
+
+    [Fact]
+    public async Task A_call_that_does_not_reach_a_member_is_no_proof_that_the_member_lacks_a_replica()
+    {
+        await using var node = await SingleNode.StartAsync();
+        var stores = node.Node.Services.GetRequiredService<PartitionStores>();
+
+        var refusal = await Assert.ThrowsAsync<RefusedException>(() => stores.FindLogEndAsync(partition: 1, member: 7));
+
+        Assert.Equal(Refusals.TimedOut, refusal.Refusal);
+        Assert.Null(await stores.IsConnectedAsync(asked: 7, member: 8));
     }
 
     /// <summary>Returns the microseconds since 1970. A later restore continues there, so revisions must not be ahead of them.</summary>

@@ -150,10 +150,30 @@ internal sealed class JoinHistory
         var join = new JoinCommand(Bytes(child.Prefix), child.Id, retired.Revision + 1, keys);
         _groups.Remove(child);
         var parent = OwnerOf(child.Prefix);
-        Assert.Equal(ApplyError.None, parent.Apply(join).Error);
+        if (keys.Count > 0 && _random.Next(2) == 0)
+        {
+            JoinInParts(parent, join);
+        }
+        else
+        {
+            Assert.Equal(ApplyError.None, parent.Apply(join).Error);
+        }
+
         Assert.True(parent.View.CompactRevision > retired.Revision, "A watch could miss changes of the joined keys.");
         _late.Add((parent, join));
         JoinedKeys += keys.Count;
+    }
+
+    /// <summary>Several senders can repeat parts, with other sizes.</summary>
+    private void JoinInParts(ModelGroup parent, JoinCommand join)
+    {
+        for (var arrived = 0; arrived < join.Keys.Count;)
+        {
+            var first = _random.Next(3) == 0 ? _random.Next(join.Keys.Count) : arrived;
+            var part = new JoinPartCommand(join with { Keys = [.. join.Keys.Skip(first).Take(_random.Next(4))] }, first, join.Keys.Count);
+            arrived = Assert.IsType<JoinProgress>(parent.Apply(part).Result).Keys;
+            _late.Add((parent, part));
+        }
     }
 
     private void ApplyLate()

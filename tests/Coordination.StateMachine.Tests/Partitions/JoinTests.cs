@@ -125,6 +125,46 @@ public sealed class JoinTests
         Assert.Empty(_parent.State.Shadows);
     }
 
+    [Fact]
+    public void Parts_stay_invisible_until_the_last_one_and_survive_restarts()
+    {
+        var join = Retire();
+        var revision = _parent.View.Revision;
+
+        Assert.Equal(
+            [0, 0, 1, 1, 1, 2],
+            [Send(join, 0, 0), Send(join, 1, 1), Send(join, 0, 1), Send(join, 0, 2), Send(join, 0, 0), Send(join, 1, 1)]);
+        Assert.Equal(("WrongPartition", revision, 1), (_parent.Read(Prefix("b/")), _parent.View.Revision, _parent.View.KeyCount));
+        Assert.Equal(3, Send(join, 2, 1));
+        Assert.Equal(3, Send(join, 0, 1));
+        Assert.Equal(_child.View.KeyCount + 1, _parent.View.KeyCount);
+        Assert.Equal("b/1=old@2.1 b/2=new@6.2 b/3=new@5.1", _parent.Read(Prefix("b/")));
+        Assert.Equal(0, _parent.StoredJoinParts);
+    }
+
+    [Fact]
+    public void Parts_are_removed_when_their_partition_retires_again_or_is_dropped()
+    {
+        var join = Retire();
+        Send(join, 0, 2);
+        Assert.Equal(0, Send(join with { Revision = join.Revision + 1 }, 2, 1));
+        Assert.Equal(0, _parent.StoredJoinParts);
+
+        Send(join, 0, 2);
+        Assert.Equal(1, _parent.StoredJoinParts);
+        _parent.Apply(new AdoptPrefixCommand(Bytes("b/"), 1, 0, []));
+        Assert.Equal((0, ""), (_parent.StoredJoinParts, _parent.Read(Prefix("b/"))));
+    }
+
+    /// <summary>Sends a part, restarts the parent, and returns the number of keys that have arrived.</summary>
+    private int Send(JoinCommand join, int first, int count)
+    {
+        var part = join with { Keys = [.. join.Keys.Skip(first).Take(count)] };
+        var result = _parent.Apply(new JoinPartCommand(part, first, join.Keys.Count));
+        _parent.Reopen();
+        return Assert.IsType<JoinProgress>(result.Result).Keys;
+    }
+
     private JoinCommand Retire()
     {
         var retired = Assert.IsType<RetireResult>(_child.Apply(new RetireWithKeysCommand(1000)).Result);

@@ -36,6 +36,11 @@ public sealed class PartitionCommandCodecTests
             new JoinCommand("b"u8.ToArray(), 1, 301, [new StoredVersion(new Revision(300, 3), "b"u8.ToArray(), "vw"u8.ToArray(), 5, 2, 7)])
         },
         { "0117" + "05" + "80808080808080" + "04", new RaiseRevisionCommand(5, 1L << 51) },
+        {
+            "0119" + "0162" + "01" + "AD02" + "01" + "AC02" + "03" + "0162" + "027677" + "05" + "02" + "0700000000000000" + "02" + "09",
+            new JoinPartCommand(
+                new("b"u8.ToArray(), 1, 301, [new StoredVersion(new Revision(300, 3), "b"u8.ToArray(), "vw"u8.ToArray(), 5, 2, 7)]), 2, 9)
+        },
     };
 
     [Theory]

@@ -21,6 +21,9 @@ internal sealed class PartitionFixture(PartitionPhase begunAs = PartitionPhase.S
     /// <summary>Gets the number of changes in the store.</summary>
     public int StoredChanges => _store.Changes.Count();
 
+    /// <summary>Gets the number of stored parts of joins.</summary>
+    public int StoredJoinParts => _store.LoadPartitionRows().Count(static row => row.Key.StartsWith("join-part/", StringComparison.Ordinal));
+
     public static byte[] Bytes(string text) => Encoding.ASCII.GetBytes(text);
 
     public static KeyRange Prefix(string prefix) => KeyRange.OfPrefix(Bytes(prefix));
