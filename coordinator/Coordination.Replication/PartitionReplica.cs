@@ -71,6 +71,9 @@ public sealed class PartitionReplica
     /// </summary>
     public bool HasRaisedNoSpace { get; private set; }
 
+    /// <summary>Gets the notifications about changes of the replica.</summary>
+    public ReplicaActivity Activity => _loop.Activity ?? throw new InvalidOperationException("The replica has no host.");
+
     /// <summary>Gets the leases of the partition.</summary>
     public PartitionLeases Leases { get; }
 
@@ -259,7 +262,13 @@ public sealed class PartitionReplica
     /// Starts an election without waiting for an election timeout, unless a leader is known. Use it for a new partition, and repeat it
     /// while other members create their replicas.
     /// </summary>
-    public void Campaign() => _loop.Campaign();
+    public void Campaign() => _loop.CallCore(static node =>
+    {
+        if (!node.Leader.IsSome)
+        {
+            node.Campaign();
+        }
+    });
 
     /// <summary>
     /// Leaves elections to the other members from now on, because this one is being removed from the group. The replica still votes, and

@@ -11,6 +11,9 @@ internal sealed class PassSchedule(IReplicaScheduler scheduler, IThreadPoolWorkI
     /// <summary>Gets a value that indicates whether the next pass must fail.</summary>
     public bool HasFailed => _failure is not null;
 
+    /// <summary>Gets a value that indicates whether a pass runs or is queued.</summary>
+    public bool IsScheduled => Volatile.Read(ref _isScheduled) != 0;
+
     /// <summary>Schedules a pass, unless one runs or is queued.</summary>
     public void Wake(bool canRunHere)
     {

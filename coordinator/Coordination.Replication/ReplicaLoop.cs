@@ -3,6 +3,7 @@ using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Raft.Messages;
 using Coordination.Replication.Health;
+using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Members;
 using Coordination.Replication.Network;
@@ -116,6 +117,11 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
     public bool IsStopped => _isStopped;
 
     public bool CanReadLocally => _canReadLocally;
+
+    /// <summary>Gets a value that indicates whether no pass or flush is running, and the replica needs no ticks.</summary>
+    public bool IsIdle => !_passes.IsScheduled && (_isStopped || (_isAsleep && !_maintenance.IsFlushing));
+
+    public ReplicaActivity? Activity { get; set; }
 
     private bool HasInput =>
         _messages.HasInput || _proposals.HasInput || _reads.HasInput || !_calls.IsEmpty || Volatile.Read(ref _ticksDue) > 0
@@ -237,15 +243,6 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         }
     });
 
-    /// <summary>Starts an election immediately, unless a leader is known.</summary>
-    public void Campaign() => CallUnlessStopped(() =>
-    {
-        if (!_node.Leader.IsSome)
-        {
-            _node.Campaign();
-        }
-    });
-
     /// <summary>Advances the replica's time by a tick, unless the group sleeps.</summary>
     public void Tick()
     {
@@ -326,7 +323,9 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
     {
         try
         {
+            Activity?.List();
             RunPass();
+            Activity?.AfterPass();
         }
         catch (Exception failure)
         {

@@ -28,7 +28,7 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     private readonly List<TaskCompletionSource> _compactionWaiters = [];
     private readonly LeaseProposals _leases = new(storage.Partition, options);
     private readonly DiskWait _flushWait = new();
-    private bool _isFlushing;
+    private volatile bool _isFlushing;
     private bool _isLimited;
     private bool _hasSavedSpace;
     private ulong _durableIndex;
@@ -48,6 +48,9 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
 
     /// <summary>Gets how long the current flush has waited, scaled to a write of the log. Thread-safe.</summary>
     public TimeSpan FlushWaited => _flushWait.Elapsed / FlushTimeFactor;
+
+    /// <summary>Gets a value that indicates whether a flush is running. Thread-safe.</summary>
+    public bool IsFlushing => _isFlushing;
 
     /// <summary>Gets the memory of the log after the last pass. Thread-safe.</summary>
     public long LogBytes { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }

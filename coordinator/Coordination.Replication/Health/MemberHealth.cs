@@ -23,6 +23,9 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     /// <summary>The time between transfers to a better connected member. Writes wait during each attempt.</summary>
     private const int TransferPausePeriods = 5;
 
+    /// <summary>The time after a problem in which all replicas are still checked. It outlasts every bypass of a disk or a leader.</summary>
+    private const int AftermathPeriods = 6;
+
     private readonly DiskWatch _disk = new(tickInterval, periodTicks, logger);
     private readonly SlowLeaders _slowLeaders = new(tickInterval, periodTicks);
     private readonly SlowSenders _slowSenders = new(periodTicks);
@@ -32,6 +35,8 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     private ulong[] _peers = [];
     private long _tick;
     private long _probationEndTick;
+    private long _troubleEndTick;
+    private long _skippedTick;
 
     /// <summary>Gets the current stall of the disk, or null.</summary>
     public DiskStall? Stall => _disk.Stall;
@@ -42,8 +47,11 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     /// <summary>Receives another member's report.</summary>
     public void Receive(ulong member, HealthReport report) => _exchange?.Receive(member, report);
 
-    /// <summary>Called at each tick with the member's replicas, of which the first is that of partition 0.</summary>
-    public void OnTick(IReadOnlyList<HostedPartition> hosted, DiskSample disk)
+    /// <summary>Called at each tick.</summary>
+    /// <param name="hosted">The member's replicas, of which the first is that of partition 0.</param>
+    /// <param name="disk">The state of the disks.</param>
+    /// <param name="active">The replicas that are not idle; null if that is unknown.</param>
+    public void OnTick(IReadOnlyList<HostedPartition> hosted, DiskSample disk, IReadOnlyList<HostedPartition>? active = null)
     {
         _disk.OnTick(++_tick, disk);
         if (network is null || hosted.Count == 0)
@@ -63,20 +71,20 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
         }
 
         var slowSenders = isRound ? _slowSenders.FindLasting() : [];
-
-        // A stream of watches can have keys of any partition, so it ends with the bypass of partition 0.
-        var lacksSpace = false;
-        for (var i = hosted.Count - 1; i >= 0; i--)
+        if (Stall is not null || !ReferenceEquals(_view, HealthView.Empty) || slowSenders.Length > 0
+            || active?.Any(static each => each.Replica.LacksSpace) != false)
         {
-            var isLeftBehind = hosted[i].Replica.LacksSpace && hosted[i].Replica.CanOthersContinue();
-            lacksSpace |= isLeftBehind;
-            CheckDisk(hosted[i], isLeftBehind || (i == 0 && lacksSpace && hosted[i].Replica.CanOthersContinue()));
-            if (isRound)
-            {
-                CheckSide(hosted[i].Loop);
-                CheckLinks(hosted[i]);
-                CheckSenders(hosted[i], slowSenders);
-            }
+            _troubleEndTick = _tick + (AftermathPeriods * (long)periodTicks);
+        }
+
+        if (_tick < _troubleEndTick)
+        {
+            CheckReplicas(hosted, isRound, slowSenders);
+        }
+        else
+        {
+            // Without a problem, the checks change nothing.
+            _skippedTick = _tick;
         }
 
         foreach (var peer in _peers)
@@ -96,6 +104,30 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
         if ((loop.Published.IsLeader || loop.Published.Leader == peer) && !loop.Filter.IsStalled)
         {
             loop.CallCore(_ => loop.Links.OnCongested(new ReplicaId(peer)));
+        }
+    }
+
+    private void CheckReplicas(IReadOnlyList<HostedPartition> hosted, bool isRound, ulong[] slowSenders)
+    {
+        // A stream of watches can have keys of any partition, so it ends with the bypass of partition 0.
+        var lacksSpace = false;
+        for (var i = hosted.Count - 1; i >= 0; i--)
+        {
+            if (hosted[i].Replica.LacksSpace)
+            {
+                // The replica can fall asleep while it waits.
+                _troubleEndTick = _tick + (AftermathPeriods * (long)periodTicks);
+            }
+
+            var isLeftBehind = hosted[i].Replica.LacksSpace && hosted[i].Replica.CanOthersContinue();
+            lacksSpace |= isLeftBehind;
+            CheckDisk(hosted[i], isLeftBehind || (i == 0 && lacksSpace && hosted[i].Replica.CanOthersContinue()));
+            if (isRound)
+            {
+                CheckSide(hosted[i].Loop);
+                CheckLinks(hosted[i]);
+                CheckSenders(hosted[i], slowSenders);
+            }
         }
     }
 
@@ -162,6 +194,7 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     /// <summary>Moves the leadership to a member that reaches both ends of a cut link, so that both can serve.</summary>
     private void CheckLinks(HostedPartition hosted)
     {
+        hosted.NextTransferTick = Math.Max(hosted.NextTransferTick, _skippedTick + periodTicks);
         if (_view.Disconnected.Count == 0 || !hosted.Loop.Published.IsLeader
             || FindBetterConnectedLeaders(hosted) is not { Length: > 0 } leaders)
         {

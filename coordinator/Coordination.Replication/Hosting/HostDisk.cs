@@ -17,18 +17,18 @@ internal sealed class HostDisk : IDisposable
     private readonly Func<HostedPartitions> _hosted;
 
     public HostDisk(
-        PartitionHostOptions options, GroupCommitter committer, StoreMemory memory, Func<HostedPartitions> hosted, TimeProvider time,
-        ILogger logger)
+        PartitionHostOptions options, GroupCommitter committer, StoreMemory memory, Func<HostedPartitions> hosted, HostActivity activity,
+        TimeProvider time, ILogger logger)
     {
         _hosted = hosted;
         _freeSpace = new FreeSpaceReader(() => DataFolders.ReadFreeBytes(options.DataDirectory), FreeSpaceTimeout);
         var space = new DiskSpace(_freeSpace.Read, () => memory.UnflushedBytes, time, logger)
         {
             IsLogWaiting = () => committer.IsWaitingForSpace,
-            ReadDeletionBytes = () => hosted().Replicas.Sum(static replica => replica.View.DeletionBytes),
+            ReadDeletionBytes = () => activity.DeletionBytes,
             UnflushedBytesMax = memory.UnflushedBytesMax,
         };
-        Members = new MemberDisks(options.MemberId, space, options.Network, time);
+        Members = new MemberDisks(options.MemberId, space, options.Network, time) { MayHaveShortage = () => activity.HasShortage };
         space.Changed = Members.Report;
         _sampler = new DiskSampler(committer, _freeSpace, options.DataDirectory);
         _logSize = new LogSizeLimit(committer, space, time);
@@ -40,8 +40,8 @@ internal sealed class HostDisk : IDisposable
     /// <inheritdoc cref="FreeSpaceReader.Read"/>
     public long ReadFreeBytes() => _freeSpace.Read();
 
-    /// <summary>Returns the longest wait for the disk.</summary>
-    public DiskSample TakeSample() => _sampler.Take(_hosted().All);
+    /// <summary>Returns the longest wait for the disk. Idle replicas do not use the disk.</summary>
+    public DiskSample TakeSample(IReadOnlyList<HostedPartition> active) => _sampler.Take(active);
 
     /// <summary>Called at each tick.</summary>
     public void OnTick()

@@ -4,7 +4,7 @@ namespace Coordination.Replication.Hosting;
 /// Limits the memory of all logs of a host together, which the next start also loads. Above the limit, the largest logs are cut. Far above
 /// it, slow followers lose their entries, and writers wait. A single log and the logs of a witness limit themselves. Thread-safe.
 /// </summary>
-internal sealed class LogMemoryLimit(PartitionHostOptions options, PartitionLifecycle lifecycle)
+internal sealed class LogMemoryLimit(PartitionHostOptions options, PartitionLifecycle lifecycle, HostActivity activity)
 {
     /// <summary>The number of replicas that flush in one tick.</summary>
     private const int ReplicasMax = 16;
@@ -18,7 +18,7 @@ internal sealed class LogMemoryLimit(PartitionHostOptions options, PartitionLife
     public void OnTick()
     {
         var all = lifecycle.Hosted.All;
-        var total = all.Count < 2 || options.Replica.IsWitness ? 0 : all.Sum(static hosted => hosted.Loop.LogBytes);
+        var total = all.Count < 2 || options.Replica.IsWitness ? 0 : activity.LogBytes;
         _isFull = total / 2 > options.LogMemoryBytesMax && total > options.Replica.RetainedLogBytesMax;
         if (total <= options.LogMemoryBytesMax)
         {

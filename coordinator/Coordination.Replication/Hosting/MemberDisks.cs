@@ -25,6 +25,9 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
     private long _nextReport = long.MinValue;
     private int _isHandingOver;
 
+    /// <summary>Gets the function that returns false if no replica waits for disk space, without visiting the replicas.</summary>
+    public Func<bool> MayHaveShortage { get; init; } = static () => true;
+
     /// <summary>Gets the disk of this member.</summary>
     public DiskSpace Own => own;
 
@@ -135,7 +138,7 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
             Report();
         }
 
-        var shortage = FindOwnShortage();
+        var shortage = MayHaveShortage() ? FindOwnShortage() : null;
         if (network is not null && shortage is not null)
         {
             FindOthers().ForEach(member => network.ReportShortage(member, shortage));

@@ -58,7 +58,7 @@ public sealed class PartitionHost : IAsyncDisposable
     {
         _committer = new GroupCommitter(log, CommitterOptions, failure => _failed.TrySetResult(failure));
         _memory = new StoreMemory(options.StoreMemoryBytes);
-        _disk = new HostDisk(options, _committer, _memory, () => _lifecycle!.Hosted, time, logger);
+        _disk = new HostDisk(options, _committer, _memory, () => _lifecycle!.Hosted, Activity, time, logger);
         Health = new(options.MemberId, options.Network, options.Replica.TickInterval, DiskSampler.StallTicksOf(options.Replica), logger);
         options = options with
         {
@@ -66,7 +66,7 @@ public sealed class PartitionHost : IAsyncDisposable
             {
                 MemoryShare = ShareMemory,
                 CountPartitions = CountPartitions,
-                SumLogBytes = () => _lifecycle!.Hosted.All.Sum(static hosted => hosted.Loop.LogBytes),
+                SumLogBytes = () => Activity.LogBytes,
                 HasMemoryForTwoStates = () => _stateMemory!.FitsSecondState,
                 Disks = Disks,
                 Health = Health,
@@ -79,10 +79,11 @@ public sealed class PartitionHost : IAsyncDisposable
         var factory = new ReplicaFactory(options, _stores, states, _committer, encoder, logger, time)
         {
             Failed = OnReplicaFailed,
+            Activity = Activity,
         };
         _lifecycle = new PartitionLifecycle(factory, _committer, _failed.Task, logger);
-        _stateMemory = new StateMemoryLimit(options, _lifecycle, logger);
-        _logMemory = new LogMemoryLimit(options, _lifecycle);
+        _stateMemory = new StateMemoryLimit(options, _lifecycle, Activity, logger);
+        _logMemory = new LogMemoryLimit(options, _lifecycle, Activity);
     }
 
     /// <summary>Gets the id of the cluster.</summary>
@@ -99,6 +100,9 @@ public sealed class PartitionHost : IAsyncDisposable
 
     /// <summary>Gets the replica of partition 0, which has all keys that no other partition has.</summary>
     public PartitionReplica Default => _lifecycle.Hosted.Replicas[0];
+
+    /// <summary>Gets the notifications about changes of the replicas, and their sums.</summary>
+    public HostActivity Activity { get; } = new();
 
     /// <summary>Gets the memory that the stores of all partitions share.</summary>
     public StoreMemory Memory => _memory;
@@ -468,14 +472,12 @@ public sealed class PartitionHost : IAsyncDisposable
 
     private void Tick()
     {
-        foreach (var hosted in _lifecycle.Hosted.All)
-        {
-            hosted.Loop.Tick();
-        }
-
-        Health.OnTick(_lifecycle.Hosted.All, _disk.TakeSample());
+        var all = _lifecycle.Hosted.All;
+        var active = Activity.TakeActive(all);
+        active.ForEach(static hosted => hosted.Loop.Tick());
+        Health.OnTick(all, _disk.TakeSample(active), active);
         _logMemory.OnTick();
-        _stateMemory.OnTick();
+        _stateMemory.OnTick(active);
         _disk.OnTick();
     }
 

@@ -23,6 +23,9 @@ internal sealed class ReplicaFactory(
     /// <summary>Gets the callback for failed replicas.</summary>
     public required Action<HostedPartition, Exception> Failed { get; init; }
 
+    /// <summary>Gets the receiver of the replicas' reports.</summary>
+    public required HostActivity Activity { get; init; }
+
     /// <summary>Opens or creates the store of a replica, and creates the replica without starting it.</summary>
     /// <exception cref="IOException">The store cannot be opened, or is damaged.</exception>
     public HostedPartition Open(PartitionId partition, RecoveredPartition recovered)
@@ -86,6 +89,7 @@ internal sealed class ReplicaFactory(
         var loop = new ReplicaLoop(node, applier, storage, host.Network, options, logger);
         var replica = new PartitionReplica(loop, applier.MetadataChanges, host.Network, options, time);
         var hosted = new HostedPartition(storage, loop, replica);
+        loop.Activity = new ReplicaActivity(Activity, hosted);
         _ = ReportAsync(hosted, loop.Failed);
         _ = ReportAsync(hosted, watches.Failed);
         _ = ReportAsync(hosted, storage.Store);

@@ -9,7 +9,7 @@ namespace Coordination.Replication.Hosting;
 /// raises the alarm NOSPACE of this member in the partitions that grow. All members then reject writes that need space, also those that
 /// have more memory and accepted them. Thread-safe.
 /// </summary>
-internal sealed class StateMemoryLimit(PartitionHostOptions options, PartitionLifecycle lifecycle, ILogger logger)
+internal sealed class StateMemoryLimit(PartitionHostOptions options, PartitionLifecycle lifecycle, HostActivity activity, ILogger logger)
 {
     private readonly Alarm _alarm = new(options.MemberId, AlarmKind.NoSpace);
     private volatile bool _isFull;
@@ -35,21 +35,25 @@ internal sealed class StateMemoryLimit(PartitionHostOptions options, PartitionLi
     /// <summary>Gets a value that indicates whether a state can stay while a snapshot is loaded, which may reach the limit.</summary>
     public bool FitsSecondState => UsedBytes <= options.StateMemoryBytesMax / 4;
 
-    /// <summary>Called at each tick.</summary>
-    public void OnTick()
+    /// <summary>Called at each tick with the replicas that have run since the last one.</summary>
+    public void OnTick(IReadOnlyList<HostedPartition> active)
     {
-        var isFull = Check();
-        foreach (var hosted in lifecycle.Hosted.All)
+        foreach (var hosted in active)
         {
-            var bytes = hosted.Replica.View.MemoryBytes;
-            if (isFull && bytes > hosted.CheckedMemoryBytes)
+            // In this order, the sum includes the growth.
+            var bytes = hosted.Replica.Activity.MemoryBytes;
+            if (bytes > hosted.CheckedMemoryBytes && activity.MemoryBytes >= options.StateMemoryBytesMax)
             {
+                _isFull = true;
+
                 // Not on this thread, because a proposal can run a pass of the replica. A failed attempt is repeated with the next write.
                 _ = Task.Run(() => RaiseAsync(hosted.Replica));
             }
 
             hosted.CheckedMemoryBytes = bytes;
         }
+
+        _isFull = activity.MemoryBytes >= options.StateMemoryBytesMax;
     }
 
     /// <summary>Raises the alarm in a partition, unless it is active.</summary>
