@@ -22,6 +22,10 @@ internal sealed class RevisionTimes : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private readonly Dictionary<uint, (PartitionReplica Replica, RevisionTimeline Timeline)> _partitions = [];
+    private IReadOnlyList<PartitionReplica> _replicas = [];
+
+    /// <summary>The last sample of each of <see cref="_replicas"/>, so that an idle replica costs one comparison.</summary>
+    private long[] _revisions = [];
 
     public RevisionTimes(PartitionHost host, PartitionMaps maps, TimeProvider time)
     {
@@ -105,20 +109,28 @@ internal sealed class RevisionTimes : IAsyncDisposable
         var replicas = _host.Partitions;
         lock (_lock)
         {
-            foreach (var gone in _partitions.Keys.Except(replicas.Select(static replica => replica.Partition)).ToList())
+            if (!ReferenceEquals(replicas, _replicas))
             {
-                _partitions.Remove(gone);
+                var present = replicas.ToHashSet();
+                _partitions.Where(known => !present.Contains(known.Value.Replica)).ToList().ForEach(gone => _partitions.Remove(gone.Key));
+                (_replicas, _revisions) = (replicas, new long[replicas.Count]);
             }
 
-            // A new replica is empty until it gets its keys, whose revisions are older than it is.
-            foreach (var replica in replicas.Where(static replica => replica.Partition == 0 || replica.View.Revision > 1))
+            for (var i = 0; i < replicas.Count; i++)
             {
-                if (!_partitions.TryGetValue(replica.Partition, out var known) || known.Replica != replica)
+                // A new replica is empty until it gets its keys, whose revisions are older than it is.
+                var (replica, revision) = (replicas[i], replicas[i].View.Revision);
+                if (revision == _revisions[i] || (revision <= 1 && replica.Partition != 0))
+                {
+                    continue;
+                }
+
+                if (!_partitions.TryGetValue(replica.Partition, out var known))
                 {
                     _partitions[replica.Partition] = known = (replica, new RevisionTimeline());
                 }
 
-                var revision = replica.View.Revision;
+                _revisions[i] = revision;
                 known.Timeline.Add(Now, revision);
             }
         }

@@ -1,104 +1,81 @@
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
-using Coordination.Replication.Hosting;
 using Coordination.Silo.Partitions;
 
 namespace Coordination.Partitioning.Changes;
 
 /// <summary>
-/// Hands the partitions that this member leads over to the members that should lead them, once those are there and have caught up: after
-/// restarts leaders are spread again. One at a time, with pauses, and only what this member has led for a while, so that a member that is
-/// about to stop, and lets others lead for that, does not get it back. Partition 0 moves only into the zone for leaders. Runs from its
-/// creation until it is disposed.
+/// Transfers the leadership of a replica to its preferred leader, once that member has caught up, so that leaders are spread again after
+/// restarts. The replicas of a member take turns, with pauses. A replica must have led for a while, so that a member that is about to stop
+/// does not get its leadership back. Partition 0 moves only into the zone for leaders. Thread-safe.
 /// </summary>
-internal sealed partial class LeaderBalance : IAsyncDisposable
+internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests replicas, TimeProvider time, ILogger<LeaderBalance> logger)
+    : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LedAtLeast = TimeSpan.FromSeconds(4);
 
-    private readonly PartitionHost _host;
-    private readonly PartitionMaps _maps;
-    private readonly IReplicaRequests _replicas;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly Dictionary<uint, (ulong Term, long Since)> _led = [];
-    private readonly MemberPresence _presence;
-    private readonly BackgroundTask _task;
+    private readonly SemaphoreSlim _transfer = new(1);
     private string? _missingZone;
 
-    public LeaderBalance(
-        PartitionHost host, PartitionMaps maps, IReplicaRequests replicas, TimeProvider time, ILogger<LeaderBalance> logger)
+    /// <summary>Returns whether a replica leads, although another member may be preferred.</summary>
+    public static bool IsNeeded(PartitionReplica replica, PartitionMap map) =>
+        replica is { IsLeader: true, IsStopped: false } && map.Find(replica.Partition) is { Stage: PartitionStage.Serving } entry
+        && (entry.Id == 0 ? map.Hosts.Zones.LeaderZone is not null : entry.Replicas[0] != replica.Id);
+
+    /// <summary>Tries to transfer the leadership for as long as that <see cref="IsNeeded"/> in a term.</summary>
+    /// <param name="replica">The replica.</param>
+    /// <param name="term">The term in which it leads.</param>
+    /// <param name="ledSince">The timestamp at which it began to lead.</param>
+    /// <param name="stopping">Ends the waits.</param>
+    public async Task RunAsync(PartitionReplica replica, ulong term, long ledSince, CancellationToken stopping)
     {
-        _host = host;
-        _maps = maps;
-        _replicas = replicas;
-        _time = time;
-        _logger = logger;
-        _presence = new MemberPresence(time);
-        _task = BackgroundTask.Start("spreading leaders", RunAsync, time, logger);
+        var presence = new MemberPresence(time);
+        for (var map = maps.Current; replica.Term == term && IsNeeded(replica, map); map = maps.Current)
+        {
+            // A client that has just changed the preferred leader transfers the leadership itself (LeaderMoves).
+            await Task.Delay(Interval, time, stopping).ConfigureAwait(false);
+            var named = map.Find(replica.Partition)!.Replicas[0];
+            var preferred = replica.Partition == 0 ? ChooseForDefault(replica, map.Hosts, presence) : named;
+            if (time.GetElapsedTime(ledSince) >= LedAtLeast && IsDue())
+            {
+                await TransferAsync(replica, preferred, IsDue, stopping).ConfigureAwait(false);
+            }
+
+            bool IsDue() => preferred != replica.Id && replica.Term == term && maps.Current is var now && IsNeeded(replica, now)
+                && now.Find(replica.Partition)!.Replicas[0] == named && replica.IsFitToLead(preferred);
+        }
     }
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _task.DisposeAsync();
+    public void Dispose() => _transfer.Dispose();
 
-    private async Task RunAsync(CancellationToken stopping)
+    private async Task TransferAsync(PartitionReplica replica, ulong preferred, Func<bool> isDue, CancellationToken stopping)
     {
-        var map = _maps.Current;
-        if (!map.WasEverSplit && map.Hosts.Zones.LeaderZone is null)
+        await _transfer.WaitAsync(stopping).ConfigureAwait(false);
+        try
         {
-            await _maps.WaitForChangeAsync(map, stopping).ConfigureAwait(false);
-            return;
-        }
-
-        await Task.Delay(Interval, _time, stopping).ConfigureAwait(false);
-        foreach (var replica in _host.Partitions)
-        {
-            if (IsDue(replica, map, out var preferred) && await IsReadyAsync(replica, preferred).ConfigureAwait(false))
+            if (isDue() && await IsReadyAsync(replica, preferred).ConfigureAwait(false))
             {
                 var self = new ReplicaAddress(replica.Partition, replica.Id);
-                var end = await _replicas.TransferLeadershipAsync(self, preferred).ConfigureAwait(false);
+                var end = await replicas.TransferLeadershipAsync(self, preferred).ConfigureAwait(false);
                 LogHandedOver(replica.Partition, preferred, end);
-                return;
+                await Task.Delay(Interval, time, stopping).ConfigureAwait(false);
             }
         }
-    }
-
-    private bool IsDue(PartitionReplica replica, PartitionMap map, out ulong preferred)
-    {
-        preferred = 0;
-        if (!replica.IsLeader)
+        finally
         {
-            _led.Remove(replica.Partition);
-            return false;
+            _transfer.Release();
         }
-
-        var term = replica.Term;
-        if (!_led.TryGetValue(replica.Partition, out var led) || led.Term != term)
-        {
-            led = (term, _time.GetTimestamp());
-            _led[replica.Partition] = led;
-            if (replica.Partition == 0)
-            {
-                _presence.Forget();
-            }
-        }
-
-        if (map.Find(replica.Partition) is not { Stage: PartitionStage.Serving } entry)
-        {
-            return false;
-        }
-
-        preferred = entry.Id == 0 ? ChooseForDefault(replica, map.Hosts) : entry.Replicas[0];
-        return preferred != replica.Id && replica.IsFitToLead(preferred) && _time.GetElapsedTime(led.Since) >= LedAtLeast;
     }
 
     /// <summary>Returns the member that should lead partition 0. A member that restarts again and again is not chosen.</summary>
-    private ulong ChooseForDefault(PartitionReplica replica, ReplicaHosts hosts)
+    private ulong ChooseForDefault(PartitionReplica replica, ReplicaHosts hosts, MemberPresence presence)
     {
         var group = replica.GetMembers();
-        _presence.Note(hosts.All, [.. group.Progress.Where(static peer => peer.IsRecentlyActive).Select(static peer => peer.Member)]);
-        var steady = _presence.PresentFor(LedAtLeast);
+        presence.Note(hosts.All, [.. group.Progress.Where(static peer => peer.IsRecentlyActive).Select(static peer => peer.Member)]);
+        var steady = presence.PresentFor(LedAtLeast);
 
         // A member publishes its zone after its first start.
         var areZonesKnown = _missingZone is not null || hosts.All.All(id => id == replica.Id || steady.Contains(id));
@@ -118,7 +95,7 @@ internal sealed partial class LeaderBalance : IAsyncDisposable
         var committed = replica.GetStatus().CommittedIndex;
         try
         {
-            var report = await _replicas.GetReportAsync(new ReplicaAddress(replica.Partition, member)).ConfigureAwait(false);
+            var report = await replicas.GetReportAsync(new ReplicaAddress(replica.Partition, member)).ConfigureAwait(false);
             return report.Leader == replica.Id && report.Term == replica.Term && report is { IsLearner: false, IsStopping: false }
                 && report.AppliedIndex >= committed;
         }

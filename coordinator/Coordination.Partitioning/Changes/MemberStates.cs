@@ -28,4 +28,11 @@ internal sealed record MemberStates(IReadOnlyList<ulong> All, IReadOnlySet<ulong
 
     /// <summary>Gets the number of replicas that a partition gets if none was asked for; 0 to leave it as it is.</summary>
     public int ReplicaCount { get; init; }
+
+    /// <summary>Returns whether all properties have the same content, so that the plans decide alike.</summary>
+    public bool IsSameAs(MemberStates other) =>
+        (AreCalm, Witness, ReplicaCount, Zones.LeaderZone) == (other.AreCalm, other.Witness, other.ReplicaCount, other.Zones.LeaderZone)
+        && All.SequenceEqual(other.All) && Draining.SequenceEqual(other.Draining) && Present.SetEquals(other.Present)
+        && Lost.SetEquals(other.Lost) && Steady.SetEquals(other.Steady) && Unfit.SetEquals(other.Unfit)
+        && Zones.Names.ToHashSet().SetEquals(other.Zones.Names);
 }

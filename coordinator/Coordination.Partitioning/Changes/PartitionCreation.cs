@@ -100,8 +100,7 @@ internal sealed class PartitionCreation(
     }
 
     /// <summary>
-    /// Waits for the replica of this member, which the <see cref="PartitionKeeper"/> creates at the same time. Returns false if that takes
-    /// too long.
+    /// Waits for the replica of this member, which its keeper creates at the same time. Returns false if that takes too long.
     /// </summary>
     public async Task<bool> AwaitReplicaAsync(uint partition)
     {

@@ -29,6 +29,9 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
     private IReadOnlySet<(uint Partition, ulong Member)> _unfit = new HashSet<(uint, ulong)>();
     private volatile int _withoutRoom;
 
+    /// <summary>The last input for which the plans had nothing to do.</summary>
+    private (long MapVersion, MemberStates Members)? _settled;
+
     public PartitionDirector(
         PartitionHost host, PartitionMaps maps, PartitionMapEditor editor, ReplicaRoom room, EtcdServiceOptions options, TimeProvider time,
         ILogger<PartitionDirector> logger)
@@ -86,7 +89,17 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
             // Before the members ever changed, each partition has the number of replicas that it was created with.
             ReplicaCount = _maps.HaveMembersChanged ? ReplicaPlan.UsualCount : 0,
         };
-        if (ReplicaPlan.Decide(_maps.Current, members).Count > 0)
+
+        // The plans are pure functions, and take time for each partition.
+        var map = _maps.Current;
+        if (_settled is { } settled && settled.MapVersion == map.CounterVersion && settled.Members.IsSameAs(members))
+        {
+            return;
+        }
+
+        var hasMoves = ReplicaPlan.Decide(map, members).Count > 0;
+        _settled = hasMoves || LeaderPlan.Decide(map, members).Count > 0 ? null : (map.CounterVersion, members);
+        if (hasMoves)
         {
             await MoveAsync(members, stopping).ConfigureAwait(false);
         }

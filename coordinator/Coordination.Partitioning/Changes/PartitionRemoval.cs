@@ -13,7 +13,7 @@ namespace Coordination.Partitioning.Changes;
 /// The steps by which a partition goes: its leader retires it, and the leader of the partition around it takes the prefix back. If it has
 /// keys, <see cref="PartitionJoin"/> moves them in between. Each step may be repeated. From any thread.
 /// </summary>
-internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor editor, PartitionMaps maps)
+internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor editor)
 {
     /// <summary>Retires a partition that this member leads, or keeps it if it has too many keys.</summary>
     /// <exception cref="RefusedException">A member did not respond; run it again.</exception>
@@ -75,9 +75,6 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
 
     /// <summary>Returns whether <see cref="RetireAsync"/> has work to do, as far as this member knows.</summary>
     public bool IsToRetire(PartitionEntry entry) => host.Find(entry.Id) is { IsLeader: true } replica && IsToRetire(entry, replica);
-
-    /// <summary>Returns whether this member leads the parent of a partition.</summary>
-    public bool LeadsAround(PartitionEntry entry) => host.Find(maps.Current.ParentOf(entry.Prefix).Id) is { IsLeader: true };
 
     /// <summary>
     /// One that has retired although the map kept it, because its leader looked at an old map, goes as well. A replica that has not

@@ -29,12 +29,10 @@ internal sealed partial class ReplicaLifecycle(
     private Task _latest = Task.CompletedTask;
     private bool _isWaiting;
 
-    /// <summary>Returns the partitions whose replica here is not as a map says.</summary>
-    public IReadOnlyList<uint> FindOutdated(PartitionMap map) =>
-    [
-        .. map.All.Where(IsMissing).Concat(map.All.Where(IsToLeave)).Select(static entry => entry.Id)
-            .Concat(host.Partitions.Select(static replica => replica.Partition).Where(partition => IsDropped(partition, map))),
-    ];
+    /// <summary>Returns whether the replica of a partition is not as a map says.</summary>
+    public bool IsOutdated(uint partition, PartitionMap map) => map.Find(partition) is { } entry
+        ? IsMissing(entry) || IsToLeave(entry)
+        : host.Find(partition) is not null && IsDropped(partition, map);
 
     /// <summary>
     /// Creates or deletes the replica of a partition, if the map says so. Calls that arrive while others are carried out are carried out

@@ -81,6 +81,7 @@ internal sealed partial class LeaseRevocations : IAsyncDisposable
             await batch.WaitAsync(stopping).ConfigureAwait(false);
         }
 
+        var changed = _home.Replica.Activity.NextChange;
         if (_home.Replica.IsLeader)
         {
             var partitions = await _home.QueryAsync(static state => state.RevokingPartitions).WaitAsync(stopping).ConfigureAwait(false);
@@ -89,6 +90,12 @@ internal sealed partial class LeaseRevocations : IAsyncDisposable
                 // Calls that wait for other members when the node stops end later.
                 _batches.Add(partition, EndAllAsync(partition));
             }
+        }
+
+        if (_batches.Count == 0)
+        {
+            // Only a write or a new leader can bring work.
+            await changed.WaitAsync(stopping).ConfigureAwait(false);
         }
 
         // However many wait, one round is for all of them.

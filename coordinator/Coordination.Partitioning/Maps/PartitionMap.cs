@@ -14,6 +14,7 @@ internal sealed class PartitionMap
 
     /// <summary>The intervals are computed when the first key is routed.</summary>
     private (byte[] Start, PartitionEntry Owner)[]? _intervals;
+    private ILookup<uint, PartitionEntry>? _waitingForParent;
 
     private PartitionMap(long version, PartitionEntry[] entries, uint nextId, long counterVersion, ReplicaHosts? hosts)
     {
@@ -51,6 +52,11 @@ internal sealed class PartitionMap
     /// <summary>Whether all keys are in partition 0.</summary>
     public bool IsSingle => _routed.Length == 1;
 
+    /// <summary>Gets the partitions whose next step runs on the leader of their parent, by the number of that parent.</summary>
+    public ILookup<uint, PartitionEntry> WaitingForParent => _waitingForParent ??= All
+        .Where(static entry => entry is { Stage: PartitionStage.Creating, Repair: null } or { Stage: PartitionStage.Retired })
+        .ToLookup(entry => ParentOf(entry.Prefix).Id);
+
     private (byte[] Start, PartitionEntry Owner)[] Intervals => _intervals ??= IntervalsOf(_routed);
 
     /// <summary>Makes the map of some entries, partition 0 among them.</summary>
@@ -69,6 +75,24 @@ internal sealed class PartitionMap
     /// <summary>Returns the partition that takes over the keys of a lost one; null if there is none, or when it has them.</summary>
     public PartitionEntry? FindRepairOf(uint lost) =>
         All.FirstOrDefault(entry => entry is { Stage: PartitionStage.Creating, Repair: { } repair } && repair.Id == lost);
+
+    /// <summary>
+    /// Returns the partitions whose replicas may have new work since an earlier map: those that have changed, the lost partitions that
+    /// they replace, and parents that have steps to run. Entries of unchanged rows are the same objects, except for that of partition 0.
+    /// </summary>
+    public HashSet<uint> FindAffectedSince(PartitionMap earlier)
+    {
+        PartitionEntry[] changed =
+        [
+            .. All.Where(entry => !ReferenceEquals(entry, earlier.Find(entry.Id))),
+            .. earlier.All.Where(entry => !ReferenceEquals(entry, Find(entry.Id))),
+        ];
+        return
+        [
+            .. changed.Select(static entry => entry.Id), .. changed.Select(static entry => entry.Repair?.Id ?? entry.Id),
+            .. WaitingForParent.Concat(earlier.WaitingForParent).Select(static waiting => waiting.Key),
+        ];
+    }
 
     /// <summary>The partition that has a key.</summary>
     public PartitionEntry OwnerOf(ReadOnlySpan<byte> key) => Intervals[IntervalOf(key)].Owner;

@@ -1,4 +1,3 @@
-using Coordination.Partitioning.Changes;
 using Coordination.Silo.Partitions;
 
 namespace Coordination.Partitioning.Members;
@@ -15,8 +14,4 @@ internal interface IReplicaRequests
     /// The leader's member is silent, which shows within a second, or left the end open for two election timeouts and a second.
     /// </exception>
     Task<LeadershipMove> TransferLeadershipAsync(ReplicaAddress leader, ulong target);
-
-    /// <summary>Has the owner of this member's replica create or delete it, if the partition map says so.</summary>
-    /// <inheritdoc cref="ReplicaLifecycle.FollowMapAsync(uint)" path="/exception"/>
-    Task FollowMapAsync(uint partition);
 }

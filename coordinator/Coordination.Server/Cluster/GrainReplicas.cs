@@ -1,6 +1,6 @@
-using Coordination.Partitioning.Changes;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
+using Coordination.Server.Keeping;
 using Coordination.Silo.Partitions;
 using Coordination.Silo.Serving;
 
@@ -11,16 +11,17 @@ namespace Coordination.Server.Cluster;
 /// when the silo is replaced. Thread-safe.
 /// </summary>
 /// <param name="store">The replicas.</param>
-/// <param name="replicas">Creates and deletes them.</param>
 /// <param name="findSiloName">Returns the name of a member's silo; null for the default.</param>
-internal sealed class GrainReplicas(PartitionHost store, ReplicaLifecycle replicas, Func<ulong, string?>? findSiloName = null)
-    : IPartitionHosting
+internal sealed class GrainReplicas(PartitionHost store, Func<ulong, string?>? findSiloName = null) : IPartitionHosting
 {
     /// <inheritdoc/>
     public ulong MemberId => store.MemberId;
 
     /// <inheritdoc/>
     public IStoreService? Service { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Gets or sets the keepers of the replicas; null before the node's services start.</summary>
+    public ReplicaKeepers? Keepers { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Gets or sets a value that indicates whether the node has begun to stop.</summary>
     public bool IsStopping { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -35,8 +36,10 @@ internal sealed class GrainReplicas(PartitionHost store, ReplicaLifecycle replic
     public bool HasReplica(uint partition) => store.Find(partition) is not null;
 
     /// <inheritdoc/>
-    public Task FollowMapAsync(uint partition, CancellationToken cancellationToken) =>
-        replicas.FollowMapAsync(partition).WaitAsync(cancellationToken);
+    public bool TryAttach(uint partition, IReplicaOwner owner) => Keepers?.TryAttach(partition, owner) == true;
+
+    /// <inheritdoc/>
+    public void Detach(uint partition, IReplicaOwner owner) => Keepers?.Find(partition)?.Turns.Detach(owner);
 
     /// <inheritdoc/>
     public async Task<LeadershipMove> TransferLeadershipAsync(uint partition, ulong member, CancellationToken cancellationToken)
@@ -71,6 +74,5 @@ internal sealed class GrainReplicas(PartitionHost store, ReplicaLifecycle replic
     }
 
     private PartitionReplica Find(uint partition) =>
-        store.Partitions.FirstOrDefault(replica => replica.Partition == partition)
-        ?? throw new PartitionNotHostedException(new ReplicaAddress(partition, store.MemberId));
+        store.Find(partition) ?? throw new PartitionNotHostedException(new ReplicaAddress(partition, store.MemberId));
 }

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
@@ -15,6 +14,7 @@ using Coordination.Silo.Serving;
 using Coordination.Transport;
 using Coordination.Transport.Links;
 using Orleans;
+
 using SiloUnavailableException = Coordination.Silo.Hosting.SiloUnavailableException;
 
 namespace Coordination.Server.Cluster;
@@ -25,8 +25,8 @@ namespace Coordination.Server.Cluster;
 /// starts and stops its own silo; any thread can make calls.
 /// </summary>
 internal sealed partial class NodeSilo(
-    ClusterMembers members, NodePorts ports, OutgoingTls? tls, PartitionHost store, ReplicaLifecycle replicas,
-    NodeOptions options, ILoggerFactory loggers) : IAsyncDisposable
+    ClusterMembers members, NodePorts ports, OutgoingTls? tls, PartitionHost store, NodeOptions options, ILoggerFactory loggers)
+    : IAsyncDisposable
 {
     /// <summary>
     /// The memory below which no silo starts. This is a precaution: the memory budgets of the store reserve nothing for a silo.
@@ -48,7 +48,7 @@ internal sealed partial class NodeSilo(
     private bool _isDisposed;
 
     /// <summary>Gets the replicas of this member.</summary>
-    public GrainReplicas Hosting { get; } = new(store, replicas, options.RunsSilo ? null : member => members.Find(member)?.Name);
+    public GrainReplicas Hosting { get; } = new(store, options.RunsSilo ? null : member => members.Find(member)?.Name);
 
     /// <summary>Gets the host of the silo; null before the start and for a node without a silo.</summary>
     public SiloHost? Host => Volatile.Read(ref _host);
@@ -109,6 +109,21 @@ internal sealed partial class NodeSilo(
     public IPartitionReplicaGrain GetReplica(ReplicaAddress address) =>
         Volatile.Read(ref _attached)?.GetGrain<IPartitionReplicaGrain>(address.ToString())
         ?? (Host ?? throw new SiloUnavailableException()).GetReplica(address);
+
+    /// <summary>Asks the grain of one of this member's replicas to run its keeper. Returns null without an active silo.</summary>
+    /// <returns>A task that completes when the call has ended, even if it has failed.</returns>
+    public Task? TryCallGrainAsync(uint partition) => !IsActive ? null : Task.Run(async () =>
+    {
+        try
+        {
+            await GetReplica(new ReplicaAddress(partition, store.MemberId)).KeepAsync();
+        }
+        catch (Exception failure)
+        {
+            // The silo stops or is busy. The node runs the keeper in the meantime.
+            LogNotActivated(failure.Message);
+        }
+    });
 
     /// <summary>Stops the silo. Takes a few seconds at most, even if other silos do not answer.</summary>
     public async Task StopAsync()
@@ -185,18 +200,18 @@ internal sealed partial class NodeSilo(
     /// <summary>Returns the size at which the gateway closes the connection. Smaller requests are checked like gRPC requests.</summary>
     private static int GetMessageBytesMax(int requestBytesMax) => (int)Math.Min(int.MaxValue / 2, (4L * requestBytesMax) + (4 << 20));
 
-    /// <summary>Activates the grains of the replicas that run. Later replicas are created by their grains.</summary>
+    /// <summary>Gives the keepers of the running replicas to their grains. Later replicas are created by their grains.</summary>
     private async Task ActivateGrainsAsync(IGrainFactory grains, SiloGatewayOptions? gateway)
     {
         try
         {
             var hosted = store.Partitions.Select(replica => new ReplicaAddress(replica.Partition, store.MemberId).ToString()).ToList();
-            await Task.WhenAll(hosted.Select(key => grains.GetGrain<IPartitionReplicaGrain>(key).GetReportAsync(CancellationToken.None)));
+            await Task.WhenAll(hosted.Select(key => grains.GetGrain<IPartitionReplicaGrain>(key).KeepAsync()));
             LogHosting(hosted.Count);
         }
         catch (Exception failure)
         {
-            // The silo stops, or a replica was deleted. The next call of a grain activates it.
+            // The silo stops or is busy. Each keeper calls its grain again at its next turn.
             LogNotActivated(failure.Message);
         }
 

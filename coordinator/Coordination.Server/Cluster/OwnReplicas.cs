@@ -26,13 +26,10 @@ internal sealed class OwnReplicas(NodeSilo silo, TimeProvider time) : IPartition
     public ReplicaReport GetReport(uint partition) => silo.Hosting.GetReport(partition);
 
     /// <inheritdoc/>
-    public async Task FollowMapAsync(uint partition, CancellationToken cancellationToken)
-    {
-        if (!await TryGrainAsync(partition, static grain => grain.FollowMapAsync(CancellationToken.None)))
-        {
-            await silo.Hosting.FollowMapAsync(partition, cancellationToken);
-        }
-    }
+    public bool TryAttach(uint partition, IReplicaOwner owner) => silo.Hosting.TryAttach(partition, owner);
+
+    /// <inheritdoc/>
+    public void Detach(uint partition, IReplicaOwner owner) => silo.Hosting.Detach(partition, owner);
 
     /// <inheritdoc/>
     /// <remarks>A transfer can exceed the timeout, so a request for the report first checks that the grain responds.</remarks>

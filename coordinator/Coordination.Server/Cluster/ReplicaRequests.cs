@@ -58,9 +58,6 @@ internal sealed class ReplicaRequests(
         return PartitionCallCodec.DecodeMove(await CallAsync(leader, request, timeout));
     }
 
-    /// <inheritdoc/>
-    public Task FollowMapAsync(uint partition) => own.FollowMapAsync(partition, CancellationToken.None);
-
     private async Task<ReadOnlyMemory<byte>> CallAsync(ReplicaAddress address, byte[] request, TimeSpan timeout)
     {
         var result = await AskAsync(

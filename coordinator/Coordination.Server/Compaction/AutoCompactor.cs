@@ -1,27 +1,25 @@
 namespace Coordination.Server.Compaction;
 
-/// <summary>
-/// Compacts one partition automatically if this member is its leader. Owns a timer loop, which alone uses the policy.
-/// </summary>
-internal sealed partial class AutoCompactor : IAsyncDisposable
+/// <summary>Compacts one partition automatically if this member is its leader. Only the replica's keeper uses it.</summary>
+internal sealed partial class AutoCompactor
 {
     private readonly ICompactable _store;
     private readonly IRetentionPolicy _policy;
     private readonly ILogger _logger;
-    private readonly PeriodicTimer _timer;
-    private readonly Task _running;
+    private bool _hasStarted;
 
-    private AutoCompactor(ICompactable store, IRetentionPolicy policy, TimeProvider time, ILogger logger)
+    private AutoCompactor(ICompactable store, IRetentionPolicy policy, ILogger logger)
     {
         _store = store;
         _policy = policy;
         _logger = logger;
-        _timer = new PeriodicTimer(policy.Interval, time);
-        _running = RunAsync();
     }
 
-    /// <summary>Starts the compactor. Returns null if the options disable compaction.</summary>
-    public static AutoCompactor? Start(AutoCompactionOptions options, ICompactable store, TimeProvider time, ILogger logger)
+    /// <summary>Gets the pause between calls of <see cref="RunAsync"/>.</summary>
+    public TimeSpan Interval => _policy.Interval;
+
+    /// <summary>Creates a compactor. Returns null if the options disable compaction.</summary>
+    public static AutoCompactor? Create(AutoCompactionOptions options, ICompactable store, TimeProvider time, ILogger logger)
     {
         IRetentionPolicy? policy = options switch
         {
@@ -29,36 +27,27 @@ internal sealed partial class AutoCompactor : IAsyncDisposable
             { Revisions: { } revisions } => new RevisionRetention(revisions),
             _ => null,
         };
-        return policy is null ? null : new AutoCompactor(store, policy, time, logger);
+        return policy is null ? null : new AutoCompactor(store, policy, logger);
     }
 
-    /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
+    /// <summary>Compacts if that is due. The first call only notes the revision at the start, which the first compaction uses.</summary>
+    public async Task RunAsync()
     {
-        _timer.Dispose();
-        await _running;
-    }
-
-    private async Task RunAsync()
-    {
-        // The first compaction uses the revision at the start.
-        _policy.FindRevision(_store.Revision, isLeader: false);
-        while (await _timer.WaitForNextTickAsync())
+        var found = _policy.FindRevision(_store.Revision, _hasStarted && _store.IsLeader);
+        _hasStarted = true;
+        if (found is not { } revision)
         {
-            if (_policy.FindRevision(_store.Revision, _store.IsLeader) is not { } revision)
-            {
-                continue;
-            }
+            return;
+        }
 
-            if (await TryCompactAsync(revision))
-            {
-                _policy.OnCompacted(revision);
-                Log.Compacted(_logger, _store.Partition, revision);
-            }
-            else
-            {
-                Log.NotCompacted(_logger, _store.Partition, revision, _policy.Interval);
-            }
+        if (await TryCompactAsync(revision))
+        {
+            _policy.OnCompacted(revision);
+            Log.Compacted(_logger, _store.Partition, revision);
+        }
+        else
+        {
+            Log.NotCompacted(_logger, _store.Partition, revision, _policy.Interval);
         }
     }
 
@@ -70,7 +59,7 @@ internal sealed partial class AutoCompactor : IAsyncDisposable
         }
         catch (Exception)
         {
-            // For example, there is no memory for the command. The history would grow without end if this ended the loop.
+            // For example, there is no memory for the command. The next call tries again.
             return false;
         }
     }

@@ -10,15 +10,15 @@ namespace Coordination.Server.Compaction;
 /// <summary>
 /// Makes space in one replica when its quota, or the memory or disk of its member, is nearly full. It first gives back what earlier
 /// compactions have freed. If no retention is set, it then compacts the older half of the history, and after that all but the last minutes.
-/// It also ends alarms NOSPACE once enough space is free. Only the <see cref="SpaceKeeper"/>'s loop uses it.
+/// It also ends alarms NOSPACE once enough space is free. Only the replica's keeper uses it.
 /// </summary>
 internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptions options, TimeProvider time, ILogger logger)
 {
     /// <summary>The share of a limit from which space is made. Alerts and the doctor begin at 80%.</summary>
-    private const double ShortShare = 0.75;
+    public const double ShortShare = 0.75;
 
     /// <summary>The share below which a shortage is over.</summary>
-    private const double RelievedShare = 0.7;
+    public const double RelievedShare = 0.7;
 
     /// <summary>The share below which writes are accepted again.</summary>
     private const double WritableShare = 0.9;
@@ -49,6 +49,9 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>Gets the share that all stores have of the disk space that they can grow into.</summary>
     public double DiskShare => (SizeBytes + OtherStoresBytes) / (1.0 + SizeBytes + OtherStoresBytes + replica.UsableDiskBytes);
 
+    /// <summary>Gets a value that indicates whether time alone can change the result of a round. Otherwise only a write can.</summary>
+    public bool NeedsRounds => _hasHalved || QuotaShare >= RelievedShare || _alarms.IsAnyActive;
+
     private bool IsMeasured => _measuredView.TryGetTarget(out var view) && view == replica.View;
 
     private double QuotaShare => options.QuotaBytes is { } quota ? (double)SizeBytes / quota : 0;
@@ -59,8 +62,11 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <param name="memoryShare">The used share of the memory for all partitions.</param>
     /// <param name="measureMemory">Measures that share again.</param>
     /// <param name="stopping">Ends the waits.</param>
+    /// <param name="isChosen">
+    /// Whether the replica makes space for the memory and the disk, which all replicas share. Otherwise only its quota counts.
+    /// </param>
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
-    public async Task<bool> KeepAsync(double memoryShare, Func<double> measureMemory, CancellationToken stopping)
+    public async Task<bool> KeepAsync(double memoryShare, Func<double> measureMemory, CancellationToken stopping, bool isChosen = true)
     {
         _recent?.Note(replica.View.Revision);
 
@@ -70,7 +76,8 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
             Measure();
         }
 
-        var isShort = Math.Max(memoryShare, StoreShare) >= ShortShare && replica.View.Ownership.Phase == PartitionPhase.Serving;
+        var isShort = (isChosen ? Math.Max(memoryShare, StoreShare) : QuotaShare) >= ShortShare
+            && replica.View.Ownership.Phase == PartitionPhase.Serving;
         if (isShort)
         {
             await MakeSpaceAsync(measureMemory, stopping);

@@ -23,6 +23,9 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
     /// <summary>Gets a value that indicates whether the alarm of this member is active.</summary>
     public bool IsOwnActive => replica.GetStatus().Alarms.Contains(new Alarm(replica.Id, AlarmKind.NoSpace));
 
+    /// <summary>Gets a value that indicates whether the alarm of any member is active.</summary>
+    public bool IsAnyActive => replica.GetStatus().Alarms.Any(static alarm => alarm.Kind == AlarmKind.NoSpace);
+
     /// <summary>Called in each round.</summary>
     /// <param name="hasSpace">Whether this member can accept writes.</param>
     /// <param name="isStarting">Whether the replica has started recently. Its alarms can then be those of an earlier process.</param>

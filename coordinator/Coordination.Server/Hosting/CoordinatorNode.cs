@@ -5,7 +5,6 @@ using Coordination.Discovery;
 using Coordination.Partitioning.Corruption;
 using Coordination.Partitioning.Members;
 using Coordination.Replication.Hosting;
-using Coordination.Server.Compaction;
 using Coordination.Server.Configuration;
 using Coordination.Server.Hosting;
 using Coordination.Server.Http;
@@ -22,8 +21,6 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
 {
     private readonly NodeFoundation _foundation;
     private readonly WebApplication _application;
-    private readonly AutoCompaction? _compaction;
-    private readonly SpaceKeeper? _space;
     private readonly TemporaryFolder? _folder;
     private readonly ILogger _logger;
     private int _disposals;
@@ -33,10 +30,6 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
     {
         _foundation = foundation;
         _application = application;
-        _compaction = StartCompaction(options, foundation);
-        _space = foundation.Store.IsWitness
-            ? null
-            : new SpaceKeeper(foundation.Store, options, options.TimeProvider, foundation.Loggers.CreateLogger<SpaceKeeper>());
         _folder = folder;
         _logger = logger;
         Failed = LogFailureAsync(expectsRemoval: options.Elastic is not null);
@@ -166,7 +159,6 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
 
                 // Stops accepting connections, ends the streams, and waits for pending calls up to a timeout.
                 () => new(_application.StopAsync()),
-                () => _compaction?.DisposeAsync() ?? ValueTask.CompletedTask, () => _space?.DisposeAsync() ?? ValueTask.CompletedTask,
                 _application.DisposeAsync, _foundation.DisposeAsync);
         }
         finally
@@ -261,11 +253,6 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
                 $"The node cannot listen: {exception.Message.TrimEnd('.')}. Stop what uses the port, or {remedy}.", exception);
         }
     }
-
-    private static AutoCompaction? StartCompaction(NodeOptions options, NodeFoundation foundation) =>
-        foundation.Store.IsWitness ? null : AutoCompaction.Start(
-            options.AutoCompaction, () => [.. foundation.Store.Partitions.Select(static replica => new CompactablePartition(replica))],
-            options.TimeProvider, foundation.Loggers.CreateLogger<AutoCompaction>());
 
     private void LogReady()
     {

@@ -36,7 +36,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
         Partitions = new PartitionMaps(store.Default.Metadata, FindHosts, FindWitness);
         MapEditor = new PartitionMapEditor(store.Default.Metadata, Partitions);
         ReplicaLifecycle = new ReplicaLifecycle(store, MapEditor, member.Time, Loggers.CreateLogger<ReplicaLifecycle>());
-        Silo = new NodeSilo(Members, Ports, member.Tls.Outgoing, store, ReplicaLifecycle, member.Options, Loggers);
+        Silo = new NodeSilo(Members, Ports, member.Tls.Outgoing, store, member.Options, Loggers);
     }
 
     public ILoggerFactory Loggers => _member.Loggers;

@@ -33,6 +33,7 @@ using Coordination.Server.Cluster;
 using Coordination.Server.Configuration;
 using Coordination.Server.Discovery;
 using Coordination.Server.Http;
+using Coordination.Server.Keeping;
 using Coordination.Server.Metrics;
 using Coordination.Silo.Partitions;
 using Grpc.AspNetCore.Server;
@@ -58,6 +59,7 @@ internal static class NodeServices
         services.AddSingleton(LayerOptions.CreateClientMemory(options, foundation.Store, foundation.Loggers));
         AddFoundation(services, options, foundation);
         AddPartitions(services);
+        AddKeepers(services, options, foundation);
         AddAccessControl(services);
         AddCalls(services);
         AddApi(services);
@@ -71,7 +73,7 @@ internal static class NodeServices
         foundation.Replicas.Answer(services.GetRequiredService<IPartitionCalls>());
         services.GetRequiredService<PeerMetrics>();
         services.GetRequiredService<SpaceMetrics>();
-        StartPartitions(services);
+        StartPartitions(services, foundation);
         foundation.Metrics.Observe(foundation.Store, foundation.Members, options, services.GetRequiredService<CallMetrics>());
         foundation.Metrics.Observe(foundation.Silo);
         foundation.Metrics.Observe(services.GetRequiredService<MemberReplacement>());
@@ -117,7 +119,6 @@ internal static class NodeServices
         services.AddSingleton(foundation.Watches);
         services.AddSingleton(foundation.Partitions);
         services.AddSingleton(foundation.MapEditor);
-        services.AddSingleton(foundation.ReplicaLifecycle);
         services.AddSingleton(foundation.Members);
         services.AddSingleton<IPartitionHosting>(new OwnReplicas(foundation.Silo, options.TimeProvider));
         services.AddSingleton(new NodeIdentity(foundation.Store.ClusterId, foundation.Store.MemberId));
@@ -141,7 +142,6 @@ internal static class NodeServices
         services.AddSingleton<SharedLeases>();
         services.AddSingleton<LeaseHolders>();
         services.AddSingleton<PartitionRouter>();
-        services.AddSingleton<AccessCopies>();
         services.AddSingleton<MemberEditor>();
         services.AddSingleton<MemberRemoval>();
         services.AddSingleton<DependentPartitions>();
@@ -165,7 +165,7 @@ internal static class NodeServices
         services.AddSingleton<PartitionRepair>();
         services.AddSingleton<RevisionRaise>();
         services.AddSingleton<GroupChange>();
-        services.AddSingleton<PartitionKeeper>();
+        services.AddSingleton<SpaceBudget>();
         services.AddSingleton<PartitionMover>();
         services.AddSingleton<LeaderBalance>();
         services.AddSingleton<PartitionDirector>();
@@ -173,6 +173,17 @@ internal static class NodeServices
         services.AddSingleton<CorruptionAlarms>();
         services.AddSingleton<CorruptionChecks>();
     }
+
+    private static void AddKeepers(IServiceCollection services, NodeOptions options, NodeFoundation foundation) =>
+        services.AddSingleton(provider =>
+        {
+            var data = foundation.Store.IsWitness ? null : new KeeperServices.ForData(
+                provider.GetRequiredService<PartitionMover>(), provider.GetRequiredService<LeaderBalance>(),
+                provider.GetRequiredService<SpaceBudget>());
+            return new ReplicaKeepers(new KeeperServices(
+                foundation.Store, foundation.Partitions, foundation.ReplicaLifecycle, data, foundation.Silo.TryCallGrainAsync, options,
+                foundation.Loggers.CreateLogger<ReplicaKeeper>()));
+        });
 
     /// <summary>Adds what surrounds every call.</summary>
     private static void AddCalls(IServiceCollection services)
@@ -284,9 +295,9 @@ internal static class NodeServices
     }
 
     /// <summary>Starts the background tasks that keep the partitions as their map describes them.</summary>
-    private static void StartPartitions(IServiceProvider provider)
+    private static void StartPartitions(IServiceProvider provider, NodeFoundation foundation)
     {
-        provider.GetRequiredService<PartitionKeeper>();
+        foundation.Silo.Hosting.Keepers = provider.GetRequiredService<ReplicaKeepers>();
         if (provider.GetRequiredService<EtcdServiceOptions>().IsWitness)
         {
             // The other tasks work only on leaders that accept commands.
@@ -294,10 +305,7 @@ internal static class NodeServices
         }
 
         provider.GetRequiredService<LeaseRevocations>();
-        provider.GetRequiredService<PartitionMover>();
-        provider.GetRequiredService<LeaderBalance>();
         provider.GetRequiredService<PartitionDirector>();
-        provider.GetRequiredService<AccessCopies>();
         provider.GetRequiredService<ClusterGroup>();
         provider.GetRequiredService<VoterKeeper>();
         provider.GetRequiredService<MemberDrain>();

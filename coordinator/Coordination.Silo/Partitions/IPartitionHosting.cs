@@ -24,12 +24,13 @@ public interface IPartitionHosting
     bool HasReplica(uint partition);
 
     /// <summary>
-    /// Creates or deletes the replica of a partition, if the partition map says so. It reads the map itself, so no caller can delete a
-    /// replica that is needed. Completes when the replica is as the map says.
+    /// Lets a grain run the keeper of its replica, which creates, maintains and deletes the replica as the partition map says. The keeper
+    /// reads the map itself, so no caller can delete a replica that is needed. Returns false while the node starts or stops.
     /// </summary>
-    /// <param name="partition">The partition's number.</param>
-    /// <param name="cancellationToken">Cancels the wait, not the work.</param>
-    Task FollowMapAsync(uint partition, CancellationToken cancellationToken);
+    bool TryAttach(uint partition, IReplicaOwner owner);
+
+    /// <summary>Returns the keeper to the node, unless another activation has it by now.</summary>
+    void Detach(uint partition, IReplicaOwner owner);
 
     /// <summary>
     /// Transfers leadership to another member if the replica is the leader. Completes when the transfer succeeds or times out.

@@ -10,9 +10,9 @@ namespace Coordination.Silo.Partitions;
 [Alias("coordination.IPartitionReplicaGrain")]
 public interface IPartitionReplicaGrain : IGrainWithStringKey
 {
-    /// <summary>As <see cref="IPartitionHosting.FollowMapAsync"/> on the replica's member.</summary>
-    [Alias("FollowMap")]
-    Task FollowMapAsync(CancellationToken cancellationToken);
+    /// <summary>Makes the grain run the keeper of its replica (<see cref="IPartitionHosting.TryAttach"/>).</summary>
+    [Alias("Keep")]
+    Task KeepAsync();
 
     /// <summary>As <see cref="IPartitionHosting.TransferLeadershipAsync"/> on the replica's member.</summary>
     [Alias("TransferLeadership")]

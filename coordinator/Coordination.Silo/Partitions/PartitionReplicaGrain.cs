@@ -11,8 +11,8 @@ using Orleans.Runtime;
 namespace Coordination.Silo.Partitions;
 
 /// <summary>
-/// Hosts a replica of this member: creates and deletes it, transfers its leadership, and serves requests. The node owns the log and the
-/// data. The grain has no state, so duplicate activations are harmless. It is deactivated when its replica is deleted.
+/// Hosts a replica of this member: runs the turns of its keeper, transfers its leadership, and serves requests. The node has the log, the
+/// data and the keeper's state, so duplicate activations are harmless. The grain is deactivated when its replica is deleted.
 /// </summary>
 [Reentrant]
 [KeepAlive]
@@ -25,6 +25,9 @@ internal sealed class PartitionReplicaGrain : Grain, IPartitionReplicaGrain, ISt
     private readonly LocalNode _node;
     private readonly StoreServer _server;
     private readonly ReplicaAddress _address;
+
+    /// <summary>The link to the keeper while this activation runs it; otherwise null.</summary>
+    private Owner? _owner;
 
     public PartitionReplicaGrain(LocalNode node, StoreServer server, IGrainContext context)
     {
@@ -40,16 +43,24 @@ internal sealed class PartitionReplicaGrain : Grain, IPartitionReplicaGrain, ISt
     private IPartitionHosting? OwnNode => _node.Find() is { } hosting && hosting.MemberId == _address.Member ? hosting : null;
 
     /// <inheritdoc/>
-    public async Task FollowMapAsync(CancellationToken cancellationToken)
+    public Task KeepAsync()
     {
-        try
+        var owner = new Owner(this, TaskScheduler.Current);
+        _owner = OwnNode?.TryAttach(_address.Partition, owner) == true ? owner : null;
+        EndWithoutReplica();
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
+    {
+        if (_owner is { } owner)
         {
-            await (OwnNode ?? throw new PartitionNotHostedException(_address)).FollowMapAsync(_address.Partition, cancellationToken);
+            _owner = null;
+            OwnNode?.Detach(_address.Partition, owner);
         }
-        finally
-        {
-            EndWithoutReplica();
-        }
+
+        return Task.CompletedTask;
     }
 
     /// <inheritdoc/>
@@ -96,12 +107,27 @@ internal sealed class PartitionReplicaGrain : Grain, IPartitionReplicaGrain, ISt
         return _server;
     }
 
-    /// <summary>Deactivates the grain after the current call if it has no replica. Callers can name any partition.</summary>
+    /// <summary>Deactivates a grain without a replica and a keeper after the current call. Callers can name any partition.</summary>
     private void EndWithoutReplica()
     {
-        if (OwnNode?.HasReplica(_address.Partition) != true)
+        if (_owner is null && OwnNode?.HasReplica(_address.Partition) != true)
         {
             DeactivateOnIdle();
         }
+    }
+
+    private sealed class Owner(PartitionReplicaGrain grain, TaskScheduler scheduler) : IReplicaOwner
+    {
+        public void Post(Action turn) =>
+            _ = Task.Factory.StartNew(turn, CancellationToken.None, TaskCreationOptions.DenyChildAttach, scheduler);
+
+        public void Release() => Post(() =>
+        {
+            if (grain._owner == this)
+            {
+                grain._owner = null;
+                grain.EndWithoutReplica();
+            }
+        });
     }
 }

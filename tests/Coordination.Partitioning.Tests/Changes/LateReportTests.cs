@@ -48,7 +48,5 @@ public sealed class LateReportTests
 
         public Task<LeadershipMove> TransferLeadershipAsync(ReplicaAddress leader, ulong target) =>
             real.TransferLeadershipAsync(leader, target);
-
-        public Task FollowMapAsync(uint partition) => real.FollowMapAsync(partition);
     }
 }

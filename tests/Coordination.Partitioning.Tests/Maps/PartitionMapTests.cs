@@ -51,6 +51,19 @@ public sealed class PartitionMapTests
     }
 
     [Fact]
+    public void A_change_affects_its_partition_the_parent_that_has_steps_to_run_and_a_lost_partition()
+    {
+        var map = MapOf((1, "/a/"), (2, "/b/"));
+        var creating = map.With(Entry(3, "/a/b/", PartitionStage.Creating));
+        var repairing = map.With(Entry(4, "/c/", PartitionStage.Creating) with { Repair = new LostPartition(9, 1) });
+
+        Assert.Empty(map.FindAffectedSince(map));
+        Assert.Equal([1u, 3u], creating.FindAffectedSince(map).Order());
+        Assert.Equal([1u, 3u], creating.With(Entry(3, "/a/b/")).FindAffectedSince(creating).Order());
+        Assert.Equal([4u, 9u], map.FindAffectedSince(repairing).Order());
+    }
+
+    [Fact]
     public void The_partition_around_another_is_the_next_longer_prefix()
     {
         var map = MapOf((1, "/a/"), (2, "/a/b/"), (3, "/a/b/c/"));

@@ -28,8 +28,13 @@ public sealed class NodeSiloTests(SharedCluster shared)
         await cluster.CreatePartitionAsync();
         var victim = HostOf(cluster, names[2]);
         var before = Assert.IsType<SiloAddress>(victim.Address);
+        var turns = cluster[names[2]].Foundation.Silo.Hosting.Keepers!.Find(0)!.Turns;
+        IReplicaOwner? grain = null;
+        await Eventually.Holds(() => (grain = turns.Owner) is not null);
 
         await DeclareDeadAsync(cluster[names[0]], before);
+        var created = await new PartitionClient(cluster.Channel(names[2])).CreateAsync("later/");
+        await cluster.ReplicaAsync(names[2], created.Id);
 
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(Token);
         patience.CancelAfter(TimeSpan.FromSeconds(120));
@@ -43,6 +48,7 @@ public sealed class NodeSiloTests(SharedCluster shared)
         var after = Assert.IsType<SiloAddress>(victim.Address);
         Assert.Equal(before.Endpoint, after.Endpoint);
         Assert.True(after.Generation > before.Generation);
+        await Eventually.Holds(() => turns.Owner is { } owner && owner != grain);
         Assert.Equal((1, 1), (HostOf(cluster, names[0]).StartedCount, HostOf(cluster, names[1]).StartedCount));
     }
 
@@ -65,7 +71,7 @@ public sealed class NodeSiloTests(SharedCluster shared)
         var other = cluster[names[1]].MemberId;
         var replica = cluster[names[0]].Foundation.Silo.GetReplica(new ReplicaAddress(0, other));
 
-        await replica.FollowMapAsync(Token);
+        await replica.KeepAsync();
         var report = await replica.GetReportAsync(Token);
         await Assert.ThrowsAsync<PartitionNotHostedException>(
             () => cluster[names[0]].Foundation.Silo.GetReplica(new ReplicaAddress(7, other)).GetReportAsync(Token));

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Coordination.EmbeddedNodes;
+using Coordination.Server.Tests.Keeping;
 using Coordination.Silo.Partitions;
 using Orleans;
 
@@ -23,17 +24,18 @@ public sealed class ReplicaGrainCallsTests : IAsyncLifetime
     public async Task Grains_create_and_delete_the_replicas()
     {
         var hosting = Node.Node.Foundation.Silo.Hosting;
-        var called = Attach(partition => hosting.FollowMapAsync(partition, CancellationToken.None));
+        ConcurrentDictionary<uint, FakeOwner> grains = [];
+        var called = Attach(
+            partition => Task.FromResult(hosting.TryAttach(partition, grains.GetOrAdd(partition, static _ => new(runsAtOnce: true)))));
 
         await Client.CreateAsync("a/");
-        Assert.Equal($"1/{hosting.MemberId:x16}", Assert.Single(called.Distinct()));
         await Client.CreateAsync("b/");
         await Client.DropAsync(1);
-        await Eventually.Holds(() => Node.Node.Foundation.Store.Partitions.Count == 2);
+        await Eventually.Holds(() => Node.Node.Foundation.Store.Partitions.Count == 2 && grains.Count == 3 && grains[1].IsReleased);
 
-        Assert.Equal([1u, 2u], called.Select(static key => uint.Parse(key.Split('/')[0], null)).Distinct());
-        Assert.True(
-            called.Count(static key => key.StartsWith("1/", StringComparison.Ordinal)) > 1, "The grain did not delete the replica.");
+        Assert.Equal(Enumerable.Range(0, 3).Select(partition => $"{partition}/{hosting.MemberId:x16}"), called.Distinct().Order());
+        Assert.True(grains[1].Posts > 1, "The grain did not run the keeper.");
+        Assert.False(grains[2].IsReleased);
     }
 
     [Theory]
@@ -53,7 +55,7 @@ public sealed class ReplicaGrainCallsTests : IAsyncLifetime
     }
 
     /// <summary>Gives the node a silo whose grains do only this. Returns the keys of the called grains.</summary>
-    private ConcurrentQueue<string> Attach(Func<uint, Task> followMap)
+    private ConcurrentQueue<string> Attach(Func<uint, Task> keep)
     {
         ConcurrentQueue<string> called = [];
         Node.Node.Foundation.Silo.Attach(Fake<IGrainFactory>((_, arguments) =>
@@ -61,8 +63,8 @@ public sealed class ReplicaGrainCallsTests : IAsyncLifetime
             var key = (string)arguments[0]!;
             return Fake<IPartitionReplicaGrain>((method, _) =>
             {
-                called.Enqueue(method == nameof(IPartitionReplicaGrain.FollowMapAsync) ? key : throw new NotSupportedException(method));
-                return followMap(ReplicaAddress.TryParse(key, out var address) ? address.Partition : 0);
+                called.Enqueue(method == nameof(IPartitionReplicaGrain.KeepAsync) ? key : throw new NotSupportedException(method));
+                return keep(ReplicaAddress.TryParse(key, out var address) ? address.Partition : 0);
             });
         }));
         return called;

@@ -12,66 +12,55 @@ public sealed class AutoCompactorTests
     private readonly FakeStore _store = new();
 
     [Fact]
-    public void Without_retention_there_is_no_compactor()
-    {
-        Assert.Null(AutoCompactor.Start(Off, _store, _time, NullLogger.Instance));
-    }
+    public void Without_retention_there_is_no_compactor() => Assert.Null(AutoCompactor.Create(Off, _store, _time, NullLogger.Instance));
 
     [Fact]
     public async Task Revisions_beyond_the_retention_are_compacted_every_five_minutes()
     {
-        await using var compactor = AutoCompactor.Start(Off with { Revisions = 10 }, _store, _time, NullLogger.Instance);
         _store.Revision = 50;
-        var first = _store.NextAsync();
-        _time.Advance(TimeSpan.FromMinutes(5));
-        Assert.Equal(40, await first);
+        var compactor = await StartAsync(Off with { Revisions = 10 });
+        Assert.Equal(TimeSpan.FromMinutes(5), compactor.Interval);
+        Assert.Empty(_store.Compacted);
 
+        await compactor.RunAsync();
         _store.Revision = 70;
-        var second = _store.NextAsync();
-        _time.Advance(TimeSpan.FromMinutes(5));
-        Assert.Equal(60, await second);
+        await compactor.RunAsync();
+
+        Assert.Equal([40, 60], _store.Compacted);
     }
 
     [Fact]
     public async Task A_period_is_kept_from_the_start_of_the_node_on()
     {
-        await using var compactor = AutoCompactor.Start(
-            Off with { Period = TimeSpan.FromSeconds(10) }, _store, _time, NullLogger.Instance);
+        var compactor = await StartAsync(Off with { Period = TimeSpan.FromSeconds(10) });
         _store.Revision = 30;
-        var first = _store.NextAsync();
         for (var second = 0; second < 10; second++)
         {
-            _time.Advance(TimeSpan.FromSeconds(1));
+            _time.Advance(compactor.Interval);
+            await compactor.RunAsync();
         }
 
-        Assert.Equal(1, await first);
+        Assert.Equal([1], _store.Compacted);
     }
 
     [Fact]
     public async Task Compaction_is_tried_again_after_an_exception()
     {
-        await using var compactor = AutoCompactor.Start(Off with { Revisions = 10 }, _store, _time, NullLogger.Instance);
+        var compactor = await StartAsync(Off with { Revisions = 10 });
         _store.Revision = 50;
         _store.Failure = new InvalidOperationException();
-        var first = _store.NextAsync();
-        _time.Advance(TimeSpan.FromMinutes(5));
-        Assert.Equal(40, await first);
+        await compactor.RunAsync();
 
         _store.Failure = null;
-        var second = _store.NextAsync();
-        _time.Advance(TimeSpan.FromMinutes(5));
-        Assert.Equal(40, await second);
+        await compactor.RunAsync();
+
+        Assert.Equal([40, 40], _store.Compacted);
     }
 
-    [Fact]
-    public async Task Disposal_ends_it()
+    private async Task<AutoCompactor> StartAsync(AutoCompactionOptions options)
     {
-        var compactor = AutoCompactor.Start(Off with { Revisions = 10 }, _store, _time, NullLogger.Instance);
-        Assert.NotNull(compactor);
-        await compactor.DisposeAsync();
-
-        _store.Revision = 50;
-        _time.Advance(TimeSpan.FromHours(1));
-        Assert.Empty(_store.Compacted);
+        var compactor = Assert.IsType<AutoCompactor>(AutoCompactor.Create(options, _store, _time, NullLogger.Instance));
+        await compactor.RunAsync();
+        return compactor;
     }
 }

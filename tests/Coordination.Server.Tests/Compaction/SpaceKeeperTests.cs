@@ -95,6 +95,22 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
         await LockAndReleaseAsync(1, 0);
     }
 
+    [Fact]
+    public async Task A_replica_compacts_for_the_shared_memory_only_when_it_is_chosen()
+    {
+        var space = Keep(NodeOptions.Default);
+        await LockAndReleaseAsync(3_300, 0);
+        for (var minute = 0; minute < 10; minute++)
+        {
+            _time.Advance(TimeSpan.FromMinutes(1));
+            Assert.False(await space.KeepAsync(MeasureMemory(), MeasureMemory, Token, isChosen: false));
+        }
+
+        Assert.Equal(-1, Host.Default.View.CompactRevision);
+        Assert.True(await PassAMinuteAsync(space));
+        Assert.NotEqual(-1, Host.Default.View.CompactRevision);
+    }
+
     [Theory]
     [InlineData(null)]
     [InlineData(24)]

@@ -39,11 +39,11 @@ public sealed class SiloRoutingTests
         var refusal = await Assert.ThrowsAsync<PartitionNotHostedException>(() => replica.GetReportAsync(Token));
         Assert.Equal("Member 0000000000000002 has no replica of partition 7.", refusal.Message);
         cluster.Nodes[1].Hosting.Map[7] = true;
-        await replica.FollowMapAsync(Token);
+        await replica.KeepAsync();
         Assert.Equal(LeadershipMove.Done, await replica.TransferLeadershipAsync(3, Token));
         Assert.Equal(new ReplicaReport(2, 3, 1, 12, IsLearner: false), await replica.GetReportAsync(Token));
         cluster.Nodes[1].Hosting.Map.Clear();
-        await replica.FollowMapAsync(Token);
+        await replica.KeepAsync();
         await Assert.ThrowsAsync<PartitionNotHostedException>(() => replica.GetReportAsync(Token));
     }
 

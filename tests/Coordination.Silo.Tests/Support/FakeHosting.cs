@@ -20,10 +20,14 @@ internal sealed class FakeHosting(ulong member) : IPartitionHosting
 
     public bool HasReplica(uint partition) => _replicas.ContainsKey(partition);
 
-    public Task FollowMapAsync(uint partition, CancellationToken cancellationToken)
+    public bool TryAttach(uint partition, IReplicaOwner owner)
     {
         _ = Map.ContainsKey(partition) ? _replicas.TryAdd(partition, new Replica()) : _replicas.TryRemove(partition, out _);
-        return Task.CompletedTask;
+        return Map.ContainsKey(partition);
+    }
+
+    public void Detach(uint partition, IReplicaOwner owner)
+    {
     }
 
     public async Task<LeadershipMove> TransferLeadershipAsync(uint partition, ulong to, CancellationToken cancellationToken)
