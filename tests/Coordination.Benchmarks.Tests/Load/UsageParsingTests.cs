@@ -17,7 +17,14 @@ public sealed class UsageParsingTests
     }
 
     [Fact]
-    public void Time_of_a_thread_is_in_nanoseconds() => Assert.Equal(1_234_567, ThreadTime.Parse("1234567 89 10\n"));
+    public void Time_of_a_process_is_in_seconds()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The clocks of other processes are read on Linux only.");
+        var before = Environment.CpuUsage.TotalTime.TotalSeconds;
+        var seconds = ProcessTime.ReadSeconds([Environment.ProcessId]);
+
+        Assert.InRange(seconds, before - 0.1, Environment.CpuUsage.TotalTime.TotalSeconds + 0.1);
+    }
 
     [Fact]
     public void A_program_name_with_spaces_and_parentheses_does_not_shift_the_fields()

@@ -18,11 +18,11 @@ internal readonly record struct IdleFigures(double CpuMilliseconds, double Bytes
     public static async Task<IdleFigures> MeasureAsync(LaunchedCluster cluster, CancellationToken cancellation)
     {
         await Interval.PassAsync(Settling, cancellation);
-        var secondsBefore = ThreadTime.ReadSeconds(cluster.Pids);
+        var secondsBefore = ProcessTime.ReadSeconds(cluster.Pids);
         var bytesBefore = LoopbackTraffic.ReadBytes();
         await Interval.PassAsync(Measured, cancellation);
         return new IdleFigures(
-            (ThreadTime.ReadSeconds(cluster.Pids) - secondsBefore) * 1_000 / Measured.TotalSeconds,
+            (ProcessTime.ReadSeconds(cluster.Pids) - secondsBefore) * 1_000 / Measured.TotalSeconds,
             (LoopbackTraffic.ReadBytes() - bytesBefore) / Measured.TotalSeconds,
             ProcessUsage.Read(cluster.Pids).PrivateBytes);
     }
