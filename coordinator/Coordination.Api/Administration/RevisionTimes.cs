@@ -23,9 +23,7 @@ internal sealed class RevisionTimes : IAsyncDisposable
     private readonly ITimer _timer;
     private readonly Dictionary<uint, (PartitionReplica Replica, RevisionTimeline Timeline)> _partitions = [];
     private IReadOnlyList<PartitionReplica> _replicas = [];
-
-    /// <summary>The last sample of each of <see cref="_replicas"/>, so that an idle replica costs one comparison.</summary>
-    private long[] _revisions = [];
+    private long _otherWrites;
 
     public RevisionTimes(PartitionHost host, PartitionMaps maps, TimeProvider time)
     {
@@ -109,28 +107,26 @@ internal sealed class RevisionTimes : IAsyncDisposable
         var replicas = _host.Partitions;
         lock (_lock)
         {
+            // While the other partitions are idle, only partition 0 needs a sample.
+            var otherWrites = _host.Activity.OtherWrites;
+            var count = otherWrites == _otherWrites && ReferenceEquals(replicas, _replicas) ? 1 : replicas.Count;
             if (!ReferenceEquals(replicas, _replicas))
             {
                 var present = replicas.ToHashSet();
                 _partitions.Where(known => !present.Contains(known.Value.Replica)).ToList().ForEach(gone => _partitions.Remove(gone.Key));
-                (_replicas, _revisions) = (replicas, new long[replicas.Count]);
             }
 
-            for (var i = 0; i < replicas.Count; i++)
-            {
-                // A new replica is empty until it gets its keys, whose revisions are older than it is.
-                var (replica, revision) = (replicas[i], replicas[i].View.Revision);
-                if (revision == _revisions[i] || (revision <= 1 && replica.Partition != 0))
-                {
-                    continue;
-                }
+            (_replicas, _otherWrites) = (replicas, otherWrites);
 
+            // A new replica is empty until it gets its keys, whose revisions are older than it is.
+            foreach (var replica in replicas.Take(count).Where(static replica => replica.Partition == 0 || replica.View.Revision > 1))
+            {
                 if (!_partitions.TryGetValue(replica.Partition, out var known))
                 {
                     _partitions[replica.Partition] = known = (replica, new RevisionTimeline());
                 }
 
-                _revisions[i] = revision;
+                var revision = replica.View.Revision;
                 known.Timeline.Add(Now, revision);
             }
         }

@@ -12,6 +12,7 @@ public sealed class HostActivity
     private long _memoryBytes;
     private long _logBytes;
     private long _deletionBytes;
+    private long _otherWrites;
     private int _shortages;
     private int _checkedIndex;
 
@@ -24,6 +25,9 @@ public sealed class HostActivity
 
     /// <summary>Gets the memory of all states.</summary>
     public long MemoryBytes => Volatile.Read(ref _memoryBytes);
+
+    /// <summary>Gets a number that grows when the state of a partition other than 0 changes.</summary>
+    public long OtherWrites => Volatile.Read(ref _otherWrites);
 
     /// <summary>Gets the memory of all logs.</summary>
     internal long LogBytes => Volatile.Read(ref _logBytes);
@@ -41,6 +45,8 @@ public sealed class HostActivity
         Interlocked.Add(ref _deletionBytes, deletionBytes);
         Interlocked.Add(ref _shortages, shortages);
     }
+
+    internal void CountOtherWrite() => Interlocked.Increment(ref _otherWrites);
 
     internal void List(HostedPartition hosted) => _active.Enqueue(hosted);
 

@@ -77,6 +77,11 @@ public sealed class ReplicaActivity : IThreadPoolWorkItem
         }
 
         (_seen, _leader, _ownership) = (seen, loop.Published, view.Ownership);
+        if (isWritten && loop.Partition.Value != 0)
+        {
+            _host.CountOtherWrite();
+        }
+
         Interlocked.Exchange(ref _next, null)?.SetResult();
         if (((isWritten && Interlocked.Exchange(ref _hasWrites, 1) == 0) || isUrgent) && _host.Changed is not null)
         {

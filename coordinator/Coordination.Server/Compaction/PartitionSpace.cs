@@ -37,6 +37,7 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>The reference is weak, because a view keeps the keys in memory while a snapshot replaces them.</summary>
     private readonly WeakReference<StoreView?> _measuredView = new(null);
     private bool _hasHalved;
+    private bool _isUnfinished;
     private long? _startedAt;
     private (long Timestamp, TimeSpan Duration, double Share, long Revision, ulong Index) _lastReclaim;
 
@@ -50,7 +51,7 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     public double DiskShare => (SizeBytes + OtherStoresBytes) / (1.0 + SizeBytes + OtherStoresBytes + replica.UsableDiskBytes);
 
     /// <summary>Gets a value that indicates whether time alone can change the result of a round. Otherwise only a write can.</summary>
-    public bool NeedsRounds => _hasHalved || QuotaShare >= RelievedShare || _alarms.IsAnyActive;
+    public bool NeedsRounds => _isUnfinished || _hasHalved || QuotaShare >= RelievedShare || _alarms.IsAnyActive;
 
     private bool IsMeasured => _measuredView.TryGetTarget(out var view) && view == replica.View;
 
@@ -68,6 +69,7 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
     public async Task<bool> KeepAsync(double memoryShare, Func<double> measureMemory, CancellationToken stopping, bool isChosen = true)
     {
+        _isUnfinished = true;
         _recent?.Note(replica.View.Revision);
 
         // Reading the size takes too long for a thousand idle partitions.
@@ -89,6 +91,7 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
         var isStarting = _recent is null || (_recent.Aged is null && time.GetElapsedTime(_startedAt.Value) < StartingMax);
         await _alarms.DisarmAsync(Math.Max(memoryShare, QuotaShare) < WritableShare, isStarting, stopping);
         _hasHalved &= Math.Max(memoryShare, StoreShare) >= RelievedShare;
+        _isUnfinished = false;
         return isShort;
     }
 

@@ -69,7 +69,7 @@ public sealed class ReplicaKeeperTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["Tier", "Long"])]
     public async Task A_new_leader_returns_the_leadership_to_the_preferred_one(bool runsSilo)
     {
         await using var cluster = await EmbeddedCluster.StartSteadyAsync(configure: options => options with { RunsSilo = runsSilo });
