@@ -18,8 +18,8 @@ public sealed class EmbeddedCoordinationOptions
 
     /// <summary>
     /// Gets the <see cref="Address"/> of each process that forms a new cluster, in all of them the same. A process whose own address is not
-    /// in the list joins the running cluster of these processes, where it was added before. Later starts use the addresses in the data
-    /// directory.
+    /// in the list joins the running cluster of these processes, where it was added before. If the members have moved with their data
+    /// directories, list the new addresses of the other members only.
     /// </summary>
     public IList<Uri> InitialMembers { get; } = [];
 

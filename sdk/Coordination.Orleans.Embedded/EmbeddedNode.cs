@@ -1,5 +1,7 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using Coordination.Server;
+using Coordination.Server.Elastic;
 using Coordination.Server.Hosting;
 using Coordination.Silo.Partitions;
 using Microsoft.Extensions.DependencyInjection;
@@ -75,7 +77,8 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
         _membershipPrefix = _services.GetRequiredService<IOptions<CoordinationClusteringOptions>>().Value.Prefix;
         if (_elastic is null)
         {
-            var node = await CoordinatorNode.StartEmbeddedAsync(_ => _nodeOptions, _loggers, cancellationToken).ConfigureAwait(false);
+            var meters = _services.GetRequiredService<IMeterFactory>();
+            var node = await FixedMember.StartAsync(_nodeOptions, _loggers, meters, cancellationToken).ConfigureAwait(false);
             Attach(node);
             _ = StopOnFailureAsync(node.Failed);
         }

@@ -79,7 +79,7 @@ internal sealed class ClusterNetwork : IAsyncDisposable
             port = local.Ports.Peer.Count == 0 ? null : await PeerPort.OpenAsync(
                 local.Ports.Peer, replicas.Network,
                 open => PeerApplication.Build(
-                    open, watches, members, replicas.Participants, witnesses, skipped, local.Incarnation, local.Options.Elastic, time,
+                    open, watches, members, replicas.Participants, witnesses, skipped, local.Incarnation, local.Options, time,
                     local.Loggers),
                 local.Meters, local.Loggers);
             var connects = !local.TakesOver && !local.Incarnation.IsPending;

@@ -20,7 +20,7 @@ internal static class PeerApplication
 
     public static WebApplication Build(
         OpenPorts ports, PeerWatches watches, ClusterMembers members, Participants participants, WitnessAdmission witnesses,
-        SkippedEntryAnswers skipped, LocalIncarnation incarnation, ElasticEndpoints? elastic, TimeProvider time, ILoggerFactory loggers)
+        SkippedEntryAnswers skipped, LocalIncarnation incarnation, NodeOptions options, TimeProvider time, ILoggerFactory loggers)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -33,7 +33,7 @@ internal static class PeerApplication
         builder.Services.AddPeerTransport(watches.Network);
         builder.Services.AddSingleton(new PeerWatchService(watches, time));
         builder.Services.AddSingleton<IServiceMethodProvider<PeerWatchService>, PeerWatchMethods>();
-        if (elastic is not null)
+        if (options.Elastic is { } elastic)
         {
             RemoteStreams.AddTo(builder.Services, elastic);
         }
@@ -45,7 +45,8 @@ internal static class PeerApplication
         application.MapGrpcService<PeerWatchService>();
         MemberEndpoints.Map(application, members, participants, witnesses, incarnation);
         skipped.Map(application);
-        elastic?.Map(application);
+        options.Elastic?.Map(application);
+        options.Locator?.Map(application);
         application.UseEndpoints(static _ => { });
         return application;
     }

@@ -41,6 +41,9 @@ public sealed record NodeOptions
     /// <summary>Gets the endpoints for the other processes of a cluster that chooses its members itself; otherwise null.</summary>
     internal ElasticEndpoints? Elastic { get; init; }
 
+    /// <summary>Gets the locator of members that have moved; null if only an operator changes addresses.</summary>
+    internal MemberLocator? Locator { get; init; }
+
     /// <inheritdoc cref="EtcdServiceOptions.IsExemptFromQuota"/>
     internal Func<ReadOnlyMemory<byte>, bool>? IsExemptFromQuota
     {

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Coordination.Server.Hosting;
 using Coordination.Server.Http;
@@ -9,22 +8,17 @@ using Grpc.Core;
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// The endpoints on the peer port for the application's other processes: state reports, locations of members, and store calls of
-/// processes without a node. Callers have full access, like members. Thread-safe.
+/// The endpoints on the peer port for the application's other processes: state reports, and store calls of processes without a node.
+/// Callers have full access, like members. Thread-safe.
 /// </summary>
-/// <param name="ownAddress">The peer URL of this process.</param>
 /// <param name="reports">Receives the reports.</param>
-/// <param name="locations">Receives the locations.</param>
-internal sealed class ElasticEndpoints(string ownAddress, ProcessReports reports, MemberLocations locations)
+internal sealed class ElasticEndpoints(ProcessReports reports)
 {
     /// <summary>The path of reports. The body is the state, a space, and the peer URL.</summary>
     public const string ReportPath = "/processes/reports";
 
     /// <summary>The header of a report with the <see cref="ProcessPlace"/>.</summary>
     public const string PlaceHeader = "X-Place";
-
-    /// <summary>The path at which two members exchange their <see cref="MemberLocation"/>, also before their nodes have started.</summary>
-    public const string LocationPath = "/processes/locations";
 
     /// <summary>The header of a response to a call, if the member also has the <see cref="RemoteStreams"/>.</summary>
     public const string StreamsHeader = "X-Streams";
@@ -45,10 +39,12 @@ internal sealed class ElasticEndpoints(string ownAddress, ProcessReports reports
     /// <summary>Gets the headers of calls that fail while the member has no leader, so that the caller tries another member.</summary>
     public static Metadata LeaderRequired { get; } = new() { { "hasleader", "true" } };
 
-    public MemberLocations Locations => locations;
+    /// <summary>The custom header blocks cross-site requests: a browser would need a CORS preflight to send it.</summary>
+    public static bool IsOfCluster(HttpContext context, ulong cluster) =>
+        context.Request.Headers[MemberEndpoints.ClusterHeader] == MemberEndpoints.DescribeCluster(cluster);
 
-    /// <summary>Gets or sets the member that owns the data directory; null if there is none.</summary>
-    public StoredIdentity? Owner { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public static ulong FirstTermOf(HttpContext context) =>
+        ulong.TryParse(context.Request.Headers[FirstTermHeader], CultureInfo.InvariantCulture, out var term) ? term : 0;
 
     /// <summary>Answers with a node from now on; null when it stops.</summary>
     public void Attach(CoordinatorNode? node)
@@ -72,7 +68,6 @@ internal sealed class ElasticEndpoints(string ownAddress, ProcessReports reports
     public void Map(IEndpointRouteBuilder endpoints)
     {
         endpoints.MapPost(ReportPath, context => Admit(context) is { } node ? RecordAsync(context, node) : Task.CompletedTask);
-        endpoints.MapPost(LocationPath, LocateAsync);
         endpoints.MapGrpcService<RemoteStreams>();
         foreach (var (name, method) in RemoteMethod.All)
         {
@@ -80,15 +75,8 @@ internal sealed class ElasticEndpoints(string ownAddress, ProcessReports reports
         }
     }
 
-    /// <summary>The custom header blocks cross-site requests: a browser would need a CORS preflight to send it.</summary>
-    private static bool IsOfCluster(HttpContext context, ulong cluster) =>
-        context.Request.Headers[MemberEndpoints.ClusterHeader] == MemberEndpoints.DescribeCluster(cluster);
-
     private static bool IsOfCluster(HttpContext context, CoordinatorNode node) =>
         IsOfCluster(context, node.ClusterId) && FirstTermOf(context) <= (node.Foundation.Directory.Identity.Incarnation?.Term ?? 0);
-
-    private static ulong FirstTermOf(HttpContext context) =>
-        ulong.TryParse(context.Request.Headers[FirstTermHeader], CultureInfo.InvariantCulture, out var term) ? term : 0;
 
     private CoordinatorNode? Admit(HttpContext context)
     {
@@ -100,31 +88,6 @@ internal sealed class ElasticEndpoints(string ownAddress, ProcessReports reports
 
         context.Response.StatusCode = node is null ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status403Forbidden;
         return null;
-    }
-
-    /// <summary>A member from before a restore can have the id of a restored one, so the incarnations must be equal.</summary>
-    private async Task LocateAsync(HttpContext context)
-    {
-        if (Owner is not { Incarnation: null or { IsPending: false } } owner || !IsOfCluster(context, owner.ClusterId)
-            || FirstTermOf(context) != (owner.Incarnation?.Term ?? 0))
-        {
-            context.Response.StatusCode = StatusCodes.Status403Forbidden;
-            return;
-        }
-
-        using var body = new StreamReader(context.Request.Body);
-        if (MemberLocation.Parse(await body.ReadToEndAsync(context.RequestAborted)) is not var (member, address))
-        {
-            context.Response.StatusCode = StatusCodes.Status400BadRequest;
-            return;
-        }
-
-        if (member != owner.MemberId)
-        {
-            locations.Record(member, address);
-        }
-
-        await PlainText.WriteAsync(context, new MemberLocation(owner.MemberId, ownAddress).ToText());
     }
 
     private async Task RecordAsync(HttpContext context, CoordinatorNode node)

@@ -32,6 +32,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
     private readonly ProcessReporter _reporter;
     private readonly ProcessReports _reports;
     private readonly ElasticEndpoints _endpoints;
+    private readonly MemberLocator _locator;
     private readonly CancellationTokenSource _leaving = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -51,10 +52,11 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         _address = node.InitialAdvertisePeerUrls[0].OriginalString;
         _folder = new MemberFolder(node.DataDirectory);
         _reports = new ProcessReports(_time);
-        _endpoints = new ElasticEndpoints(_address, _reports, new MemberLocations(_time));
+        _endpoints = new ElasticEndpoints(_reports);
+        _locator = new MemberLocator(_address, _time);
         var place = new ProcessPlace(node.Zone ?? string.Empty, options.Machine);
-        _reporter = new ProcessReporter(cluster.Members, _address, place, _endpoints.Locations);
-        _node = node with { Elastic = _endpoints };
+        _reporter = new ProcessReporter(cluster.Members, _address, place);
+        _node = node with { Elastic = _endpoints, Locator = _locator };
         Ended = Task.Run(RunAsync);
     }
 
@@ -103,8 +105,8 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         {
             while (!_leaving.IsCancellationRequested)
             {
-                _endpoints.Owner = _folder.FindOwner();
-                await (_endpoints.Owner is { } owner ? ResumeAsync(owner) : StandByAsync());
+                _locator.Owner = _folder.FindOwner();
+                await (_locator.Owner is { } owner ? ResumeAsync(owner) : StandByAsync());
             }
         }
         catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
@@ -214,7 +216,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         while (true)
         {
             await _reporter.SendAsync(ProcessState.Starting, starting.Token);
-            await (member is { } id ? _reporter.LocateAsync(id, starting.Token) : Task.CompletedTask);
+            await (member is { } id ? _locator.LocateAsync(_cluster.Members, id, starting.Token) : Task.CompletedTask);
             if (await _cluster.FindMembersAsync(starting.Token) is { } members)
             {
                 var self = members.FirstOrDefault(other => member is null ? other.PeerURLs.Contains(_address) : other.ID == member);
@@ -260,8 +262,8 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         await using var running = node;
         _cluster.Members.KeepTo(node.Foundation.Directory.Identity.Incarnation);
         _folder.DeletePermit();
-        await using var director = new VoterDirector(node, _reports, _endpoints.Locations, _options);
-        _endpoints.Owner = node.Foundation.Directory.Identity;
+        await using var director = new VoterDirector(node, _reports, _locator.Locations, _options);
+        _locator.Owner = node.Foundation.Directory.Identity;
         _endpoints.Attach(node);
         _attach(node);
         _ready.TrySetResult();
@@ -290,7 +292,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
             var hasMoved = members.Find(node.MemberId) is { } self && !self.PeerUrls.Contains(_address);
             if (await _reporter.SendAsync(ProcessState.Member, _stopping.Token) is null || hasMoved)
             {
-                await _reporter.LocateAsync(node.MemberId, _stopping.Token);
+                await _locator.LocateAsync(_cluster.Members, node.MemberId, _stopping.Token);
             }
 
             if (hasMoved)

@@ -6,8 +6,7 @@ namespace Coordination.Server.Elastic;
 /// <param name="members">The members.</param>
 /// <param name="address">The peer URL of this process.</param>
 /// <param name="place">Its zone and machine.</param>
-/// <param name="locations">Receives the addresses of other members.</param>
-internal sealed class ProcessReporter(RemoteMembers members, string address, ProcessPlace place, MemberLocations locations)
+internal sealed class ProcessReporter(RemoteMembers members, string address, ProcessPlace place)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
@@ -31,29 +30,6 @@ internal sealed class ProcessReporter(RemoteMembers members, string address, Pro
         }
 
         return answer;
-    }
-
-    /// <summary>Exchanges addresses with the members at the known addresses and at the seeds. This needs no majority.</summary>
-    /// <param name="member">The member of this process.</param>
-    /// <param name="cancellationToken">Cancels the exchange.</param>
-    public async Task LocateAsync(ulong member, CancellationToken cancellationToken)
-    {
-        locations.Record(member, address);
-        var own = Encoding.UTF8.GetBytes(new MemberLocation(member, address).ToText());
-        var found = await members.PostToAllAsync(
-            ElasticEndpoints.LocationPath, own,
-            answer =>
-            {
-                var other = MemberLocation.Parse(answer);
-                if (other is not null && other.Member != member)
-                {
-                    locations.Record(other.Member, other.Address);
-                }
-
-                return other?.Address;
-            },
-            cancellationToken);
-        members.Known = [.. found.Union(members.Known)];
     }
 
     private async Task<ReportAnswer?> SendAsync(string member, byte[] report, CancellationToken cancellationToken)

@@ -121,7 +121,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             member.Incarnation.Attach(store.Default);
             await TakeOverAsync(member, store, cancellationToken);
             peers = new PeerDirectory(
-                network.Replicas.Network, store.Default, member.Members, member.Options.Elastic?.Locations, member.Time,
+                network.Replicas.Network, store.Default, member.Members, member.Options.Locator?.Locations, member.Time,
                 member.Loggers.CreateLogger<PeerDirectory>());
             watch = new IncarnationWatch(member, network.Replicas.Network);
             options.ReplicaOpened?.Invoke(store.Default);

@@ -1,4 +1,5 @@
 using System.Net;
+using Coordination.Server;
 using Microsoft.Extensions.Hosting;
 using Orleans;
 using Orleans.Configuration;
@@ -31,6 +32,31 @@ public sealed class AddressTests
 
         // Three silos are one set of replicas, so further Raft groups would only cost time.
         Assert.Single(await hosts[0].Get<CoordinationClient>().Partitions.ListPrefixesAsync(Stores.Token));
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task Fixed_members_start_again_at_other_addresses_if_each_lists_only_the_other_members()
+    {
+        await using var silos = new LocalSilos();
+        Uri[] before = [silos.AddSeed("127.0.0.11"), silos.AddSeed("127.0.0.12"), silos.AddSeed("127.0.0.13")];
+        Uri[] after = [before[1], silos.AddSeed("127.0.0.14"), silos.AddSeed("127.0.0.15")];
+        silos.Seeds.Clear();
+        var hosts = await Task.WhenAll(before.Select((address, i) => StartAsync(i, address, before)));
+        var ids = await silos.WaitForVotersAsync(0, before);
+        await hosts[0].GetGrain<IBlobGrain>("1").Write(100);
+        await silos.StopAsync();
+
+        // With its own address, the list describes a new cluster, to which the directory does not belong.
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => StartAsync(0, after[0], after));
+        Assert.Contains("If this member has moved", refusal.Message, StringComparison.Ordinal);
+        hosts = await Task.WhenAll(after.Select((address, i) => StartAsync(i, address, [.. after.Except([address])])));
+
+        Assert.Equal(1, await hosts[2].GetGrain<IBlobGrain>("1").CountWrites());
+        Assert.Equal(ids, await silos.WaitForVotersAsync(0, after));
+
+        Task<IHost> StartAsync(int directory, Uri address, Uri[] members) =>
+            LocalSilos.StartAsync(silos.BuildMember(directory, address, store => Array.ForEach(members, store.InitialMembers.Add)));
     }
 
     [Fact]

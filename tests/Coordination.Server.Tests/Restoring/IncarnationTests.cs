@@ -158,8 +158,7 @@ public sealed class IncarnationTests
     public async Task Restored_silo_ignores_an_old_cluster_at_its_seeds()
     {
         await using var old = EmbeddedCluster.NotStarted(members: 1);
-        var endpoints = new ElasticEndpoints(
-            old.PeerUrl("n1").OriginalString, new ProcessReports(TimeProvider.System), new MemberLocations(TimeProvider.System));
+        var endpoints = new ElasticEndpoints(new ProcessReports(TimeProvider.System));
         old.Configure = options => options with { Elastic = endpoints };
         await old.StartAsync("n1");
         endpoints.Attach(old["n1"]);
