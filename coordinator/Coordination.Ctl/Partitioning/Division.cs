@@ -64,8 +64,12 @@ internal sealed class Division(Connection connection, string parent, long bytesM
             var isBusy = count > writesMax * seconds;
             if (isBusy && freeSets > 0)
             {
-                Proposal[] parts = [.. Divide(partition, load, seen).Take(freeSets)];
-                freeSets -= parts.Count(static part => part.Prefix is not null);
+                // Partition 0 has a replica on every member, so its writes slow down all sets. Without them, one more set is free.
+                var whole = partition.Id == 0 && seen.Connected is null ? load.Folders.ChooseAll(count, freeSets + 1) : [];
+                Proposal[] parts = whole.Count > 0
+                    ? [.. whole.Select(share => Propose(partition, load, share))]
+                    : [.. Divide(partition, load, seen).Take(freeSets)];
+                freeSets -= parts.Count(static part => part.Prefix is not null) - (whole.Count > 0 ? 1 : 0);
                 proposals.AddRange(parts);
             }
             else
@@ -84,6 +88,9 @@ internal sealed class Division(Connection connection, string parent, long bytesM
 
         return proposals;
     }
+
+    private static Proposal Propose(Partition partition, Load load, FolderLoad.Share share) =>
+        new(partition.Id, load.Describe(load.Total), $"takes {load.Describe(share.Amount)}", share.Prefix);
 
     /// <summary>Adds the conflicts with clients. Drops the last slash if a client reads the revision at the folder's name.</summary>
     private async Task<Proposal> CheckClientsAsync(Proposal proposal, IReadOnlyList<Partition> all)
@@ -191,7 +198,7 @@ internal sealed class Division(Connection connection, string parent, long bytesM
         }
 
         return load.Folders.Choose(partition.Prefix, load.Total, load.Limit)
-            .Select(share => new Proposal(partition.Id, total, $"takes {load.Describe(share.Amount)}", share.Prefix))
+            .Select(share => Propose(partition, load, share))
             .DefaultIfEmpty(new Proposal(
                 partition.Id, total, $"not divided, because the load is in one folder, or not below '{parent}'; try another prefix"));
     }

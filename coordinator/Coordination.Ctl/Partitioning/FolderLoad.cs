@@ -41,15 +41,8 @@ internal sealed class FolderLoad(ByteString parent)
     /// <param name="limit">The load that a partition should not exceed.</param>
     public List<Share> Choose(ByteString own, long total, long limit)
     {
-        Share[] folders = [.. _folders.Select(static folder => new Share(folder.Key, folder.Value))];
-        Array.Sort(folders, static (left, right) => left.Prefix.Span.SequenceCompareTo(right.Prefix.Span));
-        var groupMax = Math.Min(limit, total / 2);
-
-        // A partition that takes almost nothing does not help, and one that takes almost everything only moves the problem.
-        var useful = Group(folders, groupMax)
-            .Where(share => share.Prefix.Length > own.Length && share.Amount > groupMax / 100 && share.Amount <= total * 0.95);
         List<Share> chosen = [];
-        foreach (var share in useful.OrderByDescending(static share => share.Amount).Take(PrefixesMax))
+        foreach (var share in FindUseful(own, total, groupMax: Math.Min(limit, total / 2)))
         {
             if (total > limit)
             {
@@ -59,6 +52,16 @@ internal sealed class FolderLoad(ByteString parent)
         }
 
         return chosen;
+    }
+
+    /// <summary>Returns a few prefixes that take at least 90% of the load of partition 0; none if that is impossible.</summary>
+    /// <param name="total">The load of the whole partition.</param>
+    /// <param name="countMax">The greatest number of prefixes.</param>
+    public List<Share> ChooseAll(long total, int countMax)
+    {
+        // A group can exceed an equal share by half.
+        List<Share> chosen = [.. FindUseful(ByteString.Empty, total, groupMax: total * 3 / (2 * countMax)).Take(countMax)];
+        return chosen.Count > 1 && total - chosen.Sum(static share => share.Amount) <= total / 10 ? chosen : [];
     }
 
     /// <summary>Groups sorted folders by the beginnings of their names. Only a group of one folder can exceed the maximum.</summary>
@@ -92,6 +95,18 @@ internal sealed class FolderLoad(ByteString parent)
                 }
             }
         }
+    }
+
+    /// <summary>Returns the groups of folders that can become partitions, largest first.</summary>
+    private IEnumerable<Share> FindUseful(ByteString own, long total, long groupMax)
+    {
+        Share[] folders = [.. _folders.Select(static folder => new Share(folder.Key, folder.Value))];
+        Array.Sort(folders, static (left, right) => left.Prefix.Span.SequenceCompareTo(right.Prefix.Span));
+
+        // A partition that takes almost nothing does not help, and one that takes almost everything only moves the problem.
+        return Group(folders, groupMax)
+            .Where(share => share.Prefix.Length > own.Length && share.Amount > groupMax / 100 && share.Amount <= total * 0.95)
+            .OrderByDescending(static share => share.Amount).Take(PrefixesMax);
     }
 
     /// <summary>The load of the keys with a prefix.</summary>

@@ -1,3 +1,5 @@
+using System.Net.Http.Json;
+using System.Text.Json;
 using Coordination.Client;
 
 namespace Coordination.Ctl.Tests.Partitioning;
@@ -41,6 +43,29 @@ public sealed class DivideCommandTests(SharedServer server) : IClassFixture<Shar
 
         Assert.Contains("add three members first", await checking, StringComparison.Ordinal);
         Assert.DoesNotContain("busy/", await Run("partitions", "--observe=0s"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_writes_of_six_members_leave_partition_0_for_two_disjoint_sets_of_replicas()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var cluster = new ServerCluster(ServerCommand.Coordinator, size: 6);
+        await cluster.StartAllSteady(token);
+        await using var client = new CoordinationClient(new CoordinationClientOptions { Endpoints = { new Uri(cluster.Url) } });
+        var checking = CtlProgram.Run(cluster.Url, "partitions", "divide", "busy/", "--observe=10s", "--max-writes=2", "--apply");
+        for (var i = 0; !checking.IsCompleted; i++)
+        {
+            await client.KeyValues.PutAsync($"busy/{i % 2}/key", "value", cancellationToken: token);
+        }
+
+        await checking;
+        using var http = new HttpClient();
+        var list = await http.GetFromJsonAsync<JsonElement>($"{cluster.Url}/v1/partitions", token);
+        var members = list.GetProperty("partitions").EnumerateArray().Skip(1)
+            .SelectMany(static partition => partition.GetProperty("replicas").EnumerateArray())
+            .Select(static replica => replica.GetProperty("member_name").GetString()).ToList();
+        Assert.Equal((6, 6), (members.Count, members.Distinct().Count()));
     }
 
     [Theory]

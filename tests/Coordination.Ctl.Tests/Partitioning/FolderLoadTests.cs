@@ -17,14 +17,24 @@ public sealed class FolderLoadTests
     [InlineData("t/a/", 60, "", "t/a/x=50", "elsewhere=50")]
     public void Largest_groups_of_folders_leave_until_the_rest_fits(string own, long limit, string expected, params string[] keys)
     {
-        var load = new FolderLoad(Bytes("t/"));
-        var amounts = keys.Select(static key => key.Split('=')).ToDictionary(static key => key[0], static key => long.Parse(key[1], null));
-        foreach (var (key, amount) in amounts)
-        {
-            load.Add(Bytes(key), amount);
-        }
+        var (load, total) = LoadOf(keys);
 
-        var chosen = load.Choose(Bytes(own), amounts.Values.Sum(), limit);
+        var chosen = load.Choose(Bytes(own), total, limit);
+
+        Assert.Equal(expected, string.Join(' ', chosen.Select(static share => share.Prefix.ToStringUtf8())));
+    }
+
+    [Theory]
+    [InlineData(3, "t/a/ t/b/ t/c/", "t/a/x=35", "t/b/x=33", "t/c/x=32")]
+    [InlineData(2, "t/a t/b/", "t/a1/x=30", "t/a2/x=25", "t/b/x=40", "other=5")]
+    [InlineData(2, "", "t/a/x=35", "t/b/x=33", "t/c/x=32")]
+    [InlineData(3, "", "t/a/x=40", "t/b/x=40", "other=20")]
+    [InlineData(3, "", "t/a/x=92", "other=8")]
+    public void All_writes_leave_partition_0_if_one_prefix_for_each_set_is_enough(int sets, string expected, params string[] keys)
+    {
+        var (load, total) = LoadOf(keys);
+
+        var chosen = load.ChooseAll(total, sets);
 
         Assert.Equal(expected, string.Join(' ', chosen.Select(static share => share.Prefix.ToStringUtf8())));
     }
@@ -58,6 +68,18 @@ public sealed class FolderLoadTests
         }
 
         Assert.InRange(divided, 450, 500);
+    }
+
+    private static (FolderLoad Load, long Total) LoadOf(string[] keys)
+    {
+        var load = new FolderLoad(Bytes("t/"));
+        var amounts = keys.Select(static key => key.Split('=')).ToDictionary(static key => key[0], static key => long.Parse(key[1], null));
+        foreach (var (key, amount) in amounts)
+        {
+            load.Add(Bytes(key), amount);
+        }
+
+        return (load, amounts.Values.Sum());
     }
 
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
