@@ -7,21 +7,22 @@ namespace Coordination.Benchmarks.Scale;
 
 /// <summary>
 /// The "scale" command: compares nine members with three, when each has a fixed share of a core. The three have one partition. The nine
-/// have nine more, so that each member leads one.
+/// have the layout of <c>partitions divide</c>: one partition for each three members, and no writes in partition 0.
 /// </summary>
 internal static class ScaleCommand
 {
     private const int Few = 3;
     private const int Many = 9;
+    private const int Partitions = Many / Few;
     private const int WarmUpSeconds = 4;
     private const double DefaultShare = 0.15;
 
-    /// <summary>The keys begin with nine different digits, one for each partition.</summary>
+    /// <summary>The keys begin with three different digits, one for each partition.</summary>
     private static readonly LoadOptions Load = new()
     {
         Clients = 600,
         Connections = 18,
-        KeySpace = Many * 10_000,
+        KeySpace = Partitions * 10_000,
         WarmUpSeconds = 4,
         Seconds = 8,
     };
@@ -60,7 +61,9 @@ internal static class ScaleCommand
         string program, int members, double share, string workload, CancellationToken cancellation)
     {
         using var cluster = LaunchedCluster.Launch("coordinator", program, members, cancellation);
-        for (var digit = 0; members == Many && digit < Many; digit++)
+
+        // One after another, so that the cluster places each partition on the three members that have none yet.
+        for (var digit = 0; members == Many && digit < Partitions; digit++)
         {
             await PartitionSetup.CreateAsync(cluster, [FormattableString.Invariant($"/bench/0000{digit}")], cancellation);
         }

@@ -103,7 +103,7 @@ internal sealed class SiloCluster : IAsyncDisposable
         {
             string[] arguments =
             [
-                store.Argument(server), $"--members={string.Join(',', addresses)}", $"--address={address}",
+                .. store.Arguments(server), $"--members={string.Join(',', addresses)}", $"--address={address}",
                 $"--silo={ports.Peer}", $"--gateway={ports.Client}",
             ];
             _starts.Add(() => ServerProcess.Start(new ServerCommand(program), _folder.CreateSubdirectory($"{ports.Peer}"), arguments));

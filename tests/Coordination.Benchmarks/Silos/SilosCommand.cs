@@ -50,6 +50,13 @@ internal static class SilosCommand
         WriteRow("the same, 99th percentile", static figures => Milliseconds(figures.Slowest));
         WriteRow("call that writes nothing, median", static figures => Milliseconds(figures.Read));
         WriteRow("writes per second, 32 callers", static figures => figures.PerSecond.ToString("N0", CultureInfo.InvariantCulture));
+        if (measured.Find(static one => one.Name == SiloStore.Reference).Figures is { } redis)
+        {
+            WriteRow(
+                "the same, against Redis that syncs",
+                figures => FormattableString.Invariant($"{figures.PerSecond / redis.PerSecond:0.00}"));
+        }
+
         WriteRow(
             "failed calls in a rolling restart",
             static figures => FormattableString.Invariant($"{figures.Restart.Failed:N0} of {figures.Restart.Calls:N0}"));
