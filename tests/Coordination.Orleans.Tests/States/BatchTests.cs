@@ -11,10 +11,10 @@ public sealed class BatchTests(Stores stores)
 {
     private const int Grains = 200;
 
-    [Theory, EveryServer]
-    public async Task Concurrent_writes_share_transactions(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Concurrent_writes_share_transactions(StoreKind kind)
     {
-        using var silo = new StateService(stores, kind, stores.NewName());
+        using var silo = await StateService.CreateAsync(stores, kind, stores.NewName());
 
         var etags = await Task.WhenAll(Enumerable.Range(0, Grains).Select(grain => silo.WriteAsync($"{grain}", $"of {grain}")));
 
@@ -22,10 +22,10 @@ public sealed class BatchTests(Stores stores)
         await Task.WhenAll(etags.Select((etag, grain) => silo.AssertHasAsync($"{grain}", $"of {grain}", etag)));
     }
 
-    [Theory, EveryServer]
-    public async Task Each_write_of_a_batch_has_its_own_result(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Each_write_of_a_batch_has_its_own_result(StoreKind kind)
     {
-        using var silo = new StateService(stores, kind, stores.NewName());
+        using var silo = await StateService.CreateAsync(stores, kind, stores.NewName());
         var large = new string('x', 1_600_000);
         Task<string> WriteAsync(int grain) => (grain % 50) switch
         {

@@ -7,10 +7,10 @@ public sealed class ShardTests(Stores stores)
 {
     private static CancellationToken Token => Stores.Token;
 
-    [Theory, EveryServer]
-    public async Task New_states_are_spread_by_a_hash_that_never_changes(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task New_states_are_spread_by_a_hash_that_never_changes(StoreKind kind)
     {
-        using var silo = new StateService(stores, kind, stores.NewName());
+        using var silo = await StateService.CreateAsync(stores, kind, stores.NewName());
         await silo.UseShardsAsync();
 
         // The first four bytes of SHA-256 of basket/0, basket/1 and so on, modulo 3.
@@ -22,11 +22,11 @@ public sealed class ShardTests(Stores stores)
             await silo.ListKeysAsync());
     }
 
-    [Theory, EveryServer]
-    public async Task Earlier_state_keeps_its_key_until_it_is_cleared(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Earlier_state_keeps_its_key_until_it_is_cleared(StoreKind kind)
     {
         var service = stores.NewName();
-        using var silo = new StateService(stores, kind, service);
+        using var silo = await StateService.CreateAsync(stores, kind, service);
         var first = await silo.WriteAsync("0", "first");
         await silo.UseShardsAsync();
         await silo.WriteAsync("other", "makes the silo see the shards");
@@ -43,12 +43,14 @@ public sealed class ShardTests(Stores stores)
         Assert.DoesNotContain("basket/0/state", await silo.ListKeysAsync());
     }
 
-    [Theory, EveryServer]
-    public async Task Silos_that_have_not_seen_the_shards_find_a_state_in_them(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task Silos_that_have_not_seen_the_shards_find_a_state_in_them(StoreKind kind)
     {
         var service = stores.NewName();
-        using StateService silo = new(stores, kind, service), reader = new(stores, kind, service);
-        using StateService writer = new(stores, kind, service), clearer = new(stores, kind, service);
+        using var silo = await StateService.CreateAsync(stores, kind, service);
+        using var reader = await StateService.CreateAsync(stores, kind, service);
+        using var writer = await StateService.CreateAsync(stores, kind, service);
+        using var clearer = await StateService.CreateAsync(stores, kind, service);
         Assert.False((await writer.ReadAsync("0")).RecordExists);
         await silo.UseShardsAsync();
         var etag = await silo.WriteAsync("0", "first");
@@ -58,11 +60,12 @@ public sealed class ShardTests(Stores stores)
         await reader.AssertHasAsync("0", "first", etag);
     }
 
-    [Theory, EveryServer]
-    public async Task One_of_two_activations_creates_a_state_while_shards_are_introduced(ServerKind kind)
+    [Theory, EveryStore]
+    public async Task One_of_two_activations_creates_a_state_while_shards_are_introduced(StoreKind kind)
     {
         var service = stores.NewName();
-        using StateService one = new(stores, kind, service), other = new(stores, kind, service);
+        using var one = await StateService.CreateAsync(stores, kind, service);
+        using var other = await StateService.CreateAsync(stores, kind, service);
 
         await Task.WhenAll(Enumerable.Range(0, 8).Select(async worker =>
         {

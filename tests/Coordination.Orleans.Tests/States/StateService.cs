@@ -17,8 +17,13 @@ internal sealed class StateService : IDisposable
     /// <param name="service">The service id.</param>
     /// <param name="client">The client to use.</param>
     public StateService(Stores stores, ServerKind kind, string service, CoordinationClient? client = null)
+        : this(stores.BuildSilo(kind, service, configure: silo => _ = client is null ? null : silo.Services.AddSingleton(client)), service)
     {
-        _silo = stores.BuildSilo(kind, service, configure: silo => _ = client is null ? null : silo.Services.AddSingleton(client));
+    }
+
+    private StateService(IHost silo, string service)
+    {
+        _silo = silo;
         _storage = _silo.Services.GetRequiredKeyedService<IGrainStorage>("states");
         States = _silo.Services.GetRequiredService<CoordinationClient>()
             .InNamespace($"orleans/{service.Replace("/", "%2F", StringComparison.Ordinal)}/states/");
@@ -26,6 +31,9 @@ internal sealed class StateService : IDisposable
 
     /// <summary>Gets the keys of the states.</summary>
     public CoordinationNamespace States { get; }
+
+    public static async Task<StateService> CreateAsync(Stores stores, StoreKind kind, string service) =>
+        new(await stores.BuildSiloAsync(kind, service), service);
 
     public Task UseShardsAsync() => States.KeyValues.PutAsync("%shards", "3", cancellationToken: Stores.Token);
 
