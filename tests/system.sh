@@ -93,7 +93,7 @@ fi
 trap - ERR
 
 # Many tests wait for elections, leases and silos, so more programs run than there are cores. The longest begin, so that none ends alone.
-longest="Orleans Server Faults Conformance Ctl WebConsole Client Recipes Proxy"
+longest="Orleans Server Faults Conformance Ctl WebConsole Client Recipes Proxy Examples"
 others=$(printf '%s\n' tests/*.Tests | cut -d. -f2 | grep -vxE "Site|Packages|${in_process// /|}|${longest// /|}")
 run $(($(nproc) + 1)) "$longest $others" --filter-not-class '*.WorstRequestTests' '*.Examples.Tests.ShopTests'
 

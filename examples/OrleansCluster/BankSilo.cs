@@ -1,4 +1,5 @@
-using System.Net;
+using k8s;
+using Orleans.Configuration;
 using Orleans.Dashboard;
 
 namespace OrleansCluster;
@@ -8,23 +9,42 @@ internal static class BankSilo
 {
     public static string FolderOf(int number) => $"accounts/{number}";
 
-    public static IHost Build(int number, Ports ports)
+    public static IHost Build(int number, Settings settings)
     {
+        var ports = settings.Ports;
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning).AddFilter("Coordination.Server.Elastic", LogLevel.Information);
         builder.UseOrleans(silo =>
         {
-            silo.ConfigureEndpoints(IPAddress.Loopback, ports.SiloOf(number), ports.GatewayOf(number));
+            silo.ConfigureEndpoints(ports.AddressOf(number), ports.SiloOf(number).Port, ports.GatewayOf(number).Port);
             silo.AddDashboard();
             silo.UseEmbeddedCoordination(store =>
             {
                 store.DataDirectory = FolderOf(number);
                 store.Address = ports.StoreOf(number);
                 store.FindSeeds = _ => Task.FromResult(ports.Seeds);
+                store.ConfigureNode = node => node with { PeerTls = settings.Certificates?.Store ?? node.PeerTls };
 
                 // The default is 15 seconds, which is long for an example.
                 store.ReplaceAfter = TimeSpan.FromSeconds(3);
             });
+
+            if (settings.Certificates is { } certificates)
+            {
+                silo.UseTls(certificates.SecureOrleans);
+            }
+
+            if (settings.Kubeconfig is { } kubeconfig)
+            {
+                // In a real pod, UseKubernetesHosting() needs no options: it finds the API server, and listens on all interfaces.
+                silo.UseKubernetesHosting(options => options.Configure(hosting =>
+                    hosting.GetClientConfiguration = () => KubernetesClientConfiguration.BuildConfigFromConfigFile(kubeconfig)));
+                silo.Configure<EndpointOptions>(endpoints =>
+                {
+                    endpoints.SiloListeningEndpoint = ports.SiloOf(number);
+                    endpoints.GatewayListeningEndpoint = ports.GatewayOf(number);
+                });
+            }
         });
         return builder.Build();
     }

@@ -12,17 +12,23 @@ internal sealed class ChildProcess : IDisposable
     private readonly ConcurrentQueue<string?> _log = [];
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public ChildProcess(string role, int number, Ports ports, string folder)
+    public ChildProcess(string role, int number, Dictionary<string, string?> variables, string folder)
     {
         Name = $"{role} {number}";
         var program = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "OrleansCluster.exe" : "OrleansCluster");
-        _process = Process.Start(new ProcessStartInfo(program, [$"--{role}={number}", $"--port={ports.First}", "--child=true"])
+        var start = new ProcessStartInfo(program, [$"--{role}={number}", "--child=true"])
         {
             WorkingDirectory = folder,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-        })!;
+        };
+        foreach (var (name, value) in variables)
+        {
+            start.Environment[name] = value;
+        }
+
+        _process = Process.Start(start)!;
         _process.OutputDataReceived += Receive;
         _process.ErrorDataReceived += Receive;
         _process.BeginOutputReadLine();

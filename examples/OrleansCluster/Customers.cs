@@ -3,10 +3,10 @@ using System.Collections.Concurrent;
 namespace OrleansCluster;
 
 /// <summary>Simulated customers that deposit money and lock the vault through both front ends, and verify the responses.</summary>
-internal sealed class Customers(Ports ports) : IDisposable
+internal sealed class Customers(Ports ports, TimeSpan pause) : IDisposable
 {
     private const int Accounts = 8;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan FailurePause = TimeSpan.FromMilliseconds(500);
 
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(30) };
     private readonly ConcurrentBag<Visit> _visits = [];
@@ -46,7 +46,7 @@ internal sealed class Customers(Ports ports) : IDisposable
         int[] before = [.. _successes];
         while (_successes.Where((successes, customer) => successes < before[customer] + 2).Any())
         {
-            await Task.Delay(Pause, token);
+            await Task.Delay(pause, token);
         }
     }
 
@@ -89,9 +89,10 @@ internal sealed class Customers(Ports ports) : IDisposable
             catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or ObjectDisposedException)
             {
                 Interlocked.Increment(ref _failures);
+                await Task.Delay(FailurePause);
             }
 
-            await Task.Delay(Pause);
+            await Task.Delay(pause);
         }
     }
 

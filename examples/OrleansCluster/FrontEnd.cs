@@ -9,16 +9,25 @@ namespace OrleansCluster;
 /// <summary>A web server that is an Orleans client. Its locks use the same connection as its calls of accounts.</summary>
 internal static class FrontEnd
 {
-    public static IHost Build(int number, Ports ports)
+    public static IHost Build(int number, Settings settings)
     {
         var builder = WebApplication.CreateBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        builder.WebHost.UseUrls($"{ports.FrontEndOf(number)}");
+        builder.WebHost.UseUrls($"{settings.Ports.FrontEndOf(number)}");
         builder.UseOrleansClient(client =>
         {
-            client.UseEmbeddedCoordinationClustering(store => store.FindSeeds = _ => Task.FromResult(ports.Seeds));
-            client.AddCoordinationClient();
+            client.UseEmbeddedCoordinationClustering(store =>
+            {
+                store.FindSeeds = _ => Task.FromResult(settings.Ports.Seeds);
+                store.Tls = settings.Certificates?.Store ?? store.Tls;
+            });
+            client.AddCoordinationClient(store =>
+                (store.UserName, store.Password) = (settings.Password is null ? null : "bank", settings.Password));
             client.AddDashboard();
+            if (settings.Certificates is { } certificates)
+            {
+                client.UseTls(certificates.SecureOrleans);
+            }
 
             // A call that was lost with a killed silo fails after this time.
             client.Configure<ClientMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromSeconds(10));

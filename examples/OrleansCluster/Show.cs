@@ -3,19 +3,21 @@ using System.Diagnostics;
 namespace OrleansCluster;
 
 /// <summary>Starts, kills and stops processes, like an orchestrator. It never changes the membership of the store.</summary>
-internal sealed class Show(Ports ports, string folder, CancellationToken token) : IDisposable
+internal sealed class Show(Settings settings, bool isShort, string folder, CancellationToken token) : IDisposable
 {
     public const int SizeMax = 7;
     private const int Voters = 3;
 
     private readonly List<ChildProcess> _processes = [];
     private readonly SortedDictionary<int, ChildProcess> _silos = [];
-    private readonly Customers _customers = new(ports);
+    private readonly Customers _customers = new(settings.Ports, TimeSpan.FromMilliseconds(isShort ? 300 : 100));
+    private readonly StoreAdministrator _administrator = new(token);
+    private readonly Pods? _pods = settings.Kubeconfig is { } kubeconfig ? new(kubeconfig) : null;
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private int _lastSilo;
 
     /// <returns>The exit code.</returns>
-    public static async Task<int> RunAsync(int size, Ports ports)
+    public static async Task<int> RunAsync(int size, bool isShort, Settings settings)
     {
         if (size is <= Voters or > SizeMax)
         {
@@ -23,8 +25,8 @@ internal sealed class Show(Ports ports, string folder, CancellationToken token) 
             return 2;
         }
 
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
-        using var show = new Show(ports, Directory.CreateTempSubdirectory("bank-").FullName, limit.Token);
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(9));
+        using var show = new Show(settings, isShort, Directory.CreateTempSubdirectory("bank-").FullName, limit.Token);
         try
         {
             await show.ChangeClusterAsync(size);
@@ -42,42 +44,61 @@ internal sealed class Show(Ports ports, string folder, CancellationToken token) 
     {
         _customers.Dispose();
         _processes.ForEach(process => process.Dispose());
+        _pods?.Dispose();
         Directory.Delete(folder, recursive: true);
     }
 
     private async Task ChangeClusterAsync(int size)
     {
         // The only step for which an operator is needed, once in the life of a cluster.
-        var first = Directory.CreateDirectory(Path.Combine(folder, BankSilo.FolderOf(1)));
-        await File.WriteAllTextAsync(Path.Combine(first.FullName, "create-cluster"), string.Empty, token);
-        await AddSiloAsync();
-        await Task.WhenAll(StartAsync("web", 1), StartAsync("web", 2));
+        var first = Directory.CreateDirectory(FolderOf(1)).FullName;
+        await File.WriteAllTextAsync(Path.Combine(first, "create-cluster"), string.Empty, token);
+        await AddSilosAsync(1);
+        if (settings.Password is { } password)
+        {
+            await _administrator.EnableUsersAsync(first, password);
+        }
+
+        await Task.WhenAll(Enumerable.Range(1, 2).Select(web => Start("web", web, settings.ToVariables()).WaitUntilReadyAsync(token)));
         _customers.Start();
         await ReportAsync("Started 1 silo and 2 front ends");
-        Console.WriteLine($"        Orleans' dashboard shows the grains of the store at {new Uri(ports.FrontEndOf(1), "dashboard/")}");
+        Console.WriteLine($"        Orleans' dashboard shows the grains of the store at {settings.Ports.FrontEndOf(1)}dashboard/");
 
-        await Task.WhenAll(Enumerable.Range(1, size - 1).Select(_ => AddSiloAsync()));
+        await AddSilosAsync(size - 1);
         var voters = await ReportAsync($"Grew to {size} silos");
 
-        for (var kill = 0; kill < 2; kill++)
+        for (var kill = 0; kill < (isShort ? 1 : 2); kill++)
         {
             var killed = voters[0];
-            Take(killed).Kill();
-            await AddSiloAsync();
+            await RemoveSiloAsync(killed, isKilled: true);
+            await AddSilosAsync(1);
             voters = await ReportAsync($"Killed silo {killed}, and started another");
         }
 
-        foreach (var old in _silos.Keys.ToList())
+        if (!isShort)
         {
-            await AddSiloAsync();
-            await Take(old).StopAsync(token);
+            foreach (var old in _silos.Keys.ToList())
+            {
+                await AddSilosAsync(1);
+                await RemoveSiloAsync(old);
+            }
+
+            voters = await ReportAsync("Replaced all silos, one after another");
         }
 
-        voters = await ReportAsync("Replaced all silos, one after another");
-
         // Voters go first, which is the harder case.
-        await Task.WhenAll([.. voters.Union(_silos.Keys).Take(size - Voters).ToList().Select(silo => Take(silo).StopAsync(token))]);
-        await ReportAsync($"Shrank to {Voters} silos");
+        await Task.WhenAll(voters.Union(_silos.Keys).Take(size - Voters).ToList().Select(silo => RemoveSiloAsync(silo)));
+        voters = await ReportAsync($"Shrank to {Voters} silos");
+
+        // The new silos get the directories of the old ones, like pods that get their volumes back. The front ends keep running.
+        await Task.WhenAll(voters.Select(silo => RemoveSiloAsync(silo, isKilled: isShort)));
+        foreach (var (index, old) in voters.Index())
+        {
+            Directory.Move(FolderOf(old), FolderOf(_lastSilo + 1 + index));
+        }
+
+        await AddSilosAsync(voters.Length);
+        await ReportAsync($"{(isShort ? "Killed" : "Stopped")} all silos, and started them at new addresses");
     }
 
     private async Task<bool> PrintSumsAsync()
@@ -85,6 +106,12 @@ internal sealed class Show(Ports ports, string folder, CancellationToken token) 
         var stored = await _customers.StopAsync(token);
         Console.WriteLine($"Deposits: {_customers.Deposits} acknowledged, {stored} stored, {_customers.LostDeposits} lost.");
         Console.WriteLine($"Locks: {_customers.Visits} held, {_customers.Overlaps} with two holders.");
+        if (_pods is not null)
+        {
+            Console.WriteLine($"Pods with Orleans' labels: {string.Join(' ', await _pods.ListLabeledAsync(token))}.");
+            await Task.WhenAll(_silos.Keys.ToList().Select(silo => RemoveSiloAsync(silo, isKilled: true)));
+        }
+
         return _customers is { LostDeposits: 0, Overlaps: 0 };
     }
 
@@ -106,25 +133,44 @@ internal sealed class Show(Ports ports, string folder, CancellationToken token) 
 
     private async Task<int[]> FindVotersAsync()
     {
-        var lists = await Task.WhenAll(
-            _silos.Keys.Select(silo => Replicas.FindSettledVotersAsync(Path.Combine(folder, BankSilo.FolderOf(silo)), token)));
+        var lists = await Task.WhenAll(_silos.Keys.Select(silo => _administrator.FindSettledVotersAsync(FolderOf(silo))));
         var names = lists.FirstOrDefault(list => list.Length > 0) ?? [];
-        return [.. Enumerable.Range(1, _lastSilo).Where(silo => names.Contains(ports.StoreOf(silo).Authority))];
+        return [.. Enumerable.Range(1, _lastSilo).Where(silo => names.Contains(settings.Ports.StoreOf(silo).Authority))];
     }
 
-    private Task AddSiloAsync()
+    private async Task AddSilosAsync(int count)
     {
-        var started = StartAsync("silo", ++_lastSilo);
-        _silos[_lastSilo] = _processes[^1];
-        return started;
+        for (var added = 0; added < count; added++)
+        {
+            var (silo, variables) = (++_lastSilo, settings.ToVariables());
+            await (_pods?.CreateAsync(silo, settings.Ports, variables, token) ?? Task.CompletedTask);
+            _silos[silo] = Start("silo", silo, variables);
+        }
+
+        await Task.WhenAll(_processes.TakeLast(count).Select(silo => silo.WaitUntilReadyAsync(token)));
     }
 
-    private Task StartAsync(string role, int number)
+    private async Task RemoveSiloAsync(int silo, bool isKilled = false)
     {
-        _processes.Add(new ChildProcess(role, number, ports, folder));
-        return _processes[^1].WaitUntilReadyAsync(token);
+        var process = _silos[silo];
+        _silos.Remove(silo);
+        if (isKilled)
+        {
+            process.Kill();
+        }
+        else
+        {
+            await process.StopAsync(token);
+        }
+
+        await (_pods?.DeleteAsync(silo, token) ?? Task.CompletedTask);
     }
 
-    private ChildProcess Take(int silo) =>
-        _silos.Remove(silo, out var process) ? process : throw new ArgumentOutOfRangeException(nameof(silo));
+    private ChildProcess Start(string role, int number, Dictionary<string, string?> variables)
+    {
+        _processes.Add(new ChildProcess(role, number, variables, folder));
+        return _processes[^1];
+    }
+
+    private string FolderOf(int silo) => Path.Combine(folder, BankSilo.FolderOf(silo));
 }

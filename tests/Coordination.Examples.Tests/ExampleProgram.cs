@@ -29,9 +29,12 @@ internal static partial class ExampleProgram
     }
 
     /// <summary>Runs an example, which has to end well; what it printed.</summary>
-    public static async Task<string> RunWell(string name, params string[] arguments)
+    public static Task<string> RunWell(string name, params string[] arguments) => RunWell(name, RunMax, arguments);
+
+    /// <summary>Runs an example that must succeed within a limit, and returns its output.</summary>
+    public static async Task<string> RunWell(string name, TimeSpan limit, string[] arguments)
     {
-        var run = await Run(name, arguments);
+        var run = await ProgramRun.Of(Find(name), arguments, limit, TestContext.Current.CancellationToken);
         Assert.True(run is { ExitCode: 0, Errors: "" }, $"{name} ended with {run.ExitCode}.\n{run.Output}\n{run.Errors}");
         return run.Output.TrimEnd();
     }

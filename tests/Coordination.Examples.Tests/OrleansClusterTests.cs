@@ -2,27 +2,42 @@ using System.Net.NetworkInformation;
 
 namespace Coordination.Examples.Tests;
 
-[Trait("Tier", "Long")]
 public sealed class OrleansClusterTests(ITestOutputHelper output)
 {
-    private const int PortCount = 50;
+    private const int PortCount = 59;
+    private const int SilosMax = 19;
 
-    /// <summary>
-    /// It starts twelve processes under load, which takes both cores for minutes. <c>SeededClusterTests</c> checks the same changes of a
-    /// cluster in each run.
-    /// </summary>
-    [Fact(Explicit = true)]
-    public async Task The_smallest_show_loses_no_deposit_and_no_lock_has_two_holders()
+    /// <summary>Longer than the show's own limit, after which the show prints the logs of its processes.</summary>
+    private static readonly TimeSpan ShowMax = TimeSpan.FromSeconds(570);
+
+    [Fact]
+    public async Task The_short_show_passes_with_tls_users_and_kubernetes_hosting()
     {
-        var printed = await ExampleProgram.RunWell("OrleansCluster", "--size=4", $"--port={FindPorts()}");
+        var printed = await RunInKubernetesAsync("--size=4", "--short=true");
 
-        output.WriteLine(printed);
-        Assert.Contains("Replaced all silos, one after another. Silos: 7 8 9 10.", printed, StringComparison.Ordinal);
-        Assert.Matches(@"Deposits: [1-9]\d* acknowledged, \d+ stored, 0 lost\.", printed);
-        Assert.Matches(@"Locks: [1-9]\d* held, 0 with two holders\.", printed);
+        Assert.Contains("started them at new addresses. Silos: 6 7 8. Voters: 6 7 8.", printed, StringComparison.Ordinal);
+        Assert.Contains("Pods with Orleans' labels: bank-06 bank-07 bank-08.", printed, StringComparison.Ordinal);
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_whole_show_passes_with_tls_users_and_kubernetes_hosting()
+    {
+        var printed = await RunInKubernetesAsync();
+
+        Assert.Contains("Replaced all silos, one after another. Silos: 10 11 12 13 14 15 16.", printed, StringComparison.Ordinal);
+        Assert.Contains("started them at new addresses. Silos: 17 18 19. Voters: 17 18 19.", printed, StringComparison.Ordinal);
+        Assert.Contains("Pods with Orleans' labels: bank-17 bank-18 bank-19.", printed, StringComparison.Ordinal);
+    }
+
+    /// <summary>The show as the README starts it. It takes both cores for minutes.</summary>
+    [Fact(Explicit = true)]
+    [Trait("Tier", "Long")]
+    public async Task The_smallest_show_loses_no_deposit_and_no_lock_has_two_holders() => Assert.Contains(
+        "Replaced all silos, one after another. Silos: 7 8 9 10.", await RunAsync("--size=4"), StringComparison.Ordinal);
+
+    [Fact]
+    [Trait("Tier", "Long")]
     public async Task Orleans_dashboard_shows_the_calls_of_the_stores_grains()
     {
         var (port, token) = (FindPorts(), TestContext.Current.CancellationToken);
@@ -45,6 +60,29 @@ public sealed class OrleansClusterTests(ITestOutputHelper output)
         }
 
         folder.Delete(recursive: true);
+    }
+
+    /// <summary>Runs the show with TLS, users and Kubernetes hosting, and checks its sums.</summary>
+    private async Task<string> RunInKubernetesAsync(params string[] arguments)
+    {
+        using var authority = new TestCertificateAuthority("ca");
+
+        // On the loopback interface, connections to the pods' addresses come from 127.0.0.1.
+        authority.IssueServer("bank", ["bank", "127.0.0.1", .. Enumerable.Range(1, SilosMax).Select(static silo => $"127.0.1.{silo}")]);
+        await using var api = await KubernetesApiServer.StartAsync(TestContext.Current.CancellationToken);
+
+        return await RunAsync(
+            [$"--certificates={authority.Folder}", "--password=for tests", $"--kubeconfig={api.Kubeconfig}", .. arguments]);
+    }
+
+    private async Task<string> RunAsync(params string[] arguments)
+    {
+        var printed = await ExampleProgram.RunWell("OrleansCluster", ShowMax, [$"--port={FindPorts()}", .. arguments]);
+
+        output.WriteLine(printed);
+        Assert.Matches(@"Deposits: [1-9]\d* acknowledged, \d+ stored, 0 lost\.", printed);
+        Assert.Matches(@"Locks: [1-9]\d* held, 0 with two holders\.", printed);
+        return printed;
     }
 
     /// <summary>Returns the first of ports that were free a moment ago. Other tests use higher ones.</summary>

@@ -9,8 +9,9 @@ using Orleans.Runtime;
 
 namespace Coordination.Orleans.Tests;
 
-/// <summary>Three processes of one program, which store their data themselves.</summary>
+/// <summary>Three fixed members as processes. In CI, the short show of the example OrleansCluster kills members instead.</summary>
 [Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class EmbeddedTests(ITestOutputHelper output)
 {
     [Fact]

@@ -376,7 +376,8 @@ internal static class ReferenceTable
 
         // Silos that store their data themselves.
         ["OrleansCluster"] = new(
-            "examples", ["Coordination.Client", "Coordination.Orleans", "Coordination.Orleans.Embedded", "Coordination.Recipes"],
+            "examples",
+            ["Coordination.Client", "Coordination.Orleans", "Coordination.Orleans.Embedded", "Coordination.Recipes", "Coordination.Server"],
             ["Microsoft.Orleans."]),
 
         // Starts the examples as programs. It references them so that they are built first, but does not use their code.
