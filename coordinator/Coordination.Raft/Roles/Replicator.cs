@@ -58,7 +58,15 @@ internal sealed class Replicator(RaftCore core, ProgressTracker tracker, Witness
         Invariant.Check(
             accepted.MatchIndex <= core.Log.LastIndex,
             $"Member {member.Id} says that it agrees up to {accepted.MatchIndex}, but the leader's log ends at {core.Log.LastIndex}.");
+        var lacksProbe = member.RepeatsLargeProbe && accepted.MatchIndex == member.Next.Previous();
         var isNews = member.Accept(accepted.MatchIndex);
+        if (lacksProbe)
+        {
+            // Only the empty repetition has arrived. A member with a full disk drops all entries, so it gets one append at a time.
+            member.BecomeProbe(member.Next);
+            return isNews;
+        }
+
         var isAgreed = member.State == ProgressState.Probe && member.Match == accepted.MatchIndex;
         var isPastSnapshot = member.State == ProgressState.Snapshot
             && (member.Match >= core.Log.BaseIndex || member.Match >= member.Snapshot?.Index);
