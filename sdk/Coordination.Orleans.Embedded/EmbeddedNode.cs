@@ -188,6 +188,9 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     {
         var logger = _loggers.CreateLogger<EmbeddedNode>();
         LogFailed(logger, failure.Message);
+
+        // A supervisor restarts only a process that has failed.
+        Environment.ExitCode = 1;
         _services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
     }
 

@@ -122,7 +122,22 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         _cluster.Members.KeepTo(owner.ClusterId);
         _cluster.Members.KeepTo(owner.Incarnation);
         _cluster.Members.Known = [.. owner.Members.SelectMany(static member => member.PeerUrls.Take(1)).Append(_address).Distinct()];
-        await ServeAsync(await StartAsync(OptionsOf(InitialClusterState.Existing, []), owner.MemberId), owner.MemberId);
+        CoordinatorNode? node = null;
+        try
+        {
+            node = await StartAsync(OptionsOf(InitialClusterState.Existing, []), owner.MemberId);
+        }
+        catch (NodeStartException)
+        {
+            // A full or damaged directory does not matter after its member was replaced.
+            await _cluster.Members.SearchAsync(_leaving.Token);
+            if (await _cluster.FindMembersAsync(_leaving.Token) is not { } members || members.Any(other => other.ID == owner.MemberId))
+            {
+                throw;
+            }
+        }
+
+        await ServeAsync(node, owner.MemberId);
     }
 
     private async Task StandByAsync()
@@ -165,9 +180,10 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         CoordinatorNode? node;
         try
         {
-            node = await StartAsync(OptionsOf(InitialClusterState.Existing, _cluster.Members.Known), member: null);
+            node = await StartAsync(OptionsOf(InitialClusterState.Existing, _cluster.Members.Known), member: null)
+                ?? throw new NodeStartException("the leader has removed it before it had the data; check that the members can reach it");
         }
-        catch (NodeStartException failure)
+        catch (Exception failure) when (failure is NodeStartException or IOException or UnauthorizedAccessException)
         {
             LogNotJoined(failure.Message, FailurePause);
             await _reporter.SendAsync(ProcessState.Stopped, _leaving.Token);

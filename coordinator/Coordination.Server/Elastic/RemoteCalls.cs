@@ -19,6 +19,9 @@ internal sealed class RemoteCalls(RemoteMembers members) : CallInvoker
     private static readonly string[] NotBegun =
         [NodeCalls.NotStarted.Detail, Refusals.DiskStalled.Text, Refusals.LeftBehind.Text, Refusals.AwaitsSnapshot.Text];
 
+    private readonly Lock _lock = new();
+    private Task _search = Task.CompletedTask;
+
     /// <summary>Chooses the first member to call. It changes after each failure.</summary>
     private int _turn = Random.Shared.Next(1000);
 
@@ -89,8 +92,17 @@ internal sealed class RemoteCalls(RemoteMembers members) : CallInvoker
             return response;
         }
 
-        await members.SearchAsync(cancellationToken);
+        await SearchAsync().WaitAsync(cancellationToken);
         return await CallKnownAsync(method, request, cancellationToken) ?? throw new RpcException(NodeCalls.NotStarted);
+    }
+
+    /// <summary>Searches independently of the caller, because silent addresses can use up the time of every call.</summary>
+    private Task SearchAsync()
+    {
+        lock (_lock)
+        {
+            return _search = _search.IsCompleted ? Task.Run(() => members.SearchAsync(CancellationToken.None)) : _search;
+        }
     }
 
     /// <returns>Null if no member has begun the call.</returns>
@@ -115,6 +127,7 @@ internal sealed class RemoteCalls(RemoteMembers members) : CallInvoker
             catch (Exception failure) when (RemoteMembers.IsUnanswered(failure))
             {
                 Volatile.Write(ref _turn, turn + 1);
+                _ = SearchAsync();
                 cancellationToken.ThrowIfCancellationRequested();
                 if (!WasNeverSent(failure))
                 {

@@ -30,6 +30,9 @@ internal sealed record Seat(ulong Id, string Address)
     /// <summary>Gets the time since the member stopped responding; null if it responds.</summary>
     public TimeSpan? Silence { get; init; }
 
+    /// <summary>Gets a value that indicates whether the leader has a connection to the member's peer port.</summary>
+    public bool IsConnected { get; init; } = true;
+
     /// <summary>Gets the state of the process at the member's address.</summary>
     public ProcessState State { get; init; } = ProcessState.Member;
 

@@ -4,6 +4,7 @@ using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
+using Coordination.Transport;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Elastic;
@@ -20,6 +21,7 @@ internal sealed partial class VoterDirector : IAsyncDisposable
 
     private readonly PartitionReplica _home;
     private readonly ClusterMembers _members;
+    private readonly PeerNetwork _network;
     private readonly MemberEditor _editor;
     private readonly MemberRemoval _removal;
     private readonly RespondingMembers _responding;
@@ -35,6 +37,7 @@ internal sealed partial class VoterDirector : IAsyncDisposable
     {
         _home = node.Foundation.Store.Default;
         _members = node.Foundation.Members;
+        _network = node.Foundation.Replicas.Network;
         _editor = node.Services.GetRequiredService<MemberEditor>();
         _removal = node.Services.GetRequiredService<MemberRemoval>();
         _responding = node.Services.GetRequiredService<RespondingMembers>();
@@ -115,6 +118,7 @@ internal sealed partial class VoterDirector : IAsyncDisposable
                    HasVote = voters.Contains(member.Id),
                    IsDraining = member.IsDraining,
                    Silence = _silentSince.TryGetValue(member.Id, out var since) ? _time.GetElapsedTime(since) : null,
+                   IsConnected = member.Id == _members.SelfId || _network.IsConnected(new MemberId(member.Id)),
                    State = report.State,
                    StateDuration = report.Duration,
                },

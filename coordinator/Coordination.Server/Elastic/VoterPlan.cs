@@ -121,9 +121,10 @@ internal sealed class VoterPlan(
         .Select(static seat => new VoterStep.Remove(seat))
         .FirstOrDefault();
 
-    /// <summary>A learner responds only when it has the data. Until then, the reports of its process show that it is alive.</summary>
+    /// <summary>A learner responds only when it has the data. Until then, its connection and its reports show that it is alive.</summary>
     private bool IsLost(Seat seat) => seat.HasLostData
-        || (seat.Silence >= options.ReplaceAfter && (seat.HasStarted || seat.State is not (ProcessState.Standby or ProcessState.Starting)));
+        || (seat.Silence >= options.ReplaceAfter
+            && (seat.HasStarted || !seat.IsConnected || seat.State is not (ProcessState.Standby or ProcessState.Starting)));
 
     private bool Stays(Seat seat) =>
         seat is { IsDraining: false, State: not (ProcessState.Leaving or ProcessState.Stopped) } && !IsLost(seat);

@@ -5,7 +5,7 @@ namespace Coordination.Server.Tests.Elastic;
 /// <summary>
 /// Members are written as words, and numbered from 1: ok, silent (for a moment), down (for some seconds), lost, leaving (for some seconds),
 /// announcing (has just begun to leave), needed (leaving, and a partition needs it), stopped, emptied (its process has no data),
-/// copying and copied (learners), abandoned (a learner whose process is gone).
+/// copying and copied (learners), abandoned (a learner whose process is gone), unreachable (a learner behind a firewall).
 /// </summary>
 public sealed class VoterPlanTests
 {
@@ -20,6 +20,7 @@ public sealed class VoterPlanTests
     [InlineData("ok ok stopped", "add")]
     [InlineData("ok ok announcing", "add")]
     [InlineData("ok ok leaving copying", "wait")]
+    [InlineData("ok ok leaving unreachable", "remove 4")]
     [InlineData("ok ok leaving copied", "promote 4")]
     [InlineData("ok ok leaving ok", "remove 3")]
     [InlineData("ok leaving lost ok", "remove 3")]
@@ -131,6 +132,7 @@ public sealed class VoterPlanTests
         "emptied" => seat with { Silence = TimeSpan.Zero, State = ProcessState.Standby },
         "copied" => seat with { IsLearner = true, HasVote = false },
         "copying" => SeatOf("copied", seat) with { HasStarted = false, Silence = Hour, State = ProcessState.Starting },
+        "unreachable" => SeatOf("copying", seat) with { IsConnected = false },
         "abandoned" => SeatOf("copying", seat) with { State = ProcessState.Unknown },
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
