@@ -26,6 +26,7 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
 
     private string? _token;
     private long? _rejectedAt;
+    private bool _wasSignInLate;
 
     /// <summary>Returns a 64-bit number, which the gateway writes as a string and omits if it is 0.</summary>
     public static string GetNumber(JsonElement message, string name) => message.TryGetProperty(name, out var text) ? $"{text}" : "0";
@@ -105,10 +106,14 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
             throw new RpcException(new Status(StatusCode.Unauthenticated, CallFailure.PasswordRejected));
         }
 
+        // The first attempt is short, because a member without a leader does not respond at all.
+        var timeout = _wasSignInLate ? SignInTimeoutMilliseconds : TimeoutMilliseconds;
+        _wasSignInLate = true;
         try
         {
             var request = $$"""{"name":"{{JsonEncodedText.Encode(user)}}","password":"{{JsonEncodedText.Encode(password)}}"}""";
-            _token = Send(server, "auth/authenticate", request, token: null, SignInTimeoutMilliseconds).GetProperty("token").GetString();
+            _token = Send(server, "auth/authenticate", request, token: null, timeout).GetProperty("token").GetString();
+            _wasSignInLate = false;
         }
         catch (RpcException error) when (error.Status.Detail == CallFailure.PasswordRejected)
         {
