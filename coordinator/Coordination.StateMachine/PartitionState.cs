@@ -297,7 +297,7 @@ public sealed class PartitionState
             Access = _access,
             Ownership = _partition.Ownership,
             Received = _partition.Received,
-            MemoryBytes = StateMemory.Estimate(_writer.Tree, _versionCount, _leases) + _partition.JoinParts.Bytes,
+            MemoryBytes = StateMemory.Estimate(_writer.Tree, _versionCount, _leases),
             HistoryMemoryBytes = StateMemory.EstimateHistory(_writer.Tree, _versionCount),
             DeletionBytes = new StoredBytes(_writer.Tree, _leases).OfAllDeletions(),
             VersionCount = _versionCount,

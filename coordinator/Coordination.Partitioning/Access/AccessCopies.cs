@@ -1,3 +1,4 @@
+using Coordination.Partitioning.Changes;
 using Coordination.Replication;
 using Coordination.Replication.Metadata;
 using Coordination.StateMachine.Access;
@@ -30,7 +31,10 @@ internal static class AccessCopies
         }
     }
 
-    /// <summary>Splits writes into commands. The status is the last write, so the copy is only valid when all are written.</summary>
+    /// <summary>
+    /// Splits writes into commands that are small enough for a slow link. The status is the last write, so the copy is only valid when all
+    /// are written.
+    /// </summary>
     private static IEnumerable<IReadOnlyList<MetadataWrite>> Split(IReadOnlyList<MetadataWrite> writes)
     {
         var part = new List<MetadataWrite>();
@@ -38,7 +42,7 @@ internal static class AccessCopies
         foreach (var write in writes)
         {
             long size = (4 * write.Key.Length) + (write.Value?.Length ?? 0);
-            if (part.Count == MetadataWriteCommand.WritesMax || (part.Count > 0 && bytes + size > MetadataWriteCommand.BytesMax))
+            if (part.Count == MetadataWriteCommand.WritesMax || (part.Count > 0 && bytes + size > ChunkSize.BytesMin))
             {
                 yield return part;
                 part = [];

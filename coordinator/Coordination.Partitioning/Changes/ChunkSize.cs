@@ -12,6 +12,9 @@ internal sealed class ChunkSize(TimeProvider time)
 
     private static readonly TimeSpan Fast = TimeSpan.FromSeconds(0.75);
 
+    /// <summary>The shortest time of a chunk. It includes the latency of disks and links, which smaller chunks cannot reduce.</summary>
+    private TimeSpan _fastest = TimeSpan.MaxValue;
+
     /// <summary>Gets the size of the next chunk. Its last key may exceed it.</summary>
     public int Bytes { get; private set; } = BytesMin;
 
@@ -21,7 +24,10 @@ internal sealed class ChunkSize(TimeProvider time)
         var began = time.GetTimestamp();
         var result = await send().ConfigureAwait(false);
         var elapsed = time.GetElapsedTime(began);
-        Bytes = Math.Clamp(elapsed < Fast ? Bytes * 2 : elapsed > 2 * Fast ? Bytes / 2 : Bytes, BytesMin, BytesMax);
+        _fastest = elapsed < _fastest ? elapsed : _fastest;
+        var grows = elapsed - _fastest < Fast && elapsed < 2 * Fast;
+        var shrinks = elapsed - _fastest > 2 * Fast || elapsed > 4 * Fast;
+        Bytes = Math.Clamp(grows ? Bytes * 2 : shrinks ? Bytes / 2 : Bytes, BytesMin, BytesMax);
         return result;
     }
 }

@@ -97,7 +97,7 @@ internal sealed class PartitionJoin(
         return part;
     }
 
-    /// <summary>Sends the keys that the parent does not have yet. The first part is empty, and asks how far earlier attempts came.</summary>
+    /// <summary>Sends the keys that the parent does not have yet. An empty first part asks for the progress.</summary>
     private async Task SendAsync(IPartitionStore target, JoinCommand join)
     {
         if (join.Keys.Sum(SizeOf) <= ChunkSize.BytesMin || !members.CanJoinInParts())

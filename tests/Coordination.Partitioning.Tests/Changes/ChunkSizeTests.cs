@@ -18,15 +18,19 @@ public sealed class ChunkSizeTests
         Assert.Equal(ChunkSize.BytesMin, size.Bytes);
     }
 
+    [Fact]
+    public async Task Chunks_grow_despite_a_slow_disk() =>
+        Assert.Equal([16, 32, 64, 128, 256, 512], await SendAsync(new ChunkSize(_time), bytesPerSecond: 100_000_000, latencySeconds: 1));
+
     /// <summary>Returns the sizes of six chunks in KiB.</summary>
-    private async Task<List<int>> SendAsync(ChunkSize size, double bytesPerSecond)
+    private async Task<List<int>> SendAsync(ChunkSize size, double bytesPerSecond, double latencySeconds = 0)
     {
         List<int> sizes = [];
         while (sizes.Count < 6)
         {
             sizes.Add(await size.SendAsync(() =>
             {
-                _time.Advance(TimeSpan.FromSeconds(size.Bytes / bytesPerSecond));
+                _time.Advance(TimeSpan.FromSeconds(latencySeconds + (size.Bytes / bytesPerSecond)));
                 return ValueTask.FromResult(size.Bytes / 1024);
             }));
         }

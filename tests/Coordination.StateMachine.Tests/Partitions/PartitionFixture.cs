@@ -22,7 +22,8 @@ internal sealed class PartitionFixture(PartitionPhase begunAs = PartitionPhase.S
     public int StoredChanges => _store.Changes.Count();
 
     /// <summary>Gets the number of stored parts of joins.</summary>
-    public int StoredJoinParts => _store.LoadPartitionRows().Count(static row => row.Key.StartsWith("join-part/", StringComparison.Ordinal));
+    public int StoredJoinParts =>
+        _store.LoadPartitionRows().Count(static row => row.Key.StartsWith("join-part/", StringComparison.Ordinal));
 
     public static byte[] Bytes(string text) => Encoding.ASCII.GetBytes(text);
 
