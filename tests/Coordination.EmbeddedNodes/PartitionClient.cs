@@ -125,7 +125,8 @@ internal sealed class PartitionClient(CallInvoker calls)
                 created = await change();
                 return null;
             }
-            catch (RpcException busy) when (isRepeated || busy.StatusCode == StatusCode.Unavailable)
+            catch (RpcException busy) when (
+                busy.StatusCode == StatusCode.Unavailable || (isRepeated && busy.StatusCode != StatusCode.ResourceExhausted))
             {
                 // If an earlier request had an effect, another one is refused.
                 isRepeated = true;

@@ -64,7 +64,7 @@ public sealed class WorstRequestTests
                 // Until its next garbage collection, the member can still count the previous load, and refuses calls and streams.
                 var outcomes = await Eventually.Returns(
                     () => SendAsync(urls[(int)load.Port], load.IsOfRoot ? rootToken : userToken, load, useLock),
-                    all => Has(all, load.Expected) || !(Has(all, WorstRequests.TooMany) || Has(all, WorstRequests.NoWatches)));
+                    all => Has(all, load.Expected) || !(Has(all, WorstRequests.TooMany) || Has(all, "memory")));
                 Assert.True(Has(outcomes, load.Expected), $"No call of {load.Path} ended with '{load.Expected}': {outcomes[0]}");
                 await Eventually.Returns(
                     async () =>

@@ -27,8 +27,8 @@ public sealed class LockedProgramTests(SharedServer server) : IClassFixture<Shar
     }
 
     [Theory]
-    [InlineData("exits", "echo signalled; exit")]
-    [InlineData("continues", "echo signalled")]
+    [InlineData("exits", "echo signalled >&2; exit")]
+    [InlineData("continues", "echo signalled >&2")]
     public async Task SIGTERM_reaches_all_descendants_and_the_lock_outlives_them(string name, string onTermination)
     {
         await using var client = new CoordinationClient(server.Url);

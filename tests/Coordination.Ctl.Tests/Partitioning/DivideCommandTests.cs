@@ -35,14 +35,23 @@ public sealed class DivideCommandTests(SharedServer server) : IClassFixture<Shar
     public async Task A_busy_partition_is_not_divided_without_members_for_another_set_of_replicas()
     {
         await using var client = new CoordinationClient(new CoordinationClientOptions { Endpoints = { new Uri(server.Url) } });
-        var checking = Run("partitions", "divide", "busy/", "--observe=1s", "--max-writes=1", "--apply");
-        for (var i = 0; !checking.IsCompleted; i++)
-        {
-            await client.KeyValues.PutAsync($"busy/{i % 2}/key", "value", cancellationToken: TestContext.Current.CancellationToken);
-        }
 
-        Assert.Contains("add three members first", await checking, StringComparison.Ordinal);
+        // On a busy machine, the writes can miss the observed second.
+        var output = await Eventually.Returns(DivideAsync, static text => !text.Contains("No partition is too", StringComparison.Ordinal));
+
+        Assert.Contains("add three members first", output, StringComparison.Ordinal);
         Assert.DoesNotContain("busy/", await Run("partitions", "--observe=0s"), StringComparison.Ordinal);
+
+        async Task<string> DivideAsync()
+        {
+            var checking = Run("partitions", "divide", "busy/", "--observe=1s", "--max-writes=1", "--apply");
+            for (var i = 0; !checking.IsCompleted; i++)
+            {
+                await client.KeyValues.PutAsync($"busy/{i % 2}/key", "value", cancellationToken: TestContext.Current.CancellationToken);
+            }
+
+            return await checking;
+        }
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Coordination.Proxy.Tests.EndToEnd;
 
@@ -18,19 +19,29 @@ public sealed class MissingLengthTests(SharedProxy shared) : IClassFixture<Share
         var token = TestContext.Current.CancellationToken;
         await shared.Store.Put("old", "1", shared.Registration);
         await shared.Proxy.UntilDestinations("old", 1);
-        var before = shared.Backend.Requests;
 
-        var parts = request.Split('|');
-        using var connection = await RawHttp.Open(shared.Proxy.Client.BaseAddress!, parts[0]);
-        if (parts is [_, var rest])
+        // The proxy waits a second for the rest of a head, so only a faster attempt counts.
+        var (response, requests, _) = await Eventually.Returns(SendAsync, static attempt => attempt.IsPrompt);
+
+        Assert.StartsWith($"HTTP/1.1 {status} ", response, StringComparison.Ordinal);
+        Assert.Equal(status == 200 ? 1 : 0, requests);
+
+        async Task<(string Response, long Requests, bool IsPrompt)> SendAsync()
         {
-            // The round trip of another request lets the proxy read the first part alone.
-            Assert.Equal(404, await shared.Proxy.GetStatus("/"));
-            await connection.GetStream().WriteAsync(Encoding.Latin1.GetBytes(rest), token);
-        }
+            var (before, time) = (shared.Backend.Requests, Stopwatch.StartNew());
 
-        using var reader = new StreamReader(connection.GetStream(), Encoding.Latin1);
-        Assert.StartsWith($"HTTP/1.1 {status} ", await reader.ReadToEndAsync(token), StringComparison.Ordinal);
-        Assert.Equal(status == 200 ? 1 : 0, shared.Backend.Requests - before);
+            var parts = request.Split('|');
+            using var connection = await RawHttp.Open(shared.Proxy.Client.BaseAddress!, parts[0]);
+            if (parts is [_, var rest])
+            {
+                // The round trip of another request lets the proxy read the first part alone.
+                Assert.Equal(404, await shared.Proxy.GetStatus("/"));
+                await connection.GetStream().WriteAsync(Encoding.Latin1.GetBytes(rest), token);
+            }
+
+            using var reader = new StreamReader(connection.GetStream(), Encoding.Latin1);
+            var text = await reader.ReadToEndAsync(token);
+            return (text, shared.Backend.Requests - before, parts.Length == 1 || time.Elapsed < TimeSpan.FromSeconds(0.9));
+        }
     }
 }

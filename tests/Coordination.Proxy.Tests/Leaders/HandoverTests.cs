@@ -102,10 +102,13 @@ public sealed class HandoverTests(TestStore store) : IClassFixture<TestStore>
 
     private async Task HandOverUnderLoad(string service, int handovers, int clientsOfEachKind)
     {
-        await using var first = await LeaderHost.StartAsync(store.Url, service, "0");
+        void Configure(IServiceCollection services) =>
+            services.Configure<LeaderServiceSettings>(service, static election => election.HandoverTimeout = Long);
+
+        await using var first = await LeaderHost.StartAsync(store.Url, service, "0", Configure);
         await Service(service).UntilLeader("0");
-        await using var second = await LeaderHost.StartAsync(store.Url, service, "1");
-        await using var third = await LeaderHost.StartAsync(store.Url, service, "2");
+        await using var second = await LeaderHost.StartAsync(store.Url, service, "1", Configure);
+        await using var third = await LeaderHost.StartAsync(store.Url, service, "2", Configure);
         LeaderHost[] hosts = [first, second, third];
         await Service(service).UntilCandidates(hosts.Length);
         await new ConfigurationDocument(store.Client.Root, $"config/{service}").PublishAsync(

@@ -160,7 +160,8 @@ public sealed class FullFollowerTests
     [Fact]
     public async Task A_member_with_space_refuses_a_deletion_that_a_majority_cannot_apply()
     {
-        await using var disks = await SmallDisks.StartAsync([160, 160, 160]);
+        // One segment of the log holds all entries, so that no cut of the log gives space back.
+        await using var disks = await SmallDisks.StartAsync([250, 250, 250]);
         await disks.PutValuesAsync("v/", 1);
         for (var puts = 0; puts < 40; puts++)
         {

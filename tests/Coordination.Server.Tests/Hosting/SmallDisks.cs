@@ -117,7 +117,10 @@ internal sealed class SmallDisks : IAsyncDisposable
     public async Task FreeHistoryAsync(params int[] members)
     {
         var compacted = 0L;
-        await CompactAsync();
+        await Eventually.Holds(
+            async () => await Record.ExceptionAsync(CompactAsync)
+                is null or RpcException { Status.Detail: "etcdserver: mvcc: required revision has been compacted" },
+            Describe);
         foreach (var member in members)
         {
             await Eventually.Succeeds(() => RewriteAsync(member), WaitOptions.Despite<RpcException>(), Describe);

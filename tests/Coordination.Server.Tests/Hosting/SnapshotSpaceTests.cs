@@ -37,8 +37,11 @@ public sealed class SnapshotSpaceTests
 
         await disks.FreeHistoryAsync(0, 1);
 
-        await disks.AwaitOutputAsync(Follower, Installed);
-        Assert.Contains("deleting these, which the other members have", disks.Cluster[Follower].Output, StringComparison.Ordinal);
+        // After a pause, the follower can have installed an earlier snapshot.
+        await Eventually.Holds(
+            () => disks.Cluster[Follower].Output.Split("deleting these, which the other members have") is [_, .., var after]
+                && after.Contains(Installed, StringComparison.Ordinal),
+            disks.Describe);
         await disks.Cluster.Kill(0, Token);
         await disks.Cluster.Kill(Follower, Token);
         await disks.Cluster.Restart(Follower, Token);
