@@ -24,7 +24,7 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
         replica is { IsLeader: true, IsStopped: false } && map.Find(replica.Partition) is { Stage: PartitionStage.Serving } entry
         && (entry.Id == 0 ? map.Hosts.Zones.LeaderZone is not null : entry.Replicas[0] != replica.Id);
 
-    /// <summary>Tries to transfer the leadership for as long as that <see cref="IsNeeded"/> in a term.</summary>
+    /// <summary>Repeats the leadership transfer until the term ends or <see cref="IsNeeded"/> returns false.</summary>
     /// <param name="replica">The replica.</param>
     /// <param name="term">The term in which it leads.</param>
     /// <param name="ledSince">The timestamp at which it began to lead.</param>

@@ -59,7 +59,7 @@ internal sealed partial class AutoCompactor
         }
         catch (Exception)
         {
-            // For example, there is no memory for the command. The next call tries again.
+            // Allocating the command can fail, for example. The next call retries the compaction.
             return false;
         }
     }

@@ -19,7 +19,7 @@ internal sealed class MemberLocator(string address, TimeProvider time)
 
     public MemberLocations Locations { get; } = new(time);
 
-    /// <summary>Gets or sets the member that owns the data directory; null if there is none.</summary>
+    /// <summary>Gets or sets the member that owns the data directory; null for a directory without data.</summary>
     public StoredIdentity? Owner { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public void Map(IEndpointRouteBuilder endpoints) => endpoints.MapPost(Path, RespondAsync);

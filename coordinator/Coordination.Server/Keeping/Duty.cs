@@ -21,7 +21,7 @@ internal sealed partial class Duty(string name, uint partition, Action ended, Ke
     /// <summary>Gets the last run, which never fails.</summary>
     public Task Last { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Returns what is left of a pause after the last run. A new cause, such as another map, ends the pause.</summary>
+    /// <summary>Returns the remaining pause after the last run. A new cause, such as a changed map, ends the pause early.</summary>
     public TimeSpan FindWait(TimeSpan pause, long cause) =>
         _endedAt is { } endedAt && cause == _cause ? pause - node.Time.GetElapsedTime(endedAt) : TimeSpan.Zero;
 
@@ -35,7 +35,7 @@ internal sealed partial class Duty(string name, uint partition, Action ended, Ke
         }
         catch
         {
-            // There is no memory. The next turn tries again.
+            // Allocating the task has failed. The next turn starts the duty again.
             _isRunning = false;
             throw;
         }

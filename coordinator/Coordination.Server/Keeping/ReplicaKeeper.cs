@@ -104,7 +104,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            // For example, there is no memory. The next turn begins with what there is then.
+            // An allocation can fail, for example. The next turn reads the map and the replica again.
             Duty.Report(_node.Logger, _partition, "the housekeeping", failure);
             return FailurePause;
         }

@@ -138,7 +138,7 @@ internal sealed class TurnSchedule : IDisposable
         }
         catch (Exception)
         {
-            // The silo has ended, or there is no memory. The timer runs the turn.
+            // The silo has stopped, or an allocation has failed. The timer runs the turn instead.
         }
     }
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.Server.Tests.Keeping;
 
-/// <summary>Tests that a turn is neither lost nor run twice at once, whatever its grain does.</summary>
+/// <summary>Tests that no turn is lost and that turns never overlap, even if the grain fails.</summary>
 public sealed class TurnScheduleTests : IDisposable
 {
     private readonly FakeTimeProvider _time = new();
