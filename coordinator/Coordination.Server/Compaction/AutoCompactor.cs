@@ -15,20 +15,12 @@ internal sealed partial class AutoCompactor
         _logger = logger;
     }
 
-    /// <summary>Gets the pause between calls of <see cref="RunAsync"/>.</summary>
-    public TimeSpan Interval => _policy.Interval;
+    /// <summary>Returns the interval at which <see cref="RunAsync"/> must be called; null if the options disable compaction.</summary>
+    public static TimeSpan? FindInterval(AutoCompactionOptions options, TimeProvider time) => CreatePolicy(options, time)?.Interval;
 
     /// <summary>Creates a compactor. Returns null if the options disable compaction.</summary>
-    public static AutoCompactor? Create(AutoCompactionOptions options, ICompactable store, TimeProvider time, ILogger logger)
-    {
-        IRetentionPolicy? policy = options switch
-        {
-            { Period: { } period } => new PeriodicRetention(period, time),
-            { Revisions: { } revisions } => new RevisionRetention(revisions),
-            _ => null,
-        };
-        return policy is null ? null : new AutoCompactor(store, policy, logger);
-    }
+    public static AutoCompactor? Create(AutoCompactionOptions options, ICompactable store, TimeProvider time, ILogger logger) =>
+        CreatePolicy(options, time) is { } policy ? new AutoCompactor(store, policy, logger) : null;
 
     /// <summary>Compacts if that is due. The first call only notes the revision at the start, which the first compaction uses.</summary>
     public async Task RunAsync()
@@ -50,6 +42,13 @@ internal sealed partial class AutoCompactor
             Log.NotCompacted(_logger, _store.Partition, revision, _policy.Interval);
         }
     }
+
+    private static IRetentionPolicy? CreatePolicy(AutoCompactionOptions options, TimeProvider time) => options switch
+    {
+        { Period: { } period } => new PeriodicRetention(period, time),
+        { Revisions: { } revisions } => new RevisionRetention(revisions),
+        _ => null,
+    };
 
     private async Task<bool> TryCompactAsync(long revision)
     {

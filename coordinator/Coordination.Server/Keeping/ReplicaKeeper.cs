@@ -33,6 +33,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
     /// <summary>The moves of this partition, and of those that take keys from it or give keys back.</summary>
     private readonly Dictionary<uint, Duty> _moves = [];
     private volatile Kept? _kept;
+    private volatile bool _isCompactionDue;
     private TaskCompletionSource? _spaceRequest;
     private (ulong Term, long Since) _led;
     private TimeSpan _wait;
@@ -65,6 +66,13 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
         return Turns.TryWake() ? request.Task : Task.CompletedTask;
     }
 
+    /// <summary>Called at each interval of the automatic compaction. Thread-safe.</summary>
+    public void OnCompactionDue()
+    {
+        _isCompactionDue = true;
+        Turns.TryWake();
+    }
+
     /// <summary>Waits for the duties, after <see cref="KeeperServices.Stopping"/> was cancelled. The mover waits for the moves.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -92,9 +100,10 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
                 Move(data.Mover, map, replica);
                 Lead(data.Balance, map, replica);
                 MakeSpace(data.Space, replica is { IsStopped: false } ? replica : null);
-                if (_kept is { Compactor: { } compactor, Replica.IsStopped: false })
+                if (_isCompactionDue && !_compaction.IsRunning && _kept is { Compactor: { } compactor, Replica.IsStopped: false })
                 {
-                    Run(_compaction, compactor.Interval, () => compactor.RunAsync().WaitAsync(_node.Stopping));
+                    _isCompactionDue = false;
+                    _compaction.Start(() => compactor.RunAsync().WaitAsync(_node.Stopping), cause: 0);
                 }
             }
 
@@ -192,6 +201,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
     private void Replace(SpaceBudget budget, PartitionReplica? replica)
     {
         var before = _kept;
+        _isCompactionDue = true;
         _kept = replica is null ? null : new Kept(
             replica, budget.Add(replica),
             AutoCompactor.Create(_node.Options.AutoCompaction, new CompactablePartition(replica), _node.Time, _node.Logger));

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
+using Coordination.Server.Compaction;
 using Coordination.Silo.Partitions;
 
 namespace Coordination.Server.Keeping;
@@ -19,6 +20,7 @@ internal sealed class ReplicaKeepers : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly KeeperServices _node;
     private readonly List<BackgroundTask> _tasks = [];
+    private readonly PeriodicTimer? _compactionTimer;
     private PartitionMap? _map;
     private ulong _accessChanges;
     private bool _isDisposed;
@@ -32,6 +34,11 @@ internal sealed class ReplicaKeepers : IAsyncDisposable
         if (node.Data?.Space is { } budget)
         {
             _tasks.Add(BackgroundTask.Start("making space", stopping => RelieveAsync(budget, stopping), node.Time, node.Logger));
+            if (AutoCompactor.FindInterval(node.Options.AutoCompaction, node.Time) is { } interval)
+            {
+                var timer = _compactionTimer = new PeriodicTimer(interval, node.Time);
+                _tasks.Add(BackgroundTask.Start("compacting", stopping => CompactAsync(timer, stopping), node.Time, node.Logger));
+            }
         }
     }
 
@@ -58,6 +65,7 @@ internal sealed class ReplicaKeepers : IAsyncDisposable
         await _stopping.CancelAsync();
         await Task.WhenAll(_tasks.Select(static task => task.DisposeAsync().AsTask()));
         await Task.WhenAll(_keepers.Values.Select(static keeper => keeper.DisposeAsync().AsTask()));
+        _compactionTimer?.Dispose();
         _stopping.Dispose();
     }
 
@@ -116,6 +124,16 @@ internal sealed class ReplicaKeepers : IAsyncDisposable
         foreach (var keeper in _keepers.Values.OrderByDescending(keeper => keeper.FindUsedBytes(isOfDisk)).TakeWhile(_ => budget.IsShort))
         {
             await keeper.MakeSpaceAsync().WaitAsync(stopping);
+        }
+    }
+
+    /// <summary>Uses a fixed rate, so that a slow compaction does not delay the later ones.</summary>
+    private async Task CompactAsync(PeriodicTimer timer, CancellationToken stopping)
+    {
+        await timer.WaitForNextTickAsync(stopping);
+        foreach (var keeper in _keepers.Values)
+        {
+            keeper.OnCompactionDue();
         }
     }
 

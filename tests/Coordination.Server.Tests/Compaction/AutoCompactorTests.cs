@@ -19,7 +19,7 @@ public sealed class AutoCompactorTests
     {
         _store.Revision = 50;
         var compactor = await StartAsync(Off with { Revisions = 10 });
-        Assert.Equal(TimeSpan.FromMinutes(5), compactor.Interval);
+        Assert.Equal(TimeSpan.FromMinutes(5), AutoCompactor.FindInterval(Off with { Revisions = 10 }, _time));
         Assert.Empty(_store.Compacted);
 
         await compactor.RunAsync();
@@ -32,11 +32,12 @@ public sealed class AutoCompactorTests
     [Fact]
     public async Task A_period_is_kept_from_the_start_of_the_node_on()
     {
-        var compactor = await StartAsync(Off with { Period = TimeSpan.FromSeconds(10) });
+        var options = Off with { Period = TimeSpan.FromSeconds(10) };
+        var compactor = await StartAsync(options);
         _store.Revision = 30;
         for (var second = 0; second < 10; second++)
         {
-            _time.Advance(compactor.Interval);
+            _time.Advance(AutoCompactor.FindInterval(options, _time)!.Value);
             await compactor.RunAsync();
         }
 
