@@ -14,8 +14,9 @@ internal sealed class MoveDisks(PartitionStores stores)
     /// <param name="prefix">The prefix of the keys.</param>
     /// <param name="source">The partition that has them.</param>
     /// <param name="receivers">The members with a replica of the partition that gets them.</param>
+    /// <param name="isJoin">Whether the receivers store another copy: the parts of a join stay until the last one has arrived.</param>
     /// <exception cref="RefusedException">A disk is too small.</exception>
-    public async Task CheckAsync(byte[] prefix, PartitionEntry source, IReadOnlyList<ulong> receivers)
+    public async Task CheckAsync(byte[] prefix, PartitionEntry source, IReadOnlyList<ulong> receivers, bool isJoin)
     {
         // Most partitions are created before their keys, and need not wait for other members.
         if (stores.FindReplica(source.Id) is { LacksEntries: false } && stores.MeasureMove(source.Id, prefix).Bytes == 0)
@@ -25,7 +26,7 @@ internal sealed class MoveDisks(PartitionStores stores)
 
         var answers = await Task.WhenAll(source.Replicas.Union(receivers).Select(async member =>
             (Member: member, Space: await stores.MeasureMoveAsync(source.Id, prefix, member).ConfigureAwait(false)))).ConfigureAwait(false);
-        var needed = answers.Max(static answer => answer.Space?.NeededBytes) ?? 0;
+        var needed = answers.Max(answer => answer.Space?.NeededBytes + (isJoin ? answer.Space?.Bytes : 0)) ?? 0;
         foreach (var (member, space) in answers)
         {
             if (space is { UsableBytes: var usable } && usable < needed && receivers.Contains(member))

@@ -45,7 +45,7 @@ internal sealed class PartitionChanges(
             await stores.For(owner).ReadProgressAsync().ConfigureAwait(false);
         }
 
-        await _disks.CheckAsync(prefix, owner, receivers).ConfigureAwait(false);
+        await _disks.CheckAsync(prefix, owner, receivers, isJoin: false).ConfigureAwait(false);
         var added = await editor.AddAsync(map => Place(prefix, replicaCount, map, responding) with { IsAutomatic = isAutomatic })
             .ConfigureAwait(false);
         var map = await _wait.UntilAsync(
@@ -107,7 +107,7 @@ internal sealed class PartitionChanges(
             {
                 await CheckJoinableAsync(entry, parent).ConfigureAwait(false);
                 await _memory.CheckJoinAsync(entry, map).ConfigureAwait(false);
-                await _disks.CheckAsync(entry.Prefix, entry, parent.Replicas).ConfigureAwait(false);
+                await _disks.CheckAsync(entry.Prefix, entry, parent.Replicas, isJoin: true).ConfigureAwait(false);
                 var joining = entry with { Stage = PartitionStage.Dropping, KeepsKeys = true };
                 if (!await editor.TryReplaceAsync(map, joining).ConfigureAwait(false))
                 {
