@@ -59,6 +59,9 @@ public sealed class PeerNetwork : IAsyncDisposable
     /// <summary>Gets or sets the callback for the answer of a peer that this member was removed from the cluster.</summary>
     public Action? RemovedFromCluster { get; set; }
 
+    /// <summary>Gets or sets the callback for the address in each ping of a member, also of one that is not a peer yet.</summary>
+    public Action<MemberId, PeerAddress>? AddressReceived { get; set; }
+
     internal PeerTransportOptions Options { get; }
 
     internal IPeerReceiver Receiver { get; }
@@ -248,8 +251,16 @@ public sealed class PeerNetwork : IAsyncDisposable
     internal MemberId Check(DirectGreeting greeting) =>
         CheckPresent(Handshake.Check(Options, greeting.Cluster, greeting.From, greeting.To));
 
-    /// <summary>Checks the direct connections of a peer that are open here.</summary>
-    internal Task<PingResponse> CheckConnectionsAsync(MemberId sender, PingRequest ping) => _connections.CheckAsync(sender, ping);
+    /// <summary>Reports the address of a peer, and checks its direct connections that are open here.</summary>
+    internal Task<PingResponse> AnswerPingAsync(MemberId sender, PingRequest ping)
+    {
+        if (ping.Urls.Count > 0)
+        {
+            AddressReceived?.Invoke(sender, new PeerAddress(ping.Urls, ping.UrlsVersion));
+        }
+
+        return _connections.CheckAsync(sender, ping);
+    }
 
     internal CancellationToken FindStopping(MemberId peer) =>
         _links.TryGetValue(peer, out var link) ? link.Stopping : CancellationToken.None;

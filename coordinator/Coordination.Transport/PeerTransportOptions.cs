@@ -19,6 +19,9 @@ public sealed record PeerTransportOptions
     /// <summary>Gets the id of this member.</summary>
     public required MemberId Member { get; init; }
 
+    /// <summary>Gets the function that returns the current address of this member; null to send none.</summary>
+    public Func<PeerAddress>? GetAddress { get; init; }
+
     /// <summary>Gets the size at which a batch of messages is sent; the last message may exceed it. Default 1 MiB.</summary>
     public int BatchBytesMax { get; init; } = 1024 * 1024;
 

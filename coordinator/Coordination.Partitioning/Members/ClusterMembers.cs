@@ -3,6 +3,7 @@ using Coordination.Partitioning.Routing;
 using Coordination.Replication.Directories;
 using Coordination.Replication.Metadata;
 using Coordination.StateMachine.Metadata;
+using Coordination.Transport;
 
 namespace Coordination.Partitioning.Members;
 
@@ -81,21 +82,7 @@ internal sealed partial class ClusterMembers(
     public bool HasLeft { get; set; }
 
     /// <summary>Gets the members, ordered by id.</summary>
-    public IReadOnlyList<ClusterMember> All
-    {
-        get
-        {
-            var known = _metadata?.Current ?? MetadataSnapshot.Empty;
-            var last = _last;
-            if (last.Version != known.Version)
-            {
-                last = new Snapshot(known.Version, Read(known));
-                _last = last;
-            }
-
-            return last.Members;
-        }
-    }
+    public IReadOnlyList<ClusterMember> All => GetSnapshot().Members;
 
     /// <summary>Gets the version that all members support.</summary>
     public ClusterVersion Version
@@ -116,6 +103,13 @@ internal sealed partial class ClusterMembers(
 
     /// <summary>Returns a member, or null.</summary>
     public ClusterMember? Find(ulong member) => All.FirstOrDefault(known => known.Id == member);
+
+    /// <summary>Returns the recorded peer URLs of this member; none after its removal.</summary>
+    public PeerAddress GetOwnAddress()
+    {
+        var (version, members) = GetSnapshot();
+        return new PeerAddress(members.FirstOrDefault(member => member.Id == SelfId)?.PeerUrls ?? [], version);
+    }
 
     /// <summary>Connects the list to the cluster's metadata once the store is open.</summary>
     public void Attach(ClusterMetadata metadata) => _metadata = metadata;
@@ -298,6 +292,13 @@ internal sealed partial class ClusterMembers(
                 await Task.Delay(PublishRetry, time, cancellationToken).ConfigureAwait(false);
             }
         }
+    }
+
+    private Snapshot GetSnapshot()
+    {
+        var known = _metadata?.Current ?? MetadataSnapshot.Empty;
+        var last = _last;
+        return last.Version == known.Version ? last : _last = new Snapshot(known.Version, Read(known));
     }
 
     private bool AreStarted(MetadataSnapshot known, ulong? except) =>

@@ -58,6 +58,7 @@ internal sealed class ClusterNetwork : IAsyncDisposable
             FormerClusters = [.. (identity.Incarnation?.Removed ?? []).Select(static id => new ClusterId(id))],
             MismatchReason = local.Incarnation.MismatchReason,
             Member = new MemberId(identity.MemberId),
+            GetAddress = members.GetOwnAddress,
             AcceptsDirectConnections = true,
             Security = tls is null ? null : tls.SecureAsync,
         };

@@ -4,7 +4,6 @@ using Coordination.Replication;
 using Coordination.Replication.Members;
 using Coordination.Server.Elastic;
 using Coordination.Transport;
-using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Cluster;
 
@@ -28,6 +27,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
     private readonly PartitionReplica _home;
     private readonly ClusterMembers _members;
     private readonly MemberLocations? _locations;
+    private readonly NewerAddresses _newer;
     private readonly TimeProvider _time;
     private readonly TaskCompletionSource<Exception> _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly BackgroundTask _task;
@@ -47,7 +47,9 @@ internal sealed class PeerDirectory : IAsyncDisposable
         _home = home;
         _members = members;
         _locations = locations;
+        _newer = new NewerAddresses(home, members);
         _time = time;
+        network.AddressReceived = _newer.Receive;
         network.IsRemoved = member => HasLeft(member.Value);
         network.RemovedFromCluster = OnRemoved;
         _task = BackgroundTask.Start("following the members of the cluster", RunAsync, time, logger);
@@ -61,50 +63,44 @@ internal sealed class PeerDirectory : IAsyncDisposable
 
     private async Task RunAsync(CancellationToken stopping)
     {
+        var received = _newer.Changed.Next;
         var version = _home.View.Metadata.Version;
-        var members = _members.All;
         if (MemberRows.IsRemoved(_home.View.Metadata, _members.SelfId))
         {
             await DepartAsync();
         }
 
-        foreach (var member in members.Where(member => member.Id != _members.SelfId && member.PeerUrls.Count > 0))
+        var peers = _newer.KeepAfter(version);
+        foreach (var member in _members.All.Where(member => member.Id != _members.SelfId))
         {
-            var urls = _locations?.Find(member.Id) is { } located && !member.PeerUrls.Contains(located) ? [located] : member.PeerUrls;
-            await _network.SetAsync(new MemberId(member.Id), [.. urls.Select(static url => new Uri(url))]);
+            peers.TryAdd(member.Id, member.PeerUrls);
         }
 
-        ulong[] left =
-        [
-            .. _network.GetStatus().Select(static peer => peer.Peer.Value).Where(peer => members.All(member => member.Id != peer)),
-        ];
+        foreach (var (member, known) in peers.Where(static peer => peer.Value.Count > 0))
+        {
+            var urls = _locations?.Find(member) is { } located && !known.Contains(located) ? [located] : known;
+            await _network.SetAsync(new MemberId(member), [.. urls.Select(static url => new Uri(url))]);
+        }
+
+        ulong[] left = [.. _network.GetStatus().Select(static peer => peer.Peer.Value).Except(peers.Keys)];
         var group = _home.GetMembers();
         foreach (var member in left.Where(group.HasLeft))
         {
             await _network.RemoveAsync(new MemberId(member));
         }
 
-        if (left.Length > 0 || _departing is not null)
-        {
-            await Task.Delay(Interval, _time, stopping);
-            return;
-        }
-
-        await (_locations is null ? _home.Metadata.WaitForChangeAsync(version, stopping) : WaitBrieflyAsync(version, stopping));
+        await (left.Length > 0 || _departing is not null ? Task.Delay(Interval, _time, stopping) : WaitAsync(version, received, stopping));
     }
 
-    private async Task WaitBrieflyAsync(long version, CancellationToken stopping)
+    /// <summary>Waits for newer metadata or a newer address. Locations change and expire without an event, so they are polled.</summary>
+    private async Task WaitAsync(long version, Task received, CancellationToken stopping)
     {
-        using var limit = new CancellationTokenSource(LocationInterval, _time);
-        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stopping, limit.Token);
-        try
-        {
-            await _home.Metadata.WaitForChangeAsync(version, waiting.Token);
-        }
-        catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
-        {
-            // A location can have changed or expired.
-        }
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var first = await Task.WhenAny(
+            _home.Metadata.WaitForChangeAsync(version, waiting.Token), received,
+            Task.Delay(_locations is null ? Timeout.InfiniteTimeSpan : LocationInterval, _time, waiting.Token));
+        await waiting.CancelAsync();
+        await first;
     }
 
     /// <summary>

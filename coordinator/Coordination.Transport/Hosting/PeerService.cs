@@ -29,7 +29,7 @@ internal sealed class PeerService(PeerNetwork network, ILogger<PeerService> logg
     }
 
     public Task<PingResponse> PingAsync(PingRequest request, ServerCallContext context) =>
-        network.CheckConnectionsAsync(network.Check(context.RequestHeaders), request);
+        network.AnswerPingAsync(network.Check(context.RequestHeaders), request);
 
     public Task ForwardAsync(
         IAsyncStreamReader<RequestBatch> requestStream, IServerStreamWriter<AnswerBatch> responseStream, ServerCallContext context) =>

@@ -22,6 +22,7 @@ internal sealed class PeerSession : IDisposable
     private readonly TimeSpan _pingTimeout;
     private readonly TimeProvider _time;
     private readonly int _receiveBytesMax;
+    private readonly Func<PeerAddress>? _getAddress;
     private readonly GrpcChannel _channel;
     private readonly PeerTransport.PeerTransportClient _client;
     private readonly Metadata _greeting;
@@ -37,6 +38,7 @@ internal sealed class PeerSession : IDisposable
         _time = time;
         _pingTimeout = options.PingInterval + options.PingTimeout;
         _receiveBytesMax = options.ReceiveBytesMax;
+        _getAddress = options.GetAddress;
         _ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _channel = PeerChannels.Open(options, url);
         _client = new PeerTransport.PeerTransportClient(_channel);
@@ -138,7 +140,7 @@ internal sealed class PeerSession : IDisposable
     {
         while (true)
         {
-            var ping = CountFrames();
+            var ping = CreatePing();
             var began = _time.GetTimestamp();
             try
             {
@@ -179,9 +181,9 @@ internal sealed class PeerSession : IDisposable
         _isPingOverdue = false;
     }
 
-    private PingRequest CountFrames()
+    private PingRequest CreatePing()
     {
-        var ping = new PingRequest();
+        var ping = _getAddress?.Invoke() is { } own ? new PingRequest { Urls = { own.Urls }, UrlsVersion = own.Version } : new();
         if (_connection is not null)
         {
             ping.MessageFrames = _connection.Frames.Written;
