@@ -105,7 +105,12 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     /// <remarks>The silo serves until the replicas are handed over.</remarks>
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        await (_elastic?.LeaveAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+        // A host can be stopped twice.
+        if (_elastic is not null && Volatile.Read(ref _disposals) == 0)
+        {
+            await _elastic.LeaveAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         AttachSilo(null);
     }
 

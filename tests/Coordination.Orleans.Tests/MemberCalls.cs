@@ -33,6 +33,13 @@ internal sealed class MemberCalls(string socket) : IDisposable
             .All(static replica => replica.GetProperty("role").GetString() is "ROLE_LEADER" or "ROLE_FOLLOWER"));
     }
 
+    /// <summary>Returns whether the member refuses a lease because its disk is full, while the others continue.</summary>
+    public async Task<bool> IsLeftBehindAsync()
+    {
+        using var response = await _http.PostAsJsonAsync("http://store/v3/lease/grant", new { TTL = 5 }, JsonSerializerOptions.Default);
+        return (await response.Content.ReadAsStringAsync(Stores.Token)).Contains("lags behind because its disk", StringComparison.Ordinal);
+    }
+
     /// <summary>Removes the member with one address, and adds a member with another.</summary>
     public async Task ReplaceAsync(string lost, string added)
     {

@@ -71,7 +71,8 @@ internal sealed class ElasticEndpoints(ProcessReports reports)
         endpoints.MapGrpcService<RemoteStreams>();
         foreach (var (name, method) in RemoteMethod.All)
         {
-            endpoints.MapPost(CallPath + name, context => Admit(context) is null ? Task.CompletedTask : CallAsync(context, method));
+            endpoints.MapPost(
+                CallPath + name, context => Admit(context) is { } node ? CallAsync(context, node, method) : Task.CompletedTask);
         }
     }
 
@@ -110,8 +111,15 @@ internal sealed class ElasticEndpoints(ProcessReports reports)
         }
     }
 
-    private async Task CallAsync(HttpContext context, RemoteMethod method)
+    private async Task CallAsync(HttpContext context, CoordinatorNode node, RemoteMethod method)
     {
+        if (node.Foundation.Store.Default.IsBypassed)
+        {
+            // Callers open their streams at a member that answers a call, and this one would refuse them.
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            return;
+        }
+
         context.Response.Headers[StreamsHeader] = "true";
         try
         {

@@ -27,7 +27,7 @@ internal sealed record Seat(ulong Id, string Address)
     /// </summary>
     public bool IsNeeded { get; init; }
 
-    /// <summary>Gets the time since the member stopped responding; null if it responds.</summary>
+    /// <summary>Gets the time since the member stopped responding or storing entries; null if it works.</summary>
     public TimeSpan? Silence { get; init; }
 
     /// <summary>Gets a value that indicates whether the leader has a connection to the member's peer port.</summary>

@@ -83,7 +83,9 @@ internal sealed partial class VoterDirector : IAsyncDisposable
             }
         }
 
-        var responding = await _responding.FindAsync().WaitAsync(stopping);
+        // A member with a full or hung disk responds, but stores nothing.
+        var responding = (await _responding.FindAsync().WaitAsync(stopping)).Where(id => id == _members.SelfId || _home.CanStore(id))
+            .ToHashSet();
         _silentSince = members.Select(static member => member.Id).Where(id => !responding.Contains(id))
             .ToDictionary(static id => id, id => _silentSince.GetValueOrDefault(id, _time.GetTimestamp()));
         var group = _home.GetMembers();

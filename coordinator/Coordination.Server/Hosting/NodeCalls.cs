@@ -1,6 +1,7 @@
 using System.Net;
 using Coordination.Api.Local;
 using Coordination.Client;
+using Coordination.Replication;
 using Grpc.Core;
 
 namespace Coordination.Server.Hosting;
@@ -14,12 +15,12 @@ internal sealed class NodeCalls : CallInvoker
     /// <summary>A placeholder. The client never connects to it.</summary>
     private static readonly Uri Address = new("http://in-process");
 
-    private CallInvoker? _node;
+    private volatile Attachment? _node;
 
     /// <summary>Gets the status from which clients know that a request was not processed, so that they also repeat writes.</summary>
     public static Status NotStarted { get; } = new(StatusCode.Unavailable, "etcdserver: no leader");
 
-    /// <summary>Gets or sets the call invoker to use while there is no node.</summary>
+    /// <summary>Gets or sets the call invoker to use while there is no node, or while its disk is full or hung.</summary>
     public CallInvoker? Fallback { get; set; }
 
     /// <summary>Returns a client of the node.</summary>
@@ -34,8 +35,8 @@ internal sealed class NodeCalls : CallInvoker
     });
 
     /// <summary>Sends all calls to a node; null when it stops.</summary>
-    public void Attach(CoordinatorNode? node) =>
-        Volatile.Write(ref _node, node?.Services.GetRequiredService<LocalClients>().CreateCalls("root"));
+    public void Attach(CoordinatorNode? node) => _node =
+        node is null ? null : new(node.Services.GetRequiredService<LocalClients>().CreateCalls("root"), node.Foundation.Store.Default);
 
     /// <inheritdoc/>
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
@@ -62,5 +63,9 @@ internal sealed class NodeCalls : CallInvoker
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
         Choose().BlockingUnaryCall(method, host, options, request);
 
-    private CallInvoker Choose() => Volatile.Read(ref _node) ?? Fallback ?? throw new RpcException(NotStarted);
+    private CallInvoker Choose() => _node is { } node && !(node.Home.IsBypassed && Fallback is not null)
+        ? node.Calls
+        : Fallback ?? throw new RpcException(NotStarted);
+
+    private sealed record Attachment(CallInvoker Calls, PartitionReplica Home);
 }

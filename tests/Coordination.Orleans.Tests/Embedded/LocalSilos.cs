@@ -36,14 +36,16 @@ internal sealed class LocalSilos : IAsyncDisposable
         return Seeds[^1];
     }
 
-    public string SocketOf(int directory) => Path.Combine(_folder.FullName, $"{directory}", "client.sock");
+    public string PathOf(int directory) => Path.Combine(_folder.FullName, $"{directory}");
+
+    public string SocketOf(int directory) => Path.Combine(PathOf(directory), "client.sock");
 
     /// <summary>Builds a silo with a data directory. The two actions configure it before and after the store is added.</summary>
     public IHost BuildMember(
         int directory, Uri address, Action<EmbeddedCoordinationOptions>? configure = null, Action<ISiloBuilder>? before = null,
         Action<ISiloBuilder>? after = null) => Build(IPAddress.Parse(address.Host), before, after, store =>
         {
-            (store.DataDirectory, store.Address) = (Path.Combine(_folder.FullName, $"{directory}"), address);
+            (store.DataDirectory, store.Address) = (PathOf(directory), address);
             configure?.Invoke(store);
         });
 
