@@ -12,8 +12,8 @@ namespace Coordination.Orleans.Embedded;
 /// <param name="stopping">Cancelled when the application begins to stop.</param>
 internal sealed class EmbeddedMembershipTable(IMembershipTable table, CancellationToken stopping) : MembershipTableBase
 {
-    /// <summary>The time for a response while the application stops. An election takes less.</summary>
-    private static readonly TimeSpan ResponseMax = TimeSpan.FromSeconds(3);
+    /// <summary>The time for a response while the application stops. It covers an election, or leaving a frozen member.</summary>
+    private static readonly TimeSpan ResponseMax = TimeSpan.FromSeconds(5);
 
     /// <summary>Delays each response of a disconnected table, since Orleans can call it in a loop.</summary>
     private static readonly TimeSpan DisconnectedDelay = TimeSpan.FromMilliseconds(50);

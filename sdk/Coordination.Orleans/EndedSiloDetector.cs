@@ -25,6 +25,9 @@ internal sealed partial class EndedSiloDetector(
     /// <summary>A silo that starts has seen no connection end, so it also waits for silos whose watch was just interrupted.</summary>
     private static readonly TimeSpan StartAnswerMin = 2 * MembershipWatch.RetryDelay;
 
+    /// <summary>The time for an answer if a firewall may be the cause. The other silo may first have to leave a frozen server.</summary>
+    private static readonly TimeSpan IsolatedAnswerMax = TimeSpan.FromSeconds(8);
+
     private readonly MembershipWatch _watch = new(store, self.SiloAddress, membership, logger);
     private readonly CancellationTokenSource _leaving = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -100,8 +103,9 @@ internal sealed partial class EndedSiloDetector(
         var answerMax = AnswerMax > StartAnswerMin ? AnswerMax : StartAnswerMin;
         try
         {
-            var silos = (await table.ReadAllAsync(starting).ConfigureAwait(false)).Members.Select(static row => row.Item1);
-            await Task.WhenAll(silos.Where(static silo => silo.Status != SiloStatus.Dead).Select(CheckOneAsync)).ConfigureAwait(false);
+            var silos = (await table.ReadAllAsync(starting).ConfigureAwait(false)).Members
+                .Where(static row => row.Item1.Status != SiloStatus.Dead).Select(static row => row.Item1.SiloAddress).ToList();
+            await Task.WhenAll(silos.Select(silo => CheckOneAsync(silo, silos))).ConfigureAwait(false);
         }
         catch (CoordinationException failure)
         {
@@ -109,12 +113,11 @@ internal sealed partial class EndedSiloDetector(
             LogStartFailed(failure.Message);
         }
 
-        async Task CheckOneAsync(MembershipEntry entry)
+        async Task CheckOneAsync(SiloAddress silo, List<SiloAddress> all)
         {
             // Orleans would declare an earlier silo with this address dead in any case.
-            var silo = entry.SiloAddress;
             if (await SiloPort.RefusesConnectionsAsync(silo.Endpoint, starting).ConfigureAwait(false)
-                && (self.SiloAddress.IsSuccessorOf(silo) || !await AnswersAsync(silo, answerMax, starting).ConfigureAwait(false)))
+                && (self.SiloAddress.IsSuccessorOf(silo) || !await AnswersAsync(silo, all, answerMax, starting).ConfigureAwait(false)))
             {
                 await DeclareDeadAsync(silo, static (_, _) => true, starting).ConfigureAwait(false);
             }
@@ -128,8 +131,10 @@ internal sealed partial class EndedSiloDetector(
         {
             try
             {
+                List<SiloAddress> active = [.. membership.CurrentSnapshot.Members.Values
+                    .Where(static other => other.Status == SiloStatus.Active).Select(static other => other.SiloAddress)];
                 if (await RefusesConnectionsSoonAsync(silo, stopping).ConfigureAwait(false)
-                    && !await AnswersAsync(silo, AnswerMax, stopping).ConfigureAwait(false))
+                    && !await AnswersAsync(silo, active, AnswerMax, stopping).ConfigureAwait(false))
                 {
                     await DeclareDeadAsync(silo, AreBothActive, stopping).ConfigureAwait(false);
                 }
@@ -153,12 +158,15 @@ internal sealed partial class EndedSiloDetector(
     /// Writes a key that the <see cref="MembershipWatch"/> of a running silo deletes. Several silos can ask at once. A full store accepts
     /// neither a lease nor a single put, so the key is written by a transaction, and is deleted when its silo is dead.
     /// </summary>
-    private async Task<bool> AnswersAsync(SiloAddress silo, TimeSpan answerMax, CancellationToken stopping)
+    private async Task<bool> AnswersAsync(SiloAddress silo, List<SiloAddress> all, TimeSpan answerMax, CancellationToken stopping)
     {
+        var isolated = IsIsolatedAsync(all, stopping);
         var key = MembershipSnapshot.QuestionKey(store.Prefix, silo);
         var asked = await store.KeyValues.When(Condition.Exists(MembershipSnapshot.SiloKey(store.Prefix, silo)))
             .Then(Operation.Put(key, self.SiloAddress.ToParsableString())).CommitAsync(stopping).ConfigureAwait(false);
-        for (var waited = TimeSpan.Zero; waited < answerMax; waited += PollInterval)
+        for (var waited = TimeSpan.Zero;
+            waited < answerMax || (waited < IsolatedAnswerMax && await isolated.ConfigureAwait(false));
+            waited += PollInterval)
         {
             await Task.Delay(PollInterval, stopping).ConfigureAwait(false);
             var question = (await store.KeyValues.GetAsync(key, cancellationToken: stopping).ConfigureAwait(false)).KeyValue;
@@ -169,6 +177,29 @@ internal sealed partial class EndedSiloDetector(
         }
 
         return false;
+    }
+
+    /// <summary>
+    /// Returns whether all other silos refuse connections. The cause can then be a firewall, and a mistake would stop the whole cluster.
+    /// Of two active silos, one would survive that.
+    /// </summary>
+    private async Task<bool> IsIsolatedAsync(List<SiloAddress> all, CancellationToken stopping)
+    {
+        var others = all.FindAll(silo => !silo.Endpoint.Equals(self.SiloAddress.Endpoint));
+        if (others.Count < (_isActive ? 2 : 1))
+        {
+            return false;
+        }
+
+        foreach (var silo in others)
+        {
+            if (!await SiloPort.RefusesConnectionsAsync(silo.Endpoint, stopping).ConfigureAwait(false))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private async Task DeclareDeadAsync(

@@ -35,7 +35,8 @@ internal sealed partial class MembershipWatch(ProviderStore store, SiloAddress s
     {
         var now = await store.KeyValues.GetAsync(key, cancellationToken: stopping).ConfigureAwait(false);
         await (now.KeyValue is { } present ? handle(present) : Task.CompletedTask).ConfigureAwait(false);
-        var batches = store.Client.Watches.WatchAsync(key, new WatchOptions { StartRevision = now.Revision + 1 }, stopping);
+        var options = new WatchOptions { StartRevision = now.Revision + 1, IsUrgent = true };
+        var batches = store.Client.Watches.WatchAsync(key, options, stopping);
         await foreach (var batch in batches.ConfigureAwait(false))
         {
             await (batch.Events is [.., { Kind: WatchEventKind.Put } put] ? handle(put.KeyValue) : Task.CompletedTask)

@@ -56,6 +56,30 @@ public sealed class EndedSiloTests(Stores stores)
         }
     }
 
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task A_new_silo_that_reaches_no_other_waits_for_a_late_answer()
+    {
+        using var host = stores.BuildSilo(ServerKind.Coordinator, "isolated", configure: static silo =>
+            silo.ConfigureEndpoints(IPAddress.Loopback, ReservedPorts.Next(), gatewayPort: 0));
+        var keys = host.Services.GetRequiredService<CoordinationClient>().KeyValues;
+        var table = host.Services.GetRequiredService<IMembershipTable>();
+        var running = await AddSiloAsync(table);
+        var question = $"orleans/isolated/clusters/blue/membership/questions/{running.ToParsableString()}";
+        using var stop = new CancellationTokenSource();
+        var joining = host.StartAsync(stop.Token);
+
+        // The running silo needs this long to leave a frozen server.
+        await Eventually.Holds(async () => (await keys.GetAsync(question)).KeyValue is not null);
+        await Task.Delay(TimeSpan.FromSeconds(3), Stores.Token);
+        await keys.DeleteAsync(question, cancellationToken: Stores.Token);
+
+        var membership = await Eventually.Returns(() => table.ReadAllAsync(Stores.Token), static read => read.Members.Count == 2);
+        await stop.CancelAsync();
+        await joining.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        Assert.Equal(SiloStatus.Active, membership.TryGet(running)?.Item1.Status);
+    }
+
     private static async Task<SiloAddress> AddSiloAsync(IMembershipTable table)
     {
         var entry = new MembershipEntry
