@@ -71,6 +71,8 @@ public static class EmbeddedCoordinationExtensions
         builder.Services.AddSingleton<IMembershipTable>(static services => services.GetRequiredService<EmbeddedMembershipTable>());
         StatePartitions.AddTo(builder.Services, options);
         builder.Services.ConfigureAll<CoordinationGrainStorageOptions>(static storage => storage.SpaceWait = SpaceWait);
+        builder.Services.PostConfigureAll<CoordinationGrainStorageOptions>(SetDefaultClient);
+        builder.Services.PostConfigureAll<CoordinationGrainDirectoryOptions>(SetDefaultClient);
         return builder.AddEndedSiloDetector()
             .AddCoordinationGrainStorageAsDefault(static storage => storage.Client = ClientOf)
             .UseCoordinationReminders(static reminders => reminders.Client = ClientOf);
@@ -108,6 +110,9 @@ public static class EmbeddedCoordinationExtensions
             clustering.GatewayWait = TimeSpan.FromMinutes(2);
         });
     }
+
+    private static void SetDefaultClient(CoordinationProviderOptions provider) =>
+        provider.Client ??= static services => services.GetRequiredService<EmbeddedNode>().GetProviderClient();
 
     private static CoordinationClient ClientOf(IServiceProvider services) => services.GetRequiredService<EmbeddedNode>().Client;
 }

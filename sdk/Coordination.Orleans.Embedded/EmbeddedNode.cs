@@ -33,6 +33,7 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     private readonly Lock _attachment = new();
     private volatile CoordinatorNode? _node;
     private IGrainFactory? _grains;
+    private CoordinationClient? _providerClient;
     private EmbeddedMembershipTable? _table;
     private volatile string _membershipPrefix = CoordinationProviderOptions.PrefixDefault;
     private int _disposals;
@@ -44,7 +45,7 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
         _loggers = loggers;
         _nodeOptions = NodeOptionsTranslator.Apply(options, EmbeddedOptions.In(string.Empty)) with
         {
-            IsExemptFromQuota = key => ProviderStore.IsMembershipKey(new Key(key), _membershipPrefix),
+            IsExemptFromQuota = key => ProviderStore.IsClusterKey(new Key(key), _membershipPrefix),
         };
         if (options.HasSeeds)
         {
@@ -69,6 +70,15 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
 
     /// <summary>Returns a new client, which has the permissions of the user root with or without a node in this process.</summary>
     public CoordinationClient CreateClient() => _calls.CreateClient(_loggers, GetOwnAddress);
+
+    /// <summary>
+    /// Returns the client of a provider that has none of its own. That is the host's client, unless it calls grains: these stop before the
+    /// application's grains write their last states.
+    /// </summary>
+    public CoordinationClient GetProviderClient() => LazyInitializer.EnsureInitialized(ref _providerClient, () =>
+        _services.GetRequiredService<CoordinationClient>() is var host && GrainClient.CallsGrains(host)
+            ? _calls.CreateClient(_loggers, GetOwnAddress, host.Root.Prefix)
+            : host);
 
     /// <inheritdoc/>
     public async Task StartingAsync(CancellationToken cancellationToken)

@@ -8,4 +8,7 @@ internal readonly record struct ConditionalPut(Key Key, Value Value, long Revisi
 {
     /// <summary>Gets another key that must not exist; empty for none.</summary>
     public Key Missing { get; init; }
+
+    /// <summary>Gets the lease of the key; the default for none.</summary>
+    public LeaseId Lease { get; init; }
 }

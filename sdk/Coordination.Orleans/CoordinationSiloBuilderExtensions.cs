@@ -95,7 +95,8 @@ public static class CoordinationSiloBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         builder.Services.AddProviderOptions(name, $"Grain directory '{name}'", configure);
         builder.Services.AddGrainDirectory(name, static (services, name) => new CoordinationGrainDirectory(ProviderStore.OfCluster(
-            services, services.GetRequiredService<IOptionsMonitor<CoordinationGrainDirectoryOptions>>().Get(name), "directory")));
+            services, services.GetRequiredService<IOptionsMonitor<CoordinationGrainDirectoryOptions>>().Get(name),
+            ProviderStore.Directory)));
         return builder;
     }
 

@@ -16,6 +16,9 @@ internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
     /// <summary>The name of the membership in <see cref="OfCluster"/>, which silos and clients share.</summary>
     public const string Membership = "membership";
 
+    /// <summary>The name of the grain directory in <see cref="OfCluster"/>.</summary>
+    public const string Directory = "directory";
+
     /// <summary>The name of the states in <see cref="OfService"/>.</summary>
     public const string States = "states";
 
@@ -37,9 +40,13 @@ internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
         return Create(services, options, name, $"{EscapedName.Escape(cluster.ServiceId)}/");
     }
 
-    /// <summary>Returns whether a key belongs to the membership of any cluster whose provider has a prefix.</summary>
-    public static bool IsMembershipKey(Key key, string prefix) =>
-        key.StartsWith(prefix) && key.ToString()[prefix.Length..].Split('/') is [_, "clusters", _, Membership, _, ..];
+    /// <summary>Returns whether a key belongs to the membership or the directory of any cluster whose providers have a prefix.</summary>
+    public static bool IsClusterKey(Key key, string prefix) =>
+        key.StartsWith(prefix) && key.ToString()[prefix.Length..].Split('/') is [_, "clusters", _, Membership or Directory, _, ..];
+
+    /// <summary>Returns the error for a write whose repetition has failed. That failure alone would say that nothing was written.</summary>
+    public static OutcomeUnknownException UnknownAfter(CoordinationException failure) =>
+        new($"The response to a write was lost, and it may have been applied. Its repetition failed: {failure.Message}", failure);
 
     /// <summary>Returns the last part of a grain's keys.</summary>
     public static string NameOf(GrainId grain) => $"{EscapedName.Escape(grain.Type.AsSpan())}/{EscapedName.Escape(grain.Key.AsSpan())}";
@@ -53,15 +60,8 @@ internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
 
     /// <summary>Writes keys in one transaction if each of them has its expected revision.</summary>
     /// <returns>The revision of the write; null if a key has another revision.</returns>
-    public Task<long?> TryPutAsync(ConditionalPut[] puts, CancellationToken cancellationToken) =>
-        TryPutAsync(puts, mayBeApplied: false, cancellationToken);
-
-    /// <summary>Writes keys in one transaction if each of them has its expected revision.</summary>
-    /// <param name="puts">The writes.</param>
-    /// <param name="mayBeApplied">Whether they were sent before, and the response was lost.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>The revision of the write; null if a key has another revision.</returns>
-    public async Task<long?> TryPutAsync(ConditionalPut[] puts, bool mayBeApplied, CancellationToken cancellationToken)
+    /// <remarks>After a lost response, an equal value counts as this write. States need <see cref="StateTransactions"/> instead.</remarks>
+    public async Task<long?> TryPutAsync(ConditionalPut[] puts, CancellationToken cancellationToken)
     {
         var first = puts[0];
         var (result, isRepeated) = await CommitAsync(CreateTransaction(puts).Else(Operation.Get(first.Key)), cancellationToken)
@@ -72,7 +72,7 @@ internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
         }
 
         // The first attempt was applied if the key has the new value, and a revision that is not the expected one.
-        return (isRepeated || mayBeApplied) && ((GetResult)result.Results[0]).KeyValue is { } found && found.Value == first.Value
+        return isRepeated && ((GetResult)result.Results[0]).KeyValue is { } found && found.Value == first.Value
             && found.ModRevision != first.Revision ? found.ModRevision : null;
     }
 
@@ -89,7 +89,8 @@ internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
             }
         }
 
-        return KeyValues.When([.. conditions]).Then(Array.ConvertAll(puts, static put => Operation.Put(put.Key, put.Value)));
+        return KeyValues.When([.. conditions]).Then(Array.ConvertAll(
+            puts, static put => Operation.Put(put.Key, put.Value, put.Lease == default ? null : new PutOptions { Lease = put.Lease })));
     }
 
     /// <summary>Deletes a key that must have a revision.</summary>
@@ -120,6 +121,10 @@ internal sealed record ProviderStore(CoordinationClient Client, string Prefix)
             }
             catch (OutcomeUnknownException) when (attempt < AttemptsMax)
             {
+            }
+            catch (CoordinationException failure) when (attempt > 1 && failure is not OutcomeUnknownException)
+            {
+                throw UnknownAfter(failure);
             }
         }
     }

@@ -9,8 +9,8 @@ namespace Coordination.Orleans;
 internal sealed class ProviderValidator(IServiceProvider services, CoordinationProviderOptions options, string provider)
     : IConfigurationValidator
 {
-    /// <summary>Gets the beginning of the provider's keys.</summary>
-    public string Prefix => options.Prefix;
+    /// <summary>Gets the beginning of the provider's keys, including the namespace of its client.</summary>
+    public string Prefix => $"{options.GetClient(services, provider).Root.Prefix}{options.Prefix}";
 
     /// <inheritdoc/>
     public void ValidateConfiguration() => options.GetClient(services, provider);

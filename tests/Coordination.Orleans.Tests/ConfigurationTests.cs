@@ -39,7 +39,7 @@ public sealed class ConfigurationTests(Stores stores)
         await silo.Get<IMembershipTable>().InsertRowAsync(entry, new TableVersion(1, "0"), Token);
 
         Assert.Single(await frontEnd.Get<IGatewayListProvider>().GetGatewaysAsync(Token));
-        Assert.Equal(5, (await client.KeyValues.GetRangeAsync(KeyRange.Prefix(prefix), cancellationToken: Token)).Count);
+        Assert.Equal(6, (await client.KeyValues.GetRangeAsync(KeyRange.Prefix(prefix), cancellationToken: Token)).Count);
 
         void AddClient(IServiceCollection services) =>
             _ = isKeyed ? services.AddKeyedSingleton("store", client) : services.AddSingleton(client);

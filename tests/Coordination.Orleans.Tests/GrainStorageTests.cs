@@ -108,7 +108,8 @@ public sealed class GrainStorageTests(Stores stores)
         var found = (await client.KeyValues.GetRangeAsync(KeyRange.Prefix(prefix), cancellationToken: Token)).KeyValues;
 
         Assert.Equal(
-            [$"{prefix}states/basket/a%2Fb/one", $"{prefix}states/basket/a%2Fb/two"], found.Select(static state => state.Key.ToString()));
+            [$"{prefix}states/basket/a%2Fb/one", $"{prefix}states/basket/a%2Fb/two", $"{prefix}writes"],
+            found.Select(static state => state.Key.ToString()));
         Assert.Contains("\"Name\":\"2\"", found[1].Value.ToString(), StringComparison.Ordinal);
     }
 

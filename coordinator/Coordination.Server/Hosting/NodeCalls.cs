@@ -26,13 +26,16 @@ internal sealed class NodeCalls : CallInvoker
     /// <summary>Returns a client of the node.</summary>
     /// <param name="loggers">The client's loggers; null for none.</param>
     /// <param name="getOwnAddress">Returns the address at which other machines reach this process.</param>
-    public CoordinationClient CreateClient(ILoggerFactory? loggers, Func<IPAddress> getOwnAddress) => new(new CoordinationClientOptions
-    {
-        Endpoints = { Address },
-        CallInvokers = _ => this,
-        GetOwnAddress = getOwnAddress,
-        LoggerFactory = loggers,
-    });
+    /// <param name="prefix">The client's namespace.</param>
+    public CoordinationClient CreateClient(ILoggerFactory? loggers, Func<IPAddress> getOwnAddress, Key prefix = default) =>
+        new(new CoordinationClientOptions
+        {
+            Endpoints = { Address },
+            CallInvokers = _ => this,
+            GetOwnAddress = getOwnAddress,
+            LoggerFactory = loggers,
+            Namespace = prefix,
+        });
 
     /// <summary>Sends all calls to a node; null when it stops.</summary>
     public void Attach(CoordinatorNode? node) => _node =

@@ -50,6 +50,8 @@ internal static class GrainClient
         return new CoordinationClient(options);
     }
 
+    public static bool CallsGrains(CoordinationClient client) => client.Endpoints is [var endpoint] && endpoint == Address;
+
     /// <summary>Creates a call invoker that sends calls to the grains.</summary>
     public static CallInvoker CreateCalls(IServiceProvider services, CoordinationClientOptions? options = null)
     {

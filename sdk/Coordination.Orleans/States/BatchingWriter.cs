@@ -7,10 +7,10 @@ namespace Coordination.Orleans;
 /// request are sent together after it, in one transaction with the conditions of all. If that transaction does not succeed, each write is
 /// sent alone, and so gets its own result. Grains call it from any thread.
 /// </summary>
-internal sealed class BatchingWriter(ProviderStore store)
+internal sealed class BatchingWriter(StateTransactions transactions)
 {
-    /// <summary>Stores accept 128 conditions in a transaction by default, and a write has up to two.</summary>
-    private const int WritesMax = 64;
+    /// <summary>Stores accept 128 conditions in a transaction by default, a write has up to two, and the fence is one.</summary>
+    private const int WritesMax = 63;
 
     /// <summary>The limit for the keys and values of a batch. A larger write is sent alone.</summary>
     private const int BytesMax = 128 * 1024;
@@ -45,7 +45,7 @@ internal sealed class BatchingWriter(ProviderStore store)
             (isFirst, _isSending) = (!_isSending, true);
         }
 
-        var sending = store.TryPutAsync([put], cancellationToken);
+        var sending = transactions.CommitAsync([put], cancellationToken);
         if (isFirst)
         {
             // Batches belong neither to the trace nor to the request context of this caller.
@@ -100,21 +100,14 @@ internal sealed class BatchingWriter(ProviderStore store)
 
     private async Task SendAsync(List<WaitingWrite> batch)
     {
-        var mayBeApplied = false;
         try
         {
-            if (batch.Count > 1
-                && await store.CreateTransaction([.. batch.Select(static write => write.Put)]).CommitAsync().ConfigureAwait(false)
-                    is { Succeeded: true, Revision: var revision })
+            if (batch.Count > 1 && await transactions.CommitAsync([.. batch.Select(static write => write.Put)], CancellationToken.None)
+                .ConfigureAwait(false) is { } revision)
             {
                 batch.ForEach(write => write.SetResult(revision));
                 return;
             }
-        }
-        catch (OutcomeUnknownException)
-        {
-            // If the batch arrives after one of its writes was repeated, its conditions fail. So no write is applied twice.
-            mayBeApplied = true;
         }
         catch (RequestRefusedException)
         {
@@ -125,19 +118,19 @@ internal sealed class BatchingWriter(ProviderStore store)
         }
         catch (Exception failure)
         {
-            // An outage, or a disposed client. The callers get the exception.
+            // An outage, an unknown outcome, or a disposed client. The callers get the exception.
             batch.ForEach(write => write.SetException(failure));
             return;
         }
 
-        await Task.WhenAll(batch.Select(write => SendAloneAsync(write, mayBeApplied))).ConfigureAwait(false);
+        await Task.WhenAll(batch.Select(SendAloneAsync)).ConfigureAwait(false);
     }
 
-    private async Task SendAloneAsync(WaitingWrite write, bool mayBeApplied)
+    private async Task SendAloneAsync(WaitingWrite write)
     {
         try
         {
-            write.SetResult(await store.TryPutAsync([write.Put], mayBeApplied, write.CancellationToken).ConfigureAwait(false));
+            write.SetResult(await transactions.CommitAsync([write.Put], write.CancellationToken).ConfigureAwait(false));
         }
         catch (Exception failure)
         {

@@ -17,7 +17,7 @@ namespace Coordination.Orleans;
 internal sealed class StateStore(ProviderStore store)
 {
     private readonly StateKeys _keys = new(store.Prefix);
-    private readonly BatchingWriter _plainWriter = new(store);
+    private readonly BatchingWriter _plainWriter = new(new StateTransactions(store));
     private readonly BatchingWriter?[] _shardWriters = new BatchingWriter?[StateKeys.ShardsMax];
 
     /// <summary>The number of shards; 0 until it has been read from the store.</summary>
@@ -91,7 +91,9 @@ internal sealed class StateStore(ProviderStore store)
 
     private async Task<StateVersion?> TryPutAsync(ConditionalPut put, int? shard, CancellationToken cancellationToken)
     {
-        var writer = shard is { } number ? LazyInitializer.EnsureInitialized(ref _shardWriters[number], () => new(store)) : _plainWriter;
+        var writer = shard is { } number
+            ? LazyInitializer.EnsureInitialized(ref _shardWriters[number], () => new(new StateTransactions(store)))
+            : _plainWriter;
         return await writer.TryPutAsync(put, cancellationToken).ConfigureAwait(false) is { } revision ? new(revision, shard) : null;
     }
 

@@ -9,6 +9,7 @@ public sealed class FullStoreTests
 {
     private const int Quota = 16 << 20;
     private const int Megabyte = 1_000_000;
+    private const string Activation = "orleans/default/clusters/default/directory/blob/1";
 
     [Fact]
     public async Task The_history_of_a_state_does_not_fill_the_store()
@@ -49,6 +50,8 @@ public sealed class FullStoreTests
             await Assert.ThrowsAsync<RequestRefusedException>(() => PutAsync(member, key, 1));
         }
 
+        await member.Get<CoordinationClient>().KeyValues.When(Condition.Missing(Activation)).Then(Operation.Put(Activation, "silo"))
+            .CommitAsync(Stores.Token);
         await silos.StopAsync();
         member = await StartAsync(silos, address, 4 * Quota);
         await member.GetGrain<IBlobGrain>("1").Write(100);

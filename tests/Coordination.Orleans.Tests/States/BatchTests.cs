@@ -70,7 +70,7 @@ public sealed class BatchTests(Stores stores)
         Assert.All(stored.KeyValues, static state => Assert.Equal(1, state.Version));
     }
 
-    /// <summary>Loses the request or the response of each transaction with several writes.</summary>
+    /// <summary>Loses the request or the response of the first transaction with several states and their marker.</summary>
     private sealed class LostBatches(bool arrives) : Interceptor
     {
         public bool HasLost { get; private set; }
@@ -80,7 +80,7 @@ public sealed class BatchTests(Stores stores)
             ClientInterceptorContext<TRequest, TResponse> context,
             AsyncUnaryCallContinuation<TRequest, TResponse> continuation)
         {
-            if (request is not Protocol.Etcd.TxnRequest { Success.Count: > 1 })
+            if (HasLost || request is not Protocol.Etcd.TxnRequest { Success.Count: > 2 })
             {
                 return continuation(request, context);
             }
