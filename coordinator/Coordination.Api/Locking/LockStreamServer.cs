@@ -30,6 +30,10 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     /// <summary>An unreachable partition blocks the creation of all later watches. A new stream continues without it.</summary>
     private const int StalledTicksMax = 300;
 
+    /// <summary>The number of steps from which a stream is busy, and the ticks for which it then postpones the watches of holders.</summary>
+    private const int BusySteps = 32;
+    private const int BusyTicks = 10;
+
     private readonly Dictionary<long, Acquisition> _acquisitions = [];
     private readonly Dictionary<(ByteString, int, bool), SortedSet<Acquisition>> _waiters = [];
     private readonly StepQueue _steps = new(partitionOf, merges);
@@ -43,6 +47,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     private long _lastNumber;
     private long _bytes;
     private int _renewals;
+    private int _busyTicks;
     private bool _isPinged;
 
     public bool CanReceive => _steps.Count + _renewals < StepsMax;
@@ -171,16 +176,19 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     /// <summary>Lets time pass. Returns false if the stream must end.</summary>
     public bool Tick()
     {
-        foreach (var holder in _dueHolders)
+        // On a busy stream, releases arrive late. A watch for each holder would slow it down further.
+        _busyTicks = _steps.Count < BusySteps ? 0 : (_busyTicks + 1) % BusyTicks;
+        if (_busyTicks == 0)
         {
-            if (!holder.HasEnded)
+            foreach (var holder in _dueHolders.Where(static holder => !holder.HasEnded))
             {
                 _watches.Add(holder, holder.Request.Key, ByteString.Empty);
             }
+
+            _dueHolders.Clear();
+            (_newHolders, _dueHolders) = (_dueHolders, _newHolders);
         }
 
-        _dueHolders.Clear();
-        (_newHolders, _dueHolders) = (_dueHolders, _newHolders);
         return _watches.Tick() <= StalledTicksMax;
     }
 
