@@ -41,7 +41,7 @@ internal sealed record HealthView(
     /// <summary>Returns the members that can lead a group, and reach all members of it that this one reaches, and more.</summary>
     public ulong[] FindBetterConnectedLeaders(ReplicaMembers group) =>
     [
-        .. FindLeaders(group, static (_, report) => !report.WasBypassed).Where(leader =>
+        .. FindLeaders(group, (member, report) => member == Self || !report.WasBypassed).Where(leader =>
             leader != Self && IsFitToLead(group, leader)
             && MembersOf(group).Any(member => Disconnected.Contains(member) && Reaches(leader, member))),
     ];

@@ -46,6 +46,17 @@ public sealed class HealthExchangeTests
     }
 
     [Fact]
+    public void A_leader_whose_disk_has_stalled_recently_still_bypasses_a_cut_link()
+    {
+        _blocked = (1, 2);
+        var view = Run()[1];
+
+        var reports = view.Reports.ToDictionary(static one => one.Key, static one => one.Value with { WasBypassed = one.Key == 1 });
+
+        Assert.Equal([3UL], (view with { Reports = reports }).FindBetterConnectedLeaders(Group));
+    }
+
+    [Fact]
     public void Reports_end_with_the_problem()
     {
         _blocked = (2, 1);
