@@ -71,8 +71,8 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
         if (!caller.CanWrite(All))
         {
             var elsewhere = await partition.QueryAsync(state => state.FindLeasePartitions(id)).ConfigureAwait(false);
-            var keys = await ReadElsewhereAsync(id, elsewhere ?? default).ConfigureAwait(false);
-            Require(keys.All(key => CanWrite(caller, key.Span)));
+            var checks = FindStores(elsewhere ?? default).Select(store => CanWriteKeysAsync(store, id, caller));
+            Require(Array.TrueForAll(await Task.WhenAll(checks).ConfigureAwait(false), static isAllowed => isAllowed));
         }
     }
 
@@ -84,10 +84,24 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
             return [];
         }
 
-        var map = maps.Current;
-        var reading = partitions.Ids.Select(map.Find).OfType<PartitionEntry>().Where(static entry => entry.IsRouted)
-            .Select(entry => stores.For(entry).ReadLeaseKeysAsync(id).AsTask());
+        var reading = FindStores(partitions).Select(store => store.ReadLeaseKeysAsync(id).AsTask());
         return [.. (await Task.WhenAll(reading).ConfigureAwait(false)).SelectMany(static part => part)];
+    }
+
+    private IEnumerable<IPartitionStore> FindStores(PartitionSet partitions) => partitions.IsEmpty
+        ? []
+        : partitions.Ids.Select(maps.Current.Find).OfType<PartitionEntry>().Where(static entry => entry.IsRouted).Select(stores.For);
+
+    /// <summary>Copies no keys of a local replica, because they may not fit into the memory for clients.</summary>
+    private static async Task<bool> CanWriteKeysAsync(IPartitionStore store, long id, Caller caller)
+    {
+        if (store is not LocalPartition local)
+        {
+            return (await store.ReadLeaseKeysAsync(id).ConfigureAwait(false)).All(key => CanWrite(caller, key.Span));
+        }
+
+        await local.ReadAsync().ConfigureAwait(false);
+        return await local.QueryAsync(state => state.FindLeaseKeys(id)?.All(key => CanWrite(caller, key)) != false).ConfigureAwait(false);
     }
 
     private static bool CanRead(Caller caller, ReadOnlySpan<byte> key) => caller.FindReadRefusal(KeyRange.OfKey(key)) is null;
