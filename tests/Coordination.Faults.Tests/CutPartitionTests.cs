@@ -35,4 +35,33 @@ public sealed class CutPartitionTests
                 .Contains("may still serve", StringComparison.Ordinal),
             cluster.DescribeOutput, FaultyCluster.Recovery);
     }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task Members_without_a_replica_do_not_keep_writing_to_one_that_is_cut_off()
+    {
+        await using var cluster = await FaultyCluster.Start(new ClusterSettings { Members = 5 });
+        var leader = await cluster.FindLeader();
+        await Eventually.Holds(
+            async () =>
+            {
+                await Record.ExceptionAsync(() => leader.Calls.CreatePartition("a/", replicas: 3));
+                return await leader.Calls.Partitions() is [_, { Stage: Protocol.V1.Stage.Serving }];
+            },
+            cluster.DescribeOutput, FaultyCluster.Recovery);
+        var names = (await leader.Calls.Partitions())[1].Replicas.Select(static replica => replica.MemberName).ToList();
+        var holders = names.ConvertAll(name => cluster.Members.Single(member => member.Name == name));
+
+        // The first replica is the preferred leader.
+        cluster.Links.Separate(holders[0].Number, holders[1].Number);
+        cluster.Links.Separate(holders[0].Number, holders[2].Number);
+
+        var put = new Protocol.Etcd.PutRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("a/1") };
+        foreach (var member in cluster.Members.Except(holders))
+        {
+            await Eventually.Holds(
+                async () => await Record.ExceptionAsync(() => member.Calls.Put(put)) is null, cluster.DescribeOutput,
+                FaultyCluster.Recovery);
+        }
+    }
 }

@@ -51,6 +51,12 @@ internal sealed partial class PartitionCalls(
                 request = PartitionCallCodec.DecodeCaller(request[1..], out caller);
             }
 
+            // This replica may be cut off. A write that waited for a leader here could not be repeated at another member.
+            if (store.Replica.GetStatus().Leader == 0 && NeedsLeader(request.Span))
+            {
+                return PartitionCallCodec.Answer(Refusals.NoReplica);
+            }
+
             return await AnswerWithMemoryAsync(store, request, caller, cancellationToken).ConfigureAwait(false);
         }
         catch (RefusedException refusal)
@@ -67,6 +73,15 @@ internal sealed partial class PartitionCalls(
             return PartitionCallCodec.Answer(Refusals.Unexpected);
         }
     }
+
+    /// <summary>Returns whether a call is sent as a write, except for a transaction of serializable reads.</summary>
+    private static bool NeedsLeader(ReadOnlySpan<byte> request) => (PartitionCallKind)request[0] switch
+    {
+        PartitionCallKind.Put or PartitionCallKind.DeleteRange or PartitionCallKind.Command => true,
+        PartitionCallKind.Txn => TxnRequest.Parser.ParseFrom(request[1..]) is var transaction
+            && !transaction.Success.Concat(transaction.Failure).All(static operation => operation.RequestRange is { Serializable: true }),
+        _ => false,
+    };
 
     private async ValueTask<ReadOnlyMemory<byte>> AnswerWithMemoryAsync(
         ILocalPartition store, ReadOnlyMemory<byte> request, CommandCaller? caller, CancellationToken ended)

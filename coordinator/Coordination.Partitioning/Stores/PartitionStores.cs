@@ -30,6 +30,7 @@ internal sealed class PartitionStores(
 
     private readonly ConcurrentDictionary<uint, ILocalPartition> _local = new();
     private readonly ShownRevisions _shown = new();
+    private readonly Detours _detours = new(time);
 
     /// <summary>Gets the term that clients see.</summary>
     public ClientTerm Term { get; } = new(host.Default);
@@ -251,6 +252,7 @@ internal sealed class PartitionStores(
         {
             GetAnswerProgress = network.GetAnswerProgress,
             Term = Term,
+            Detours = _detours,
         };
     }
 }

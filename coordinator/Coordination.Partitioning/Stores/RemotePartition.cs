@@ -36,6 +36,9 @@ internal sealed class RemotePartition(
     /// <summary>Gets <see cref="ReplicaNetwork.GetAnswerProgress"/>.</summary>
     public Func<ulong, long> GetAnswerProgress { get; init; } = static _ => 0;
 
+    /// <summary>Gets the members that have recently served in place of others; null to keep the order of the map.</summary>
+    public Detours? Detours { get; init; }
+
     /// <summary>Gets the term of this member, which replaces that of the responding one; null to keep that.</summary>
     public ClientTerm? Term { get; init; }
 
@@ -158,14 +161,20 @@ internal sealed class RemotePartition(
     private async Task<ReadOnlyMemory<byte>> CallAsync(byte[] request, bool isRead)
     {
         var began = time.GetTimestamp();
+        var hasFailed = false;
         while (true)
         {
-            foreach (var member in entry.Servers)
+            foreach (var member in Detours?.Order(entry) ?? entry.Servers)
             {
                 var left = options.RequestTimeout - time.GetElapsedTime(began);
                 var result = await CallAsync(member, request, isRead && left > ReadPatience ? ReadPatience : left).ConfigureAwait(false);
                 if (result.End == PartitionCallEnd.Answered && !result.Answer.Span.SequenceEqual(NoReplica))
                 {
+                    if (hasFailed)
+                    {
+                        Detours?.Record(entry.Id, member);
+                    }
+
                     Reserve(result.Answer.Length, isRead);
                     return result.Answer;
                 }
@@ -174,6 +183,8 @@ internal sealed class RemotePartition(
                 {
                     throw new RefusedException(Refusals.TimedOut);
                 }
+
+                hasFailed = true;
             }
 
             if (time.GetElapsedTime(began) + RetryDelay > options.RequestTimeout)
