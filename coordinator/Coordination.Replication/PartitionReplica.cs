@@ -9,6 +9,7 @@ using Coordination.Replication.Reads;
 using Coordination.Replication.Space;
 using Coordination.Replication.Watching;
 using Coordination.StateMachine;
+using Coordination.StateMachine.Applications;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
 
@@ -63,8 +64,11 @@ public sealed class PartitionReplica
     /// <summary>Gets the applied state, which serializable reads use.</summary>
     public StoreView View => _loop.View;
 
+    /// <summary>Gets what applications have written. A snapshot replaces it with an empty ledger.</summary>
+    public WriteLedger Writes => _loop.Applier.State.Writes;
+
     /// <summary>Gets a value that indicates whether the alarm CORRUPT is active in the partition.</summary>
-    public bool IsCorrupt => _loop.IsCorrupt;
+    public bool IsCorrupt => _loop.Applier.IsCorrupt;
 
     /// <summary>
     /// Gets a value that indicates whether <see cref="RaiseNoSpaceAsync"/> was ever called. Its alarm can be committed at any later time.
@@ -167,6 +171,9 @@ public sealed class PartitionReplica
 
     /// <summary>Returns whether this member and a majority have the disk space for tombstones of this size.</summary>
     public bool CanDelete(long bytes) => _disks?.CanDelete(bytes, GetMembers().Voters) != false;
+
+    /// <summary>Returns the number of an application's leases in the applied state.</summary>
+    public long CountLeases(string application) => _loop.Applier.State.CountLeases(application);
 
     /// <summary>Gets the status of the replica.</summary>
     public ReplicaStatus GetStatus() => _loop.GetStatus();

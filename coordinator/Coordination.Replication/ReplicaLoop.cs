@@ -82,7 +82,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
 
     public StoreView View => _applier.View;
 
-    public bool IsCorrupt => _applier.IsCorrupt;
+    public Applier Applier => _applier;
 
     public ulong AppliedIndex => _applier.PublishedIndex;
 

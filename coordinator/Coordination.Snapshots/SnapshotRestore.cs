@@ -107,7 +107,7 @@ public sealed class SnapshotRestore
         {
             var lease = Parse(Protocol.Etcd.Records.Lease.Parser, entry.Value);
             // A checkpoint is dropped, because the lease can have been renewed after the snapshot.
-            _changes.SetLease(new StoredLease(lease.ID, lease.TTL, RemainingSeconds: 0));
+            _changes.SetLease(new StoredLease(lease.ID, lease.TTL, RemainingSeconds: 0) { Owner = lease.Owner is "" ? null : lease.Owner });
             leases.Add(lease.ID);
         }
 

@@ -145,7 +145,7 @@ public sealed class SnapshotWriter
         .Select(static lease => new BoltEntry(lease.Key, ToMessage(lease.Lease).ToByteArray()));
 
     private static Protocol.Etcd.Records.Lease ToMessage(StoredLease lease) =>
-        new() { ID = lease.Id, TTL = lease.TtlSeconds, RemainingTTL = lease.RemainingSeconds };
+        new() { ID = lease.Id, TTL = lease.TtlSeconds, RemainingTTL = lease.RemainingSeconds, Owner = lease.Owner ?? string.Empty };
 
     private static List<BoltEntry> DescribeState(StoreMetadata state, bool isSplit)
     {

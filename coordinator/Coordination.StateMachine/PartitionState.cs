@@ -1,4 +1,5 @@
 using Coordination.StateMachine.Access;
+using Coordination.StateMachine.Applications;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Leases;
@@ -165,6 +166,9 @@ public sealed class PartitionState
     /// <summary>Gets the keys that the partition owns after the last command. For the applying thread.</summary>
     public Ownership Ownership => _partition.Ownership;
 
+    /// <summary>Gets what applications have written since the state was opened. For any thread.</summary>
+    public WriteLedger Writes { get; } = new();
+
     private IEnumerable<StoredLease> AllLeases => _leases.All.Select(static lease => lease.Stored);
 
     /// <summary>
@@ -201,6 +205,13 @@ public sealed class PartitionState
     /// </summary>
     public IReadOnlyCollection<byte[]>? FindLeaseKeys(long id) => _leases.TryFind(id, out var lease) ? lease.Keys : null;
 
+    /// <summary>Returns the number of an application's leases after the last command. For any thread.</summary>
+    public long CountLeases(string application) => _leases.CountOf(application);
+
+    /// <summary>Returns the ids of an application's leases. It visits all leases. For the applying thread.</summary>
+    public IReadOnlyList<long> ListLeases(string application) =>
+        [.. AllLeases.Where(lease => lease.Owner == application).Select(static lease => lease.Id)];
+
     /// <summary>Returns the cost of listing the keys of a lease or shadow. For the applying thread.</summary>
     public WriteCost MeasureLeaseKeys(long id) =>
         _leases.TryFind(id, out var lease) ? WriteCost.OfList(lease.Keys.Count, lease.KeyBytes, keys: 0) : default;
@@ -232,6 +243,11 @@ public sealed class PartitionState
         _results.Reset();
         var result = ApplyAlarmed(index, command);
         _writer.End();
+        if (_access.FindApplicationName(command.Caller?.User) is { } application)
+        {
+            Writes.Add(application, _writer.Revision, _writer.Events);
+        }
+
         _isChanging = false;
         return result with { Revision = _writer.Revision, Result = _results.IsExceeded ? new OversizedResult() : result.Result };
     }
@@ -443,6 +459,7 @@ public sealed class PartitionState
 
         _writer.CompactRevision = compact.Revision;
         _partition.OnCompacted();
+        Writes.OnCompacted(compact.Revision);
         return ApplyResult.Done(null);
     }
 

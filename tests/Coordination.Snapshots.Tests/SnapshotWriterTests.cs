@@ -48,6 +48,18 @@ public sealed class SnapshotWriterTests : IDisposable
     }
 
     [Fact]
+    public void A_restored_lease_has_its_owner()
+    {
+        Apply(new LeaseGrantCommand(7, 60) { Owner = new LeaseOwner("shop", 1) });
+        Apply(new LeaseGrantCommand(8, 60));
+        var restored = new MemoryStore();
+
+        SnapshotRestore.Run(Write([]), restored);
+
+        Assert.Equal(["shop", null], new PartitionState(restored).Leases.Select(static lease => lease.Owner));
+    }
+
+    [Fact]
     public void Keys_of_other_partitions_follow_with_their_create_revisions()
     {
         Apply(Put("a", "1"));

@@ -35,6 +35,9 @@ internal static class Refusals
     public static readonly Refusal AccessChanged =
         new(RefusalKind.Unavailable, "coordination: users or roles have changed; repeat the request");
 
+    /// <summary>Not one of etcd's. The Lease service replaces it with a text that names the application and its budget.</summary>
+    public static readonly Refusal TooManyLeases = new(RefusalKind.ResourceExhausted, "coordination: the application has too many leases");
+
     /// <summary>Not one of etcd's, which has no partitions.</summary>
     public static readonly Refusal NoReplica =
         new(RefusalKind.Unavailable, "coordination: no member with a replica of the partition answers");
@@ -84,6 +87,7 @@ internal static class Refusals
         ApplyError.WrongPartition => WrongPartition,
         ApplyError.PermissionDenied => PermissionDenied,
         ApplyError.AccessChanged => AccessChanged,
+        ApplyError.TooManyLeases => TooManyLeases,
 
         // Steps of moving keys: no client's request ends by them.
         ApplyError.WrongChunk or ApplyError.NotEmpty or ApplyError.LeaseSuperseded => Unexpected,

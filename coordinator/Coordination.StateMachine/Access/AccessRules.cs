@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Coordination.Applications;
+using Coordination.StateMachine.Applications;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Leases;
 using Coordination.StateMachine.Metadata;
@@ -29,6 +31,12 @@ public sealed class AccessRules
     /// <summary>Gets whether requests are checked, and the number of changes so far.</summary>
     public AccessStatus Status { get; }
 
+    /// <summary>Gets the applications by name. Threads that read them first at the same time get equal copies.</summary>
+    public IReadOnlyDictionary<string, StoredApplication> Applications => field ??= ReadApplications();
+
+    private string[] ApplicationRoles => field ??=
+        [.. AccessRows.GetRoleNames(_metadata).Where(static role => role.StartsWith(ApplicationRole.NamePrefix, StringComparison.Ordinal))];
+
     /// <summary>Returns the rules in later metadata.</summary>
     /// <exception cref="FormatException">A row is malformed.</exception>
     public AccessRules Next(MetadataSnapshot metadata)
@@ -40,6 +48,10 @@ public sealed class AccessRules
     /// <summary>Returns the user with a name, or null.</summary>
     public StoredUser? FindUser(string name) => FindPermissions(name)?.User;
 
+    /// <summary>Returns the application that a user's requests count for; null for none, and while requests are not checked.</summary>
+    public StoredApplication? FindApplication(string? user) =>
+        FindApplicationName(user) is { } name ? Applications.GetValueOrDefault(name) : null;
+
     /// <summary>Checks whether a caller may read a range of keys.</summary>
     /// <param name="caller">The caller; null if requests are not checked.</param>
     /// <param name="range">The keys.</param>
@@ -50,6 +62,10 @@ public sealed class AccessRules
 
     /// <summary>Returns whether a user may write all keys of a range. Does not check whether access control is enabled.</summary>
     public bool CanWrite(string user, KeyRange range) => FindPermissions(user)?.CanWrite(range) == true;
+
+    /// <summary>Returns the name of a user's application, without reading the roles of all applications.</summary>
+    internal string? FindApplicationName(string? user) =>
+        user is not null && Status.IsEnabled && ApplicationRoles.Length > 0 ? FindPermissions(user)?.Application : null;
 
     /// <summary>Returns whether a user may write at least one key of a lease.</summary>
     internal bool CanWriteAnyKeyOf(string user, Lease lease) => FindPermissions(user)?.CanWriteAny(lease) == true;
@@ -82,6 +98,18 @@ public sealed class AccessRules
         }
 
         return ApplyError.None;
+    }
+
+    private Dictionary<string, StoredApplication> ReadApplications()
+    {
+        Dictionary<string, StoredApplication> all = new(StringComparer.Ordinal);
+        foreach (var role in ApplicationRoles)
+        {
+            var application = new StoredApplication(AccessRows.FindRole(_metadata, role)!, () => all.Values);
+            all.Add(application.Name, application);
+        }
+
+        return all;
     }
 
     /// <summary>Stores only names of existing users, so that requests cannot fill the memory.</summary>

@@ -12,6 +12,9 @@ internal sealed class KeyRangeSet
 
     private KeyRangeSet(KeyRange[] ranges) => _ranges = ranges;
 
+    /// <summary>Gets the ranges, in order.</summary>
+    public IReadOnlyList<KeyRange> Ranges => _ranges;
+
     /// <summary>Creates the union of ranges.</summary>
     public static KeyRangeSet Of(IEnumerable<KeyRange> ranges)
     {
@@ -55,6 +58,13 @@ internal sealed class KeyRangeSet
     /// <summary>Returns whether the set contains a key of a lease. Takes one step per range at most.</summary>
     public bool ContainsAny(Lease lease) => lease.FirstKey is { } first
         && (Contains(first) || _ranges.Any(range => lease.FindKeyFrom(range.Start) is { } key && range.Contains(key)));
+
+    /// <summary>Returns the keys that are in both sets.</summary>
+    public IEnumerable<KeyRange> Intersect(KeyRangeSet other) =>
+        from own in _ranges
+        from range in other._ranges
+        where own.Intersects(range)
+        select KeyRange.Between(Later(own.Start, range.Start)!, Later(own.End, range.End) == own.End ? range.End : own.End);
 
     /// <summary>Finds the last range that starts at a key or before it.</summary>
     private KeyRange? FindBefore(ReadOnlySpan<byte> key)

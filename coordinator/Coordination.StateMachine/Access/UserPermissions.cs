@@ -1,3 +1,4 @@
+using Coordination.Applications;
 using Coordination.StateMachine.Leases;
 using Coordination.StateMachine.Metadata;
 using Coordination.StateMachine.Mvcc.Index;
@@ -15,6 +16,9 @@ internal sealed class UserPermissions
     {
         User = user;
         _isRoot = user.IsRoot;
+        Application = _isRoot ? null : user.Roles
+            .Where(static role => role.StartsWith(ApplicationRole.NamePrefix, StringComparison.Ordinal))
+            .Select(static role => role[ApplicationRole.NamePrefix.Length..]).MinBy(name => name != user.Name);
         _readable = KeysOf(permissions, PermissionKind.Read);
         _writable = KeysOf(permissions, PermissionKind.Write);
     }
@@ -24,6 +28,9 @@ internal sealed class UserPermissions
 
     /// <summary>Gets a value that indicates whether the user can do everything.</summary>
     public bool IsRoot => _isRoot;
+
+    /// <summary>Gets the application whose role the user has, preferably that of the user's name; null for none, and for root.</summary>
+    public string? Application { get; }
 
     /// <summary>Returns the permissions of the user with a name, or null.</summary>
     public static UserPermissions? Find(MetadataSnapshot metadata, string name) => AccessRows.FindUser(metadata, name) is { } user

@@ -49,4 +49,7 @@ public enum ApplyError
     /// Identify the caller again, and repeat the request.
     /// </summary>
     AccessChanged,
+
+    /// <summary>The owner of a new lease has as many leases as its budget allows.</summary>
+    TooManyLeases,
 }

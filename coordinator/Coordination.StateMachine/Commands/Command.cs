@@ -35,7 +35,16 @@ public sealed record CompactCommand(long Revision) : Command;
 /// <summary>Grants a lease. The leader chooses the id before it proposes the command, so that all replicas use the same one.</summary>
 /// <param name="Id">The id; not 0.</param>
 /// <param name="TtlSeconds">The time to live, not less than the cluster's minimum.</param>
-public sealed record LeaseGrantCommand(long Id, long TtlSeconds) : Command;
+public sealed record LeaseGrantCommand(long Id, long TtlSeconds) : Command
+{
+    /// <summary>Gets the application that gets the lease; null for none. Earlier releases cannot read a command with one.</summary>
+    public LeaseOwner? Owner { get; init; }
+}
+
+/// <summary>The owner of a new lease. The command has the budget, so that replicas need not interpret the application's role.</summary>
+/// <param name="Application">The name of the application.</param>
+/// <param name="LeasesMax">The number of its leases at which the command is rejected.</param>
+public sealed record LeaseOwner(string Application, long LeasesMax);
 
 /// <summary>Revokes a lease and deletes its keys, because a client requested it or the lease expired.</summary>
 /// <param name="Id">The id.</param>

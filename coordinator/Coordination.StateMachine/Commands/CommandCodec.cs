@@ -41,9 +41,7 @@ public static class CommandCodec
                 writer.WriteInt64(compact.Revision);
                 break;
             case LeaseGrantCommand grant:
-                writer.WriteByte((byte)CommandKind.LeaseGrant);
-                writer.WriteFixed64((ulong)grant.Id);
-                writer.WriteInt64(grant.TtlSeconds);
+                Write(ref writer, grant);
                 break;
             case LeaseRevokeCommand revoke:
                 writer.WriteByte((byte)CommandKind.LeaseRevoke);
@@ -96,6 +94,10 @@ public static class CommandCodec
             CommandKind.TxnIgnoringQuota => new TxnCommand(ReadTxn(ref reader, 0)) { IgnoresQuota = true },
             CommandKind.Compact => new CompactCommand(reader.ReadInt64()),
             CommandKind.LeaseGrant => new LeaseGrantCommand((long)reader.ReadFixed64(), reader.ReadInt64()),
+            CommandKind.OwnedLeaseGrant => new LeaseGrantCommand((long)reader.ReadFixed64(), reader.ReadInt64())
+            {
+                Owner = new LeaseOwner(Encoding.UTF8.GetString(reader.ReadBytes().Span), reader.ReadInt64()),
+            },
             CommandKind.LeaseRevoke => new LeaseRevokeCommand((long)reader.ReadFixed64()),
             CommandKind.LeaseCheckpoint => ReadCheckpoint(ref reader),
             CommandKind.Alarm => new AlarmCommand((AlarmAction)reader.ReadByte(), reader.ReadFixed64(), (AlarmKind)reader.ReadByte()),
@@ -196,6 +198,18 @@ public static class CommandCodec
         foreach (var operation in operations)
         {
             Write(ref writer, operation);
+        }
+    }
+
+    private static void Write(ref FieldWriter writer, LeaseGrantCommand grant)
+    {
+        writer.WriteByte((byte)(grant.Owner is null ? CommandKind.LeaseGrant : CommandKind.OwnedLeaseGrant));
+        writer.WriteFixed64((ulong)grant.Id);
+        writer.WriteInt64(grant.TtlSeconds);
+        if (grant.Owner is { } owner)
+        {
+            writer.WriteBytes(Encoding.UTF8.GetBytes(owner.Application));
+            writer.WriteInt64(owner.LeasesMax);
         }
     }
 

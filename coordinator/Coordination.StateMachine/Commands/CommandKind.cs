@@ -28,4 +28,5 @@ internal enum CommandKind : byte
     RaiseRevision = 23,
     TxnIgnoringQuota = 24,
     JoinPart = 25,
+    OwnedLeaseGrant = 26,
 }

@@ -20,7 +20,12 @@ internal sealed class LeaseExecutor(MvccWriter writer, LeaseTable leases, Revoca
             return ApplyResult.Refused(ApplyError.LeaseExists);
         }
 
-        leases.Add(new StoredLease(grant.Id, grant.TtlSeconds, 0, index), changes);
+        if (grant.Owner is { } owner && leases.CountOf(owner.Application) >= owner.LeasesMax)
+        {
+            return ApplyResult.Refused(ApplyError.TooManyLeases);
+        }
+
+        leases.Add(new StoredLease(grant.Id, grant.TtlSeconds, 0, index) { Owner = grant.Owner?.Application }, changes);
         return ApplyResult.Done(null);
     }
 

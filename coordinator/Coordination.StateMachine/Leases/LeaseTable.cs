@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Coordination.StateMachine.Store;
 
@@ -7,6 +8,7 @@ namespace Coordination.StateMachine.Leases;
 internal sealed class LeaseTable
 {
     private readonly SortedDictionary<long, Lease> _leases = [];
+    private readonly ConcurrentDictionary<string, long> _owned = new(concurrencyLevel: 1, capacity: 1, StringComparer.Ordinal);
 
     public IReadOnlyCollection<Lease> All => _leases.Values;
 
@@ -17,18 +19,23 @@ internal sealed class LeaseTable
 
     public bool Exists(long id) => _leases.ContainsKey(id);
 
+    /// <summary>Returns the number of an application's leases. Thread-safe.</summary>
+    public long CountOf(string owner) => _owned.GetValueOrDefault(owner);
+
     /// <summary>Restores the stored leases, without their keys.</summary>
     public void Restore(IEnumerable<StoredLease> leases)
     {
         foreach (var lease in leases)
         {
             _leases.Add(lease.Id, new Lease(lease));
+            Count(lease.Owner, 1);
         }
     }
 
     public void Add(StoredLease stored, StateChanges changes)
     {
         _leases.Add(stored.Id, new Lease(stored));
+        Count(stored.Owner, 1);
         changes.SetLease(stored);
     }
 
@@ -44,6 +51,7 @@ internal sealed class LeaseTable
         if (_leases.Remove(id, out var removed))
         {
             KeyCount -= removed.Keys.Count;
+            Count(removed.Stored.Owner, -1);
         }
 
         changes.RemoveLease(id);
@@ -86,6 +94,14 @@ internal sealed class LeaseTable
             var exists = _leases.TryGetValue(to, out var next);
             Invariant.Check(exists, $"A key cannot be attached to lease {to}, which does not exist.");
             KeyCount += next!.Attach(key) ? 1 : 0;
+        }
+    }
+
+    private void Count(string? owner, int change)
+    {
+        if (owner is not null && (_owned[owner] = CountOf(owner) + change) == 0)
+        {
+            _owned.TryRemove(owner, out _);
         }
     }
 }

@@ -10,7 +10,7 @@ namespace Coordination.StateMachine.Mvcc;
 public class ResultBudget
 {
     /// <summary>The memory of a key in a result and in the response, without the bytes of key and value.</summary>
-    private const int ItemBytes = 256;
+    internal const int ItemBytes = 256;
 
     /// <summary>What each additional copy of a key takes, without the bytes of key and value.</summary>
     private const int CopyBytes = 64;

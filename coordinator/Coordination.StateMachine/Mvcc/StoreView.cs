@@ -138,6 +138,9 @@ public sealed class StoreView
     /// <summary>Returns the length of a key's current value; 0 if the key does not exist.</summary>
     public int GetValueLength(ReadOnlySpan<byte> key) => _index.Find(key) is { IsTombstone: false } newest ? newest.ValueLength : 0;
 
+    /// <summary>Returns the size of a key for the budgets of applications; 0 if the key does not exist.</summary>
+    public long MeasureKey(ReadOnlySpan<byte> key) => ResultBudget.SizeOf(_index.Find(key), hasValue: true);
+
     /// <summary>Reads the keys of a range at a revision, in parts of a limited size.</summary>
     /// <param name="range">The range.</param>
     /// <param name="revision">The revision, not greater than that of the view.</param>

@@ -18,4 +18,8 @@ public readonly record struct StoredLease(
     long RemainingSeconds,
     ulong Incarnation = 0,
     bool IsShadow = false,
-    PartitionSet Partitions = default);
+    PartitionSet Partitions = default)
+{
+    /// <summary>Gets the application that has granted a home lease; null for none.</summary>
+    public string? Owner { get; init; }
+}

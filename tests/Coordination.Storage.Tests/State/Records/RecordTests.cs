@@ -77,6 +77,14 @@ public sealed class RecordTests
     }
 
     [Fact]
+    public void A_lease_with_an_owner_has_the_bytes_of_version_3()
+    {
+        var (owned, bytes) = (Lease with { Owner = "shop" }, $"03{LeaseBytes[2..]}73686F70");
+        Assert.Equal(bytes, Encode(owned));
+        Assert.Equal(owned, LeaseRecord.Decode(Convert.FromHexString("0000000000000007"), Convert.FromHexString(bytes)));
+    }
+
+    [Fact]
     public void A_lease_of_version_1_is_read_as_one_in_a_single_partition()
     {
         var key = Convert.FromHexString("0000000000000007");

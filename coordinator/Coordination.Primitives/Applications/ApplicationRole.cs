@@ -1,0 +1,17 @@
+namespace Coordination.Applications;
+
+/// <summary>How an application's role is named, and how it stores records: as permissions to read keys that never exist.</summary>
+public static class ApplicationRole
+{
+    /// <summary>The beginning of the names of all applications' roles.</summary>
+    public const string NamePrefix = "coordination:app:";
+
+    /// <summary>The beginning of the keys that store grants, budgets and the state.</summary>
+    public const string RecordPrefix = "coordination/grants/";
+
+    /// <summary>The beginning of a budget's key. <see cref="Budget.Record"/> follows.</summary>
+    public const string BudgetPrefix = RecordPrefix + "budget ";
+
+    /// <summary>The key that marks an evicted application.</summary>
+    public const string EvictedKey = RecordPrefix + "state evicted";
+}

@@ -1,0 +1,69 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Coordination.StateMachine.Mvcc;
+
+namespace Coordination.StateMachine.Applications;
+
+/// <summary>
+/// Counts the bytes that each application has written to a replica since its state was opened. The counts are not replicated, and no
+/// command's result depends on them. The applying thread adds; any thread reads.
+/// </summary>
+public sealed class WriteLedger
+{
+    /// <summary>What a key costs beside its name and value. It covers the memory of the index.</summary>
+    public const int KeyOverheadBytes = ResultBudget.ItemBytes;
+
+    /// <summary>The bytes between two marks, and so the greatest error of <see cref="CountAfter"/>.</summary>
+    private const int MarkBytes = 16 << 10;
+
+    private readonly ConcurrentDictionary<string, Account> _accounts = new(concurrencyLevel: 1, capacity: 1, StringComparer.Ordinal);
+
+    /// <summary>Returns all bytes that an application has written. The number never decreases.</summary>
+    public long CountAll(string application) => _accounts.GetValueOrDefault(application, Account.Empty).Total;
+
+    /// <summary>Returns the bytes that an application has written after a revision that is not compacted.</summary>
+    public long CountAfter(string application, long revision)
+    {
+        var account = _accounts.GetValueOrDefault(application, Account.Empty);
+        var before = account.FindMark(revision) is >= 0 and var mark ? account.Marks[mark].Total : 0;
+        return revision >= account.Revision ? 0 : account.Total - before;
+    }
+
+    /// <summary>Counts the puts of a command.</summary>
+    internal void Add(string application, long revision, IReadOnlyList<KeyEvent> events)
+    {
+        long bytes = 0;
+        for (var i = 0; i < events.Count; i++)
+        {
+            bytes += events[i].IsDelete ? 0 : KeyOverheadBytes + events[i].Current.Key.Length + events[i].Current.Value.Length;
+        }
+
+        if (bytes > 0)
+        {
+            var (last, total, marks) = _accounts.GetValueOrDefault(application, Account.Empty);
+            var isDue = total - (marks.IsEmpty ? 0 : marks[^1].Total) >= MarkBytes;
+            _accounts[application] = new Account(revision, total + bytes, isDue ? marks.Add((last, total)) : marks);
+        }
+    }
+
+    /// <summary>Removes the marks that only compacted revisions need.</summary>
+    internal void OnCompacted(long revision)
+    {
+        foreach (var (application, account) in _accounts)
+        {
+            _accounts[application] = account with { Marks = account.Marks.RemoveRange(0, Math.Max(0, account.FindMark(revision))) };
+        }
+    }
+
+    /// <summary>The writes of one application.</summary>
+    /// <param name="Revision">The revision of the last one.</param>
+    /// <param name="Total">The size of all.</param>
+    /// <param name="Marks">The totals at some earlier revisions, in order.</param>
+    private sealed record Account(long Revision, long Total, ImmutableList<(long Revision, long Total)> Marks)
+    {
+        public static Account Empty { get; } = new(0, 0, []);
+
+        /// <summary>Returns the index of the last mark up to a revision; -1 if there is none.</summary>
+        public int FindMark(long revision) => ~Marks.BinarySearch((revision, long.MaxValue)) - 1;
+    }
+}
