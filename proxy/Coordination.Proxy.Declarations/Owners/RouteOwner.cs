@@ -11,6 +11,10 @@ namespace Coordination.Proxy;
 /// <param name="Routes">The <see cref="RouteClaim"/>s that these may declare.</param>
 internal sealed record RouteOwner(IReadOnlyList<string> Services, IReadOnlyList<string> Routes)
 {
+    /// <summary>Gets the number of routes that its services may have together; null for any number.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? MaxRoutes { get; init; }
+
     public static string KeyOf(string registryPrefix, string application) => $"{registryPrefix}.app-{application}";
 
     /// <summary>Reads a value. Returns null if it is unreadable.</summary>

@@ -44,7 +44,37 @@ internal sealed class RouteOwnership(KnownOwners owners, ProxyDocument document)
             }
         }
 
+        RemoveBeyondBudgets(permitted, refusals);
         return permitted;
+    }
+
+    /// <summary>Keeps each application's first routes by name, so that all proxies choose the same ones.</summary>
+    private void RemoveBeyondBudgets(List<RouteDeclaration> routes, ICollection<Refusal> refusals)
+    {
+        if (owners.All.All(static owner => owner.Owned.MaxRoutes is null))
+        {
+            return;
+        }
+
+        var owned =
+            from route in routes
+            where !route.IsRemoved
+            from owner in _byService[route.Service]
+            where owner.Owned.MaxRoutes is not null && owner.Registry == route.Registry
+            group route by owner;
+        HashSet<RouteDeclaration> excess = new(ReferenceEqualityComparer.Instance);
+        foreach (var group in owned)
+        {
+            var (name, limit) = (group.Key.Application, (int)Math.Clamp(group.Key.Owned.MaxRoutes!.Value, 0, int.MaxValue));
+            var reason = $"the application '{name}' has more routes than its budget routes={limit}. Raise it with "
+                + $"'coordctl app budget {name} routes={group.Count()}'.";
+            foreach (var route in group.OrderBy(static route => route.Name, StringComparer.Ordinal).Skip(limit).Where(excess.Add))
+            {
+                refusals.Add(new Refusal($"route {route.Name}", route.Source, reason) { Service = route.Service });
+            }
+        }
+
+        routes.RemoveAll(excess.Contains);
     }
 
     private string? FindObstacle(RouteDeclaration route)

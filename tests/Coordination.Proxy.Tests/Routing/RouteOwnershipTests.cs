@@ -77,6 +77,24 @@ public sealed class RouteOwnershipTests(TestStore store) : IClassFixture<TestSto
         Assert.Equal(routes, new ProxyPlanner(new RegistryNames(Options.Create(options))).Plan(snapshot).Routes.Count);
     }
 
+    [Theory]
+    [InlineData(null, "a b c other")]
+    [InlineData(3L, "a b c other")]
+    [InlineData(2L, "a b other")]
+    [InlineData(0L, "other")]
+    public void An_application_loses_only_its_own_routes_beyond_its_budget(long? budget, string kept)
+    {
+        var owned = RouteOwner.Find(new RouteOwner(["a", "b", "c"], ["/a", "/b", "/c"]) { MaxRoutes = budget }.Write())!;
+        var snapshot = RegistrySnapshot.Empty.WithInstances([.. "c other b a".Split(' ').Select(static name => InstanceOf(name, ""))]);
+
+        var plan = new ProxyPlanner(RegistryNames.None).Plan(snapshot with { Owners = KnownOwners.None.With("shop", owned) });
+
+        Assert.Equal(kept, string.Join(' ', plan.Routes.Select(static route => route.RouteId).Order(StringComparer.Ordinal)));
+        Assert.Equal(
+            4 - plan.Routes.Count,
+            plan.Refusals.Count(static one => one.Reason.Contains("'coordctl app budget shop routes=3'", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_rejected_route_stays_rejected_after_a_restart_a_damaged_key_and_the_removal_of_its_application()
     {
