@@ -11,6 +11,9 @@ namespace Coordination.Api;
 /// </summary>
 internal static class EtcdErrors
 {
+    /// <summary>The beginning of all refusals for a limit of a user, an application or an address.</summary>
+    public const string UserLimitBegin = "coordination: the limit ";
+
     public static readonly Status KeyNotProvided = Of(RequestRefusals.KeyNotProvided);
     public static readonly Status RequestTooLarge = Of(RequestRefusals.RequestTooLarge);
     public static readonly Status PermissionDenied = Of(Refusals.PermissionDenied);
@@ -106,7 +109,10 @@ internal static class EtcdErrors
     public static readonly Status AccessWithdrawn = new(
         StatusCode.Unavailable, "coordination: the user of this stream was deleted, has a new password, or lost a permission; reconnect");
 
-    private const string UserLimitBegin = "coordination: the limit ";
+    /// <summary>Not one of etcd's, which has no applications.</summary>
+    public static Status Evicted(string application) => new(
+        StatusCode.PermissionDenied,
+        $"coordination: the application '{application}' is evicted; an administrator ends that with 'coordctl app admit {application}'");
 
     /// <summary>Not one of etcd's, which stores names of any length.</summary>
     public static Status NameTooLong(int bytesMax) =>

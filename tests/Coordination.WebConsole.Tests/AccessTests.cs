@@ -48,6 +48,26 @@ public sealed class AccessTests(ConsoleServer server)
 
     [Fact]
     [Trait("Tier", "Long")]
+    public async Task An_administrator_sees_which_application_has_used_up_a_budget()
+    {
+        await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);
+        var budget = Encode("coordination/grants/budget leases=1");
+        await CallAsync(node, "auth/role/add", """{"name":"coordination:app:shop"}""");
+        await CallAsync(node, "auth/role/grant", $$$"""{"name":"coordination:app:shop","perm":{"key":"{{{budget}}}"}}""");
+        await CallAsync(node, "auth/user/add", """{"name":"shop","password":"secret"}""");
+        await CallAsync(node, "auth/user/grant", """{"user":"shop","role":"coordination:app:shop"}""");
+        await AddRootAsync(node);
+        await CallAsync(node, "auth/enable", "{}");
+        await CallAsync(node, "lease/grant", """{"TTL":3600}""", "shop:secret");
+
+        await using var page = await server.OpenAsync("applications", node.ClientUrl);
+        await SignInAsync(page, "root", "long-secret");
+
+        await page.WaitForTextAsync("td[data-label=Leases]", "1 of 1");
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
     public async Task Text_is_saved_after_the_session_has_ended_but_not_shown_to_another_user()
     {
         await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);

@@ -22,6 +22,7 @@ public sealed class PageTests(ConsoleServer server)
         ("keys?prefix=shop/", "products/"), ("key?name=shop/settings", "currency"), ("events?prefix=shop/", "shop/open"),
         ("backups", "The bucket is full."),
         ("leases", "locks/nightly-report/"), ("partitions", "all others"), ("users", "Every client can read"),
+        ("applications", "There is no application"),
     ];
 
     private const string Backups = """

@@ -29,7 +29,7 @@ internal sealed class Caller(AccessControl access, string? user) : ICaller
     public IPAddress? Address { get; init; }
 
     /// <inheritdoc/>
-    /// <exception cref="RpcException">The request has no user, or the user must sign in again.</exception>
+    /// <exception cref="RpcException">The request has no user, the user must sign in again, or its application is evicted.</exception>
     public CommandCaller? Identify()
     {
         var rules = access.Rules;
@@ -56,6 +56,11 @@ internal sealed class Caller(AccessControl access, string? user) : ICaller
         var identified = _identified;
         if (identified?.Changes != rules.Status.Changes)
         {
+            if (rules.FindApplication(user) is { IsEvicted: true } application)
+            {
+                throw EtcdErrors.Refuse(EtcdErrors.Evicted(application.Name));
+            }
+
             identified = new CommandCaller(user, rules.Status.Changes);
             _identified = identified;
         }

@@ -32,7 +32,7 @@ internal sealed class StreamAccess(AccessControl access, string user)
     private bool IsAllowed(AccessRules rules, IEnumerable<KeyRange> ranges)
     {
         var caller = new CommandCaller(user, rules.Status.Changes);
-        return (_since is null || rules.FindUser(user)?.Since == _since)
+        return (_since is null || rules.FindUser(user)?.Since == _since) && rules.FindApplication(user) is not { IsEvicted: true }
             && ranges.All(range => rules.CheckRead(caller, range) == ApplyError.None);
     }
 }

@@ -1,4 +1,5 @@
 using Coordination.Api.Administration.Conflicts;
+using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Etcd;
 using Coordination.Partitioning.Requests;
@@ -22,7 +23,7 @@ internal sealed class MemberCalls(IServiceProvider services, AuditReader audit, 
     public ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
         uint partition, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
         request.Span is [(byte)PartitionCallKind.MemberUse or (byte)PartitionCallKind.FollowCompaction
-            or (byte)PartitionCallKind.AuditEntries, ..]
+            or (byte)PartitionCallKind.AuditEntries or (byte)PartitionCallKind.ApplicationUsage, ..]
             ? AnswerAsync((PartitionCallKind)request.Span[0], request[1..])
             : next.AnswerAsync(partition, request, cancellationToken);
 
@@ -34,6 +35,14 @@ internal sealed class MemberCalls(IServiceProvider services, AuditReader audit, 
             {
                 var prefix = CheckPartitionRequest.Parser.ParseFrom(payload.Span).Prefix;
                 return PartitionCallCodec.Answer(services.GetRequiredService<MemberConflicts>().Find(prefix.ToByteArray()));
+            }
+
+            if (kind == PartitionCallKind.ApplicationUsage)
+            {
+                // It visits many keys, and this thread receives the other member's requests.
+                var request = ListUsageRequest.Parser.ParseFrom(payload.Span);
+                return PartitionCallCodec.Answer(
+                    await Task.Run(() => services.GetRequiredService<UsageService>().ListOwn(request)).ConfigureAwait(false));
             }
 
             if (kind == PartitionCallKind.AuditEntries)

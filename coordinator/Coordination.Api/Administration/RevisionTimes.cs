@@ -53,6 +53,18 @@ internal sealed class RevisionTimes : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the revision that a partition had some time ago, or else the first one that is known; 0 if none is.</summary>
+    public long FindAgedRevision(uint partition, TimeSpan age)
+    {
+        var time = Now - age;
+        lock (_lock)
+        {
+            return _partitions.TryGetValue(partition, out var known) && known.Timeline is { Count: > 0 } timeline
+                ? timeline.FindRevision(time > timeline.Begin ? time : timeline.Begin) ?? 0
+                : 0;
+        }
+    }
+
     /// <summary>Returns the revisions that replicas had before partition 0 reached a revision, as far as they are known.</summary>
     public List<(PartitionReplica Replica, long Revision)> FindRevisionsBefore(long revisionOfDefault)
     {

@@ -1,5 +1,6 @@
 using Coordination.Api.Access;
 using Coordination.Api.Admission;
+using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Requests.Space;
 using Coordination.Partitioning.Memory;
@@ -19,7 +20,7 @@ namespace Coordination.Api.Calls;
 internal sealed partial class CallBoundary(
     LeaderMonitor leaders, ClientVersions versions, CallerIdentification callers, AccessMetrics metrics, UserLimits limits,
     AuditLog audit, WitnessCalls witness, EtcdServiceOptions options, TimeProvider time, IHostApplicationLifetime lifetime,
-    ClientMemory memory, PartitionReplica home, ILogger<CallBoundary> logger)
+    ClientMemory memory, PartitionReplica home, ApplicationAccounts accounts, ILogger<CallBoundary> logger)
 {
     private const string RequireLeaderHeader = "hasleader";
 
@@ -51,6 +52,7 @@ internal sealed partial class CallBoundary(
         var code = StatusCode.OK;
         versions.OnUnary(headers);
         var record = audit.Begin(binding.FullName, request, features);
+        ApplicationAccount? account = null;
         binding.Counters.OnStarted();
         try
         {
@@ -58,6 +60,8 @@ internal sealed partial class CallBoundary(
             Admit(headers);
             var caller = binding.SignsIn ? callers.Describe(features) : await callers.IdentifyAsync(features).ConfigureAwait(false);
             record?.Caller = caller;
+            account = accounts.Find(caller.User);
+            account?.OnRequest();
             var isLimited = limits.IsOn && !binding.IsCarrier;
             if (isLimited)
             {
@@ -97,7 +101,7 @@ internal sealed partial class CallBoundary(
             binding.Counters.AddTime(took);
             if (took > _slow || binding.Counters.IsTimed)
             {
-                OnTook(binding, time.GetElapsedTime(0, took), isSlow: took > _slow, code);
+                OnTook(binding, time.GetElapsedTime(0, took), isSlow: took > _slow, code, account);
             }
         }
     }
@@ -179,6 +183,7 @@ internal sealed partial class CallBoundary(
         var record = audit.Begin(binding.FullName, request, features);
         var lost = NeedsLeader(headers) ? leaders.Lost : CancellationToken.None;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(left, lifetime.ApplicationStopping, lost);
+        var evicted = CancellationToken.None;
         binding.Counters.OnStarted();
         try
         {
@@ -195,6 +200,9 @@ internal sealed partial class CallBoundary(
                 limits.Admit(caller, request);
             }
 
+            using var permit = accounts.OpenStream(caller.User, binding.IsRenewal);
+            evicted = permit?.Ended ?? evicted;
+            using var eviction = evicted.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), ended);
             using var watch = binding.IsWatch && limits.IsOn ? limits.OpenWatch(caller) : null;
             using var wait = binding.IsRenewal ? null : CallMemory.Current?.OpenWatch(HttpAdmission.RecipeWaitBytes);
             await method(caller, ended.Token).ConfigureAwait(false);
@@ -203,7 +211,7 @@ internal sealed partial class CallBoundary(
                 await record.SucceedAsync(null).ConfigureAwait(false);
             }
         }
-        catch (RpcException refusal)
+        catch (RpcException refusal) when (!evicted.IsCancellationRequested)
         {
             code = refusal.StatusCode;
             await OnFailedAsync(refusal.Status, record).ConfigureAwait(false);
@@ -211,8 +219,8 @@ internal sealed partial class CallBoundary(
         }
         catch (Exception failure)
         {
-            var status = lost.IsCancellationRequested && failure is not RefusedException
-                ? EtcdErrors.NoLeader
+            var status = evicted.IsCancellationRequested ? EtcdErrors.AccessWithdrawn
+                : lost.IsCancellationRequested && failure is not RefusedException ? EtcdErrors.NoLeader
                 : Describe(failure, binding.FullName, ended.Token);
             code = status.StatusCode;
             await OnFailedAsync(status, record).ConfigureAwait(false);
@@ -243,10 +251,14 @@ internal sealed partial class CallBoundary(
         return record is null ? ValueTask.CompletedTask : record.FailAsync(status);
     }
 
-    private void OnTook(MethodBinding binding, TimeSpan duration, bool isSlow, StatusCode code)
+    private void OnTook(MethodBinding binding, TimeSpan duration, bool isSlow, StatusCode code, ApplicationAccount? account)
     {
         binding.Counters.OnTook(duration);
-        if (isSlow)
+        if (isSlow && account is not null)
+        {
+            LogSlowOfApplication(binding.FullName, duration.TotalMilliseconds, code, account.Name);
+        }
+        else if (isSlow)
         {
             LogSlow(binding.FullName, duration.TotalMilliseconds, code);
         }
@@ -281,6 +293,10 @@ internal sealed partial class CallBoundary(
 
     [LoggerMessage(3010, LogLevel.Warning, "A call of {Method} took {Milliseconds:0} ms and ended with {Code}.")]
     private partial void LogSlow(string method, double milliseconds, StatusCode code);
+
+    [LoggerMessage(
+        3041, LogLevel.Warning, "A call of {Method} took {Milliseconds:0} ms and ended with {Code}. Its application is {Application}.")]
+    private partial void LogSlowOfApplication(string method, double milliseconds, StatusCode code, string application);
 
     [LoggerMessage(3011, LogLevel.Error, "A call of {Method} failed by an error of this server.")]
     private partial void LogFailure(Exception failure, string method);

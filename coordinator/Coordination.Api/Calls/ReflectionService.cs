@@ -19,7 +19,7 @@ internal sealed class ReflectionService : ServerReflection.ServerReflectionBase
         KV.Descriptor, Watch.Descriptor, Lease.Descriptor, Protocol.Etcd.Cluster.Descriptor, Maintenance.Descriptor, Auth.Descriptor,
         Protocol.Etcd.Locks.Lock.Descriptor, Protocol.Etcd.Elections.Election.Descriptor, Partitions.Descriptor,
         Services.Descriptor, Queues.Descriptor, Protocol.V1.Configuration.Descriptor, Protocol.V1.Audit.Descriptor, Folders.Descriptor,
-        Batches.Descriptor, Sessions.Descriptor, Locks.Descriptor, Elections.Descriptor, LockStreams.Descriptor,
+        Batches.Descriptor, Sessions.Descriptor, Locks.Descriptor, Elections.Descriptor, LockStreams.Descriptor, Budgets.Descriptor,
         Grpc.Health.V1.Health.Descriptor,
     ];
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Coordination.Api.Access;
+using Coordination.Api.Applications;
 using Coordination.Api.Requests;
 using Coordination.Api.Requests.Checks;
 using Coordination.Api.Requests.Space;
@@ -20,7 +21,7 @@ namespace Coordination.Api.Etcd;
 
 /// <summary>etcd's Lease service, but for the stream of renewals (<see cref="KeepAliveStream"/>). From any thread.</summary>
 internal sealed class LeaseService(
-    LocalPartition partition, LeaseAccess access, LeaseRevocations revocations, EtcdServiceOptions options,
+    LocalPartition partition, LeaseAccess access, LeaseBudgets budgets, LeaseRevocations revocations, EtcdServiceOptions options,
     ServiceMetrics metrics)
 {
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, Caller caller)
@@ -39,7 +40,7 @@ internal sealed class LeaseService(
 
         var id = request.ID == 0 ? NewId() : request.ID;
         var ttl = Math.Max(request.TTL, partition.Replica.Leases.MinTtlSeconds);
-        var outcome = await partition.ExecuteAsync(new LeaseGrantCommand(id, ttl), caller).ConfigureAwait(false);
+        var outcome = await budgets.GrantAsync(new LeaseGrantCommand(id, ttl), caller).ConfigureAwait(false);
         metrics.OnLeaseGranted(ttl);
         return new LeaseGrantResponse { Header = partition.Header(outcome), ID = id, TTL = ttl };
     }

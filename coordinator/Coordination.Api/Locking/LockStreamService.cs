@@ -1,4 +1,5 @@
 using Coordination.Api.Access;
+using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
 using Coordination.Api.Etcd;
@@ -16,7 +17,8 @@ namespace Coordination.Api.Locking;
 
 /// <summary>Serves lock streams. Each transaction is a call of the KV service, with its <see cref="CallBoundary"/>. Thread-safe.</summary>
 internal sealed class LockStreamService(
-    PartitionMaps maps, WatchService watches, LeaseService leases, UserLimits limits, AuditLog audit, ClientMemory memory)
+    PartitionMaps maps, WatchService watches, LeaseService leases, UserLimits limits, AuditLog audit, ClientMemory memory,
+    ApplicationAccounts accounts)
 {
     /// <summary>Returns the method that serves one call.</summary>
     /// <param name="txn">The method for transactions.</param>
@@ -39,6 +41,7 @@ internal sealed class LockStreamService(
             FindRefusal = caller.FindReadRefusal,
             Access = caller.OpenStream(),
             Limits = limits.FindWatches(caller),
+            Budget = ApplicationWatches.Find(accounts, caller.User),
         };
         using var watch = new LocalWatch(watches, owner, ended);
         using var call = new LockStreamCall(

@@ -1,3 +1,4 @@
+using Coordination.Api.Applications;
 using Coordination.Api.Requests.Checks;
 using Coordination.Api.Requests.Space;
 using Coordination.Api.Requests.Translation;
@@ -32,6 +33,7 @@ namespace Coordination.Api.Requests;
 /// <param name="first">The replica of partition 0.</param>
 /// <param name="identity">The cluster and the member, for the headers of responses.</param>
 /// <param name="space">The quota.</param>
+/// <param name="budgets">The budgets of applications for bytes.</param>
 /// <param name="exemption">Selects the transactions that the quota does not stop.</param>
 /// <param name="pending">Limits the memory of large writes until they are applied, in all partitions together.</param>
 /// <param name="shown">The revisions that clients have seen.</param>
@@ -39,8 +41,9 @@ namespace Coordination.Api.Requests;
 /// <param name="memory">The memory for clients.</param>
 /// <param name="options">The limits of requests.</param>
 internal sealed class LocalPartition(
-    PartitionReplica replica, PartitionReplica first, NodeIdentity identity, SpaceGuard space, QuotaExemption exemption,
-    RequestMemory pending, ShownRevisions shown, BoundedReads reads, ClientMemory memory, EtcdServiceOptions options) : ILocalPartition
+    PartitionReplica replica, PartitionReplica first, NodeIdentity identity, SpaceGuard space, ByteBudgets budgets,
+    QuotaExemption exemption, RequestMemory pending, ShownRevisions shown, BoundedReads reads, ClientMemory memory,
+    EtcdServiceOptions options) : ILocalPartition
 {
     private const int PartKeysMax = 1000;
     private const long PartBytesMax = 512 * 1024;
@@ -86,6 +89,7 @@ internal sealed class LocalPartition(
         RequestChecks.Check(request);
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
         var operation = RequestTranslation.ToOperation(request);
+        using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
         using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
         using var permit = request.PrevKv || request.IgnoreValue ? await AdmitAsync(operation).ConfigureAwait(false) : null;
         var outcome = await WriteAsync(new PutCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
@@ -122,6 +126,7 @@ internal sealed class LocalPartition(
 
                 var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
                 var operation = RequestTranslation.ToOperation(request);
+                using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
                 using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
                 using var permit = await AdmitAsync(operation).ConfigureAwait(false);
                 var command = new TxnCommand(operation) { Caller = caller, IgnoresQuota = ignoresQuota };

@@ -1,4 +1,5 @@
 using Coordination.Api.Access;
+using Coordination.Api.Applications;
 using Coordination.Api.Calls;
 using Coordination.Protocol.Etcd;
 using Coordination.StateMachine.Mvcc.Index;
@@ -36,6 +37,9 @@ internal sealed record WatchOwner(bool NeedsLeader)
     /// <summary>Gets the count of the call's watches for the limits of its user; null without limits.</summary>
     public UserWatches? Limits { get; init; }
 
+    /// <summary>Gets the count of the call's watches for the budget of its application; null without one.</summary>
+    public ApplicationWatches? Budget { get; init; }
+
     /// <summary>Gets a value that indicates whether the client is a recipe, whose call has reserved the memory of the watch.</summary>
     public bool IsInProcess => Counters is null;
 
@@ -64,10 +68,20 @@ internal sealed record WatchOwner(bool NeedsLeader)
     /// <summary>Counts a watch with its memory. Returns the refusal if a limit is reached.</summary>
     public Status? OpenWatch(long bytes)
     {
+        if (Budget?.Open() is { } exceeded)
+        {
+            return exceeded;
+        }
+
         var refusal = Limits?.Open();
         if (refusal is null && (refusal = Memory?.Add(bytes)) is not null)
         {
             Limits?.Close();
+        }
+
+        if (refusal is not null)
+        {
+            Budget?.Close();
         }
 
         return refusal;
@@ -76,6 +90,7 @@ internal sealed record WatchOwner(bool NeedsLeader)
     /// <summary>Ends a watch that was counted.</summary>
     public void CloseWatch(long bytes)
     {
+        Budget?.Close();
         Limits?.Close();
         Memory?.Remove(bytes);
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using Coordination.Api.Access;
+using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
 using Coordination.Api.Gateway;
@@ -25,7 +26,7 @@ namespace Coordination.Api.Watching;
 internal sealed class WatchService(
     WatchFeeds feeds, NodeIdentity identity, LeaderMonitor leaders, CallerIdentification callers, UserLimits limits, AuditLog audit,
     AccessMetrics refusals, WitnessCalls witness, CallMetrics metrics, ClientVersions versions, TimeProvider time,
-    IHostApplicationLifetime lifetime, PartitionReplica replica)
+    IHostApplicationLifetime lifetime, PartitionReplica replica, ApplicationAccounts accounts)
     : Watch.WatchBase
 {
     private readonly ConcurrentDictionary<WatchSession, WatchOwner> _sessions = new();
@@ -73,6 +74,7 @@ internal sealed class WatchService(
             Name = $"{(caller?.User is { } user ? $"the user {user} at " : "")}{http.Connection.RemoteIpAddress?.ToString() ?? "a socket"}",
             Access = caller?.OpenStream(),
             Limits = caller is null ? null : limits.FindWatches(caller),
+            Budget = ApplicationWatches.Find(accounts, caller?.User),
             OnRefused = (request, status) => OnRefused(request, status, caller, origin),
         };
     }
@@ -122,6 +124,9 @@ internal sealed class WatchService(
             throw EtcdErrors.Refuse(EtcdErrors.NoLeader);
         }
 
+        // The call of a client in this process has been counted as a stream.
+        using var budget = client.IsInProcess ? null : client.Budget?.OpenStream();
+        var evicted = budget?.Ended ?? CancellationToken.None;
         using var permit = client.Limits?.OpenStream();
         using var memory = !client.IsInProcess && CallMemory.Current is { } call ? new SessionMemory(call) : null;
         if (memory?.Open() is { } refusal)
@@ -131,7 +136,7 @@ internal sealed class WatchService(
 
         // A member with a stalled or full disk has no new events. The client resumes at another one.
         var bypassed = client.NeedsLeader ? replica.Bypassed : CancellationToken.None;
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(left, lost, bypassed, lifetime.ApplicationStopping);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(left, lost, bypassed, evicted, lifetime.ApplicationStopping);
         var session = new WatchSession(feeds, requests, responses, identity, client with { Memory = memory }, time, ending);
         try
         {
@@ -146,6 +151,11 @@ internal sealed class WatchService(
         if (lost.IsCancellationRequested)
         {
             throw EtcdErrors.Refuse(EtcdErrors.NoLeader);
+        }
+
+        if (evicted.IsCancellationRequested)
+        {
+            throw EtcdErrors.Refuse(EtcdErrors.AccessWithdrawn);
         }
 
         left.ThrowIfCancellationRequested();

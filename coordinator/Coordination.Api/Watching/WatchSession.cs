@@ -96,6 +96,7 @@ internal sealed class WatchSession
         finally
         {
             // First, because an exception of a feed would keep the user's permits forever.
+            _client.Budget?.Dispose();
             _client.Limits?.Dispose();
             _feeds.Close();
             if (_writer.HasRest)

@@ -51,15 +51,15 @@ internal sealed class Accounts(Connection connection)
         (auth, call) => auth.RoleRevokePermissionAsync(new() { Role = role, Key = access.Key, RangeEnd = access.End }, call),
         "etcdserver: permission is not granted to the role");
 
-    /// <summary>Returns the response, or null for the expected error.</summary>
-    private async Task<T?> CallAsync<T>(Func<Auth.AuthClient, CallOptions, AsyncUnaryCall<T>> call, string? expected = null)
+    /// <summary>Makes a call that can follow a change of users or roles. Returns the response, or null for the expected error.</summary>
+    public async Task<T?> CallServerAsync<T>(Func<Client.Endpoint, CallOptions, AsyncUnaryCall<T>> call, string? expected = null)
         where T : class
     {
         for (var signIns = 1; ; signIns++)
         {
             try
             {
-                return await connection.CallAsync((server, options) => call(server.Auth, options));
+                return await connection.CallAsync(call);
             }
             catch (RpcException error) when (error.Status.Detail == expected)
             {
@@ -72,4 +72,7 @@ internal sealed class Accounts(Connection connection)
             }
         }
     }
+
+    private Task<T?> CallAsync<T>(Func<Auth.AuthClient, CallOptions, AsyncUnaryCall<T>> call, string? expected = null)
+        where T : class => CallServerAsync((server, options) => call(server.Auth, options), expected);
 }

@@ -32,7 +32,8 @@ internal static class AppCommands
             new Command("add", "Adds an application with everything under its name, and prints its connection setting", AddAsync)
             {
                 Arguments = "<name> [grant...]",
-                Description = $"The password is shown only once. An application with a role gets no default grants.\n\n{GrantHelp}",
+                Description = "The password is shown only once. An application with a role gets no default grants. It gets the default "
+                    + $"budgets, unless it has a role or is adopted.\n\n{GrantHelp}",
                 Flags =
                 [
                     Flag.Switch("adopt", "use the existing user of this name, with its password and roles"),
@@ -41,14 +42,17 @@ internal static class AppCommands
                     Flag.Switch("no-password", "let it sign in only with a client certificate for its name"),
                 ],
             },
+            BudgetCommands.Admit,
+            BudgetCommands.Budget,
+            BudgetCommands.Evict,
             new Command("grant", "Adds grants to an application", GrantAsync)
             {
                 Arguments = "<name> <grant>...",
                 Description = GrantHelp,
                 Flags = [Force],
             },
-            new Command("list", "Lists the applications with their grants", ListAsync) { ArgumentsMax = 0 },
-            new Command("remove", "Deletes an application and its user, and ends its registrations, locks and watches", RemoveAsync)
+            new Command("list", "Lists the applications with their grants and usage", ListAsync) { ArgumentsMax = 0 },
+            new Command("remove", "Deletes an application and its user, and ends its leases, registrations and streams", RemoveAsync)
             {
                 Arguments = "<name>",
                 ArgumentsMax = 1,
@@ -57,7 +61,7 @@ internal static class AppCommands
             {
                 Arguments = "<name> <grant>...",
             },
-            new Command("show", "Shows the grants of an application, with the keys that they permit", ShowAsync)
+            new Command("show", "Shows the grants of an application, the keys that they permit, and its budgets", ShowAsync)
             {
                 Arguments = "<name>",
                 ArgumentsMax = 1,
@@ -69,6 +73,10 @@ internal static class AppCommands
             },
         ],
     };
+
+    public static string NameOf(Invocation invocation) => invocation.Parsed.Arguments is [var name, ..] && Application.IsName(name)
+        ? name
+        : throw CommandException.BadArguments("name the application with up to 63 lower-case letters, digits, '-' and '_', and not root");
 
     private static async Task<int> AddAsync(Invocation invocation)
     {
@@ -94,6 +102,15 @@ internal static class AppCommands
         await store.Accounts.AddRoleAsync(application.Role);
         await store.GrantAsync(application, grants);
 
+        // A running user keeps its capacity, and all applications depend on proxies and backups.
+        var hasBudgets = !parsed.Is("adopt") && !grants.Any(static grant => grant.Verb == "role")
+            && await store.Budgets.FindUsageAsync(name) is not null;
+        if (hasBudgets)
+        {
+            await store.SetBudgetsAsync(
+                application, BudgetChanges.Defaults.Where(budget => application.FindLimit(budget.Key) is null).ToDictionary());
+        }
+
         // The user comes last, so that a command that fails earlier can be repeated.
         var password = roles is null && !parsed.Is("no-password")
             ? RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true)
@@ -107,6 +124,7 @@ internal static class AppCommands
         var all = application.With(grants).Grants.Select(static grant => $"{grant}").ToList();
         await Console.Error.WriteLineAsync(
             $"Application {name} added: {string.Join(", ", all.DefaultIfEmpty("no grants"))}."
+            + $"\nIt has {(hasBudgets ? "the default" : "no new")} budgets; see 'coordctl app budget {name}'."
             + (roles is [_, ..] ? $"\nIts user keeps these roles until 'coordctl user revoke-role': {string.Join(", ", roles)}." : "")
             + (hasUsers ? "" : "\nUsers are disabled, so permissions have no effect until 'coordctl auth enable'.")
             + (password is null ? "" : "\nUse this as the endpoints of its client. The password is not shown again:"));
@@ -181,11 +199,14 @@ internal static class AppCommands
 
     private static async Task<int> ListAsync(Invocation invocation)
     {
-        var listing = new Listing("application", "grants");
-        foreach (var application in await new ApplicationStore(invocation).ListAsync())
+        var store = new ApplicationStore(invocation);
+        var (applications, report) = (await store.ListAsync(), await UsageReport.ReadAsync(store, string.Empty));
+        var listing = new Listing(["application", "grants", .. UsageReport.Titles]);
+        foreach (var application in applications)
         {
             var grants = application.Grants.Select(static grant => $"{grant}").ToList();
-            listing.Add(application.Name, new Cell(grants, Shown: string.Join(", ", grants.DefaultIfEmpty("-"))));
+            var shown = new Cell(grants, Shown: string.Join(", ", grants.DefaultIfEmpty("-")));
+            listing.Add([application.Name, shown, .. report.Summarize(application)]);
         }
 
         invocation.Output.Write(listing.ToReply("There is no application. Add one with: coordctl app add NAME"));
@@ -196,13 +217,26 @@ internal static class AppCommands
     {
         var name = NameOf(invocation);
         var listing = new Listing("grant", "writes", "reads", "route");
-        foreach (var grant in (await new ApplicationStore(invocation).GetAsync(name)).Grants)
+        var store = new ApplicationStore(invocation);
+        var application = await store.GetAsync(name);
+        foreach (var grant in application.Grants)
         {
             var keys = GrantKeys.Of(grant).ToLookup(static access => access.CanWrite, static access => access.Pattern);
             listing.Add($"{grant}", string.Join(' ', keys[true]), string.Join(' ', keys[false]), grant.Route);
         }
 
-        invocation.Output.Write(listing.ToReply($"The application {name} has no grants."));
+        // The other formats have one kind of row. Scripts get the budgets from 'app budget'.
+        var grants = listing.ToReply($"The application {name} has no grants.");
+        var budgets = (await UsageReport.ReadAsync(store, name)).List(application).ToReply(string.Empty);
+        invocation.Output.Write(grants with
+        {
+            Simple = output =>
+            {
+                grants.Simple(output);
+                output.Line(application.IsEvicted ? $"\nIt is evicted until 'coordctl app admit {name}'.\n" : string.Empty);
+                budgets.Simple(output);
+            },
+        });
         return ExitCode.Success;
     }
 
@@ -218,10 +252,6 @@ internal static class AppCommands
 
         return ExitCode.Success;
     }
-
-    private static string NameOf(Invocation invocation) => invocation.Parsed.Arguments is [var name, ..] && Application.IsName(name)
-        ? name
-        : throw CommandException.BadArguments("name the application with up to 63 lower-case letters, digits, '-' and '_', and not root");
 
     private static IReadOnlyList<Grant> GrantsOf(Invocation invocation) =>
         Grant.Parse(invocation.Parsed.Arguments.Skip(1)) is [_, ..] grants

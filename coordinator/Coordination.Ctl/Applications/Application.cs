@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Coordination.Applications;
 using Coordination.Protocol.Etcd;
 using Coordination.Proxy;
 using Google.Protobuf;
@@ -13,9 +14,12 @@ namespace Coordination.Ctl.Applications;
 /// <param name="Permissions">The permissions of the role.</param>
 internal sealed partial record Application(string Name, IReadOnlyList<KeyAccess> Permissions)
 {
-    public const string RolePrefix = "coordination:app:";
+    public const string RolePrefix = ApplicationRole.NamePrefix;
 
-    private const string GrantPrefix = "coordination/grants/";
+    private const string GrantPrefix = ApplicationRole.RecordPrefix;
+
+    /// <summary>The permission that marks an evicted application.</summary>
+    public static readonly KeyAccess EvictedRecord = KeyAccess.Read(ApplicationRole.EvictedKey);
 
     /// <summary>The first parts of the keys that the product and its integrations use.</summary>
     private static readonly string[] UsedPrefixes =
@@ -26,11 +30,20 @@ internal sealed partial record Application(string Name, IReadOnlyList<KeyAccess>
 
     public string Role => RolePrefix + Name;
 
-    public IReadOnlyList<Grant> Grants => [.. Permissions.Select(FindGrant).OfType<Grant>()];
+    public IReadOnlyList<Grant> Grants =>
+        [.. Permissions.Where(static access => access != EvictedRecord && FindBudget(access) is null).Select(FindGrant).OfType<Grant>()];
+
+    /// <summary>Gets its budgets. An interrupted command can leave two of a kind, and then the lower one applies.</summary>
+    public IReadOnlyList<Budget> Budgets => [.. Permissions.Select(FindBudget).OfType<Budget>()];
+
+    public bool IsEvicted => Permissions.Contains(EvictedRecord);
 
     /// <summary>Gets what proxies must know; null if it has neither services nor routes.</summary>
     public RouteOwner? Owned => Grants.Select(static grant => grant.Route).OfType<string>().Distinct().ToList() is [_, ..] routes
         ? new RouteOwner([.. Grants.Where(static grant => grant.Verb == "register").Select(static grant => grant.Target)], routes)
+        {
+            MaxRoutes = FindLimit(BudgetKind.Routes),
+        }
         : null;
 
     /// <summary>Names have no dots, because <c>a.holders</c> would get the internal keys of the application <c>a</c>.</summary>
@@ -42,6 +55,11 @@ internal sealed partial record Application(string Name, IReadOnlyList<KeyAccess>
     /// <summary>Returns the permission that stores a grant. A final asterisk is part of its key.</summary>
     public static KeyAccess RecordOf(Grant grant) =>
         new(ByteString.CopyFromUtf8(GrantPrefix + grant), ByteString.Empty, Permission.Types.Type.Read);
+
+    /// <summary>Returns the permission that stores a budget. An earlier coordctl takes it for an unknown grant, and keeps it.</summary>
+    public static KeyAccess RecordOf(Budget budget) => KeyAccess.Read(ApplicationRole.BudgetPrefix + budget.Record);
+
+    public long? FindLimit(BudgetKind kind) => Budgets.Where(budget => budget.Kind == kind).Min(static budget => (long?)budget.Limit);
 
     public Application With(IEnumerable<Grant> grants) => this with { Permissions = [.. Permissions.Union(grants.Select(RecordOf))] };
 
@@ -60,6 +78,9 @@ internal sealed partial record Application(string Name, IReadOnlyList<KeyAccess>
             [.. derived.Except(Permissions)],
             [.. Permissions.Where(has => FindGrant(has) is null && !derived.Any(one => (one.Key, one.End) == (has.Key, has.End)))]);
     }
+
+    private static Budget? FindBudget(KeyAccess access) =>
+        FindGrant(access) is { } record && Budget.Find(record.Target) is { } budget && RecordOf(budget) == access ? budget : null;
 
     private static Grant? FindGrant(KeyAccess access) =>
         access.End.IsEmpty && access.Key.ToStringUtf8() is var key && key.StartsWith(GrantPrefix, StringComparison.Ordinal)

@@ -1,3 +1,4 @@
+using Coordination.Applications;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Proxy;
@@ -14,6 +15,8 @@ internal sealed class ApplicationStore(Invocation invocation)
     private const int PassesMax = 5;
 
     public Accounts Accounts { get; } = new(invocation.Connection);
+
+    public BudgetCalls Budgets => new(Accounts);
 
     private KeyValueClient Keys => invocation.Client.KeyValues;
 
@@ -66,6 +69,29 @@ internal sealed class ApplicationStore(Invocation invocation)
         return eviction;
     }
 
+    /// <summary>Each new budget is written before the old one is removed, so the application is never without one.</summary>
+    public async Task SetBudgetsAsync(Application application, IReadOnlyDictionary<BudgetKind, long?> changes)
+    {
+        foreach (var (kind, limit) in changes)
+        {
+            if (limit is { } added && !application.Budgets.Contains(new Budget(kind, added)))
+            {
+                await Accounts.PermitAsync(application.Role, Application.RecordOf(new Budget(kind, added)));
+            }
+
+            foreach (var old in application.Budgets.Where(old => old.Kind == kind && old.Limit != limit))
+            {
+                await Accounts.ForbidAsync(application.Role, Application.RecordOf(old));
+            }
+        }
+    }
+
+    public async Task<Eviction> EvictAsync(Application application)
+    {
+        await Accounts.PermitAsync(application.Role, Application.EvictedRecord);
+        return await EndAllAsync(application);
+    }
+
     public async Task<Eviction> RemoveAsync(Application application)
     {
         if ((await Accounts.FindRolesAsync(application.Name))?.Contains(application.Role) == true)
@@ -79,7 +105,7 @@ internal sealed class ApplicationStore(Invocation invocation)
             await Accounts.ForbidAsync(application.Role, access);
         }
 
-        var eviction = await Eviction.RunAsync(invocation.Client, Accounts, [.. application.Grants.Where(static one => one.Error is null)]);
+        var eviction = await EndAllAsync(application);
         await Keys.DeleteAsync(KeyOf(application.Name));
         await Accounts.DeleteRoleAsync(application.Role);
         return eviction;
@@ -109,6 +135,13 @@ internal sealed class ApplicationStore(Invocation invocation)
     public async Task<bool> IsOutdatedAsync(string name) => (await FindStepsAsync(name, leaving: [])).Count > 0;
 
     private static string KeyOf(string name) => RouteOwner.KeyOf(ServiceRegistry.PrefixDefault, name);
+
+    private async Task<Eviction> EndAllAsync(Application application)
+    {
+        var leases = await OwnedLeases.RevokeAsync(invocation.Client, application, await Budgets.FindLeasesAsync(application.Name) ?? []);
+        var known = application.Grants.Where(static one => one.Error is null).ToList();
+        return await Eviction.RunAsync(invocation.Client, Accounts, known, application.Role) with { Leases = leases };
+    }
 
     private async Task<List<Func<Task>>> FindStepsAsync(string name, IReadOnlyList<Grant> leaving)
     {

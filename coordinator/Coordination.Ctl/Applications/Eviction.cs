@@ -4,19 +4,27 @@ using Coordination.Recipes;
 namespace Coordination.Ctl.Applications;
 
 /// <summary>
-/// Ends the registrations, locks and candidacies of grants that an application has lost. Leases have no owner, so a lock that another user
-/// may also hold is left to expire.
+/// Ends the registrations, locks and candidacies of grants that an application has lost. A key has no owner, so a lock that another user
+/// may also hold is left to <see cref="OwnedLeases"/>, or to expire.
 /// </summary>
 /// <param name="Ended">The number of keys that it has removed.</param>
 /// <param name="Shared">The number of keys that it has left.</param>
 internal sealed record Eviction(int Ended, int Shared)
 {
-    /// <summary>Call it after the permissions are gone, so that the application cannot write the keys again.</summary>
-    public static async Task<Eviction> RunAsync(CoordinationClient client, Accounts accounts, IReadOnlyList<Grant> lost)
+    /// <summary>Gets the number of the application's leases that were revoked before.</summary>
+    public int Leases { get; init; }
+
+    /// <summary>Call it when the application cannot write the keys again.</summary>
+    /// <param name="client">The administrator's client.</param>
+    /// <param name="accounts">The users and roles.</param>
+    /// <param name="lost">The grants.</param>
+    /// <param name="evictedRole">A role that keeps its permissions, but cannot use them.</param>
+    public static async Task<Eviction> RunAsync(
+        CoordinationClient client, Accounts accounts, IReadOnlyList<Grant> lost, string? evictedRole = null)
     {
         var (ended, shared) = (0, 0);
         var writable = lost.SelectMany(GrantKeys.Of).Where(static access => access.CanWrite).Select(static access => access.Range).ToList();
-        var ofOthers = await ListWritableAsync(accounts);
+        var ofOthers = await ListWritableAsync(accounts, evictedRole);
         foreach (var grant in lost.Where(static grant => grant.Verb is "register" or "lock" or "campaign"))
         {
             var isService = grant.Verb == "register";
@@ -41,7 +49,8 @@ internal sealed record Eviction(int Ended, int Shared)
     }
 
     public override string ToString() =>
-        (Ended == 0 ? "" : $" Removed keys of instances, locks and elections: {Ended}.")
+        (Leases == 0 ? "" : $" Revoked leases: {Leases}.")
+        + (Ended == 0 ? "" : $" Removed keys of instances, locks and elections: {Ended}.")
         + (Shared == 0 ? "" : $" Keys that other users may also hold: {Shared}. Those of the application expire with their leases.");
 
     /// <summary>A lock delay must outlast its holder.</summary>
@@ -70,7 +79,7 @@ internal sealed record Eviction(int Ended, int Shared)
     }
 
     /// <summary>Returns the keys that any user but the administrators may write.</summary>
-    private static async Task<List<KeyRange>> ListWritableAsync(Accounts accounts)
+    private static async Task<List<KeyRange>> ListWritableAsync(Accounts accounts, string? evictedRole)
     {
         HashSet<string> roles = [];
         foreach (var user in await accounts.ListUsersAsync())
@@ -79,7 +88,7 @@ internal sealed record Eviction(int Ended, int Shared)
         }
 
         List<KeyRange> ranges = [];
-        foreach (var role in roles.Where(static role => role != "root"))
+        foreach (var role in roles.Where(role => role != "root" && role != evictedRole))
         {
             var permissions = await accounts.FindPermissionsAsync(role) ?? [];
             ranges.AddRange(permissions.Where(static access => access.CanWrite).Select(static access => access.Range));

@@ -8,8 +8,8 @@ using Coordination.StateMachine.Partitions;
 namespace Coordination.Partitioning.Leases;
 
 /// <summary>
-/// Decides who may renew a lease, and attach keys to it from another partition. Leases have no owner, so a holder is a user who may write
-/// at least one of its keys. Keys that others attach cannot change that. Thread-safe.
+/// Decides who may renew a lease, and attach keys to it from another partition. Processes share leases, so a holder is any user who may
+/// write at least one of its keys. Keys that others attach cannot change that. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Local replicas are read without a quorum, and a refusal is confirmed with linearizable reads. A partition that does not answer causes

@@ -56,7 +56,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>The number of members that can apply a join in parts, and that say which members they are connected to.</summary>
     private const byte JoinParts = 13;
 
-    private const byte Latest = JoinParts;
+    /// <summary>The number of members that can apply and store leases with an owner.</summary>
+    private const byte LeaseOwners = 14;
+
+    private const byte Latest = LeaseOwners;
 
     private static readonly TimeSpan PublishRetry = TimeSpan.FromMilliseconds(500);
 
@@ -238,6 +241,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>Returns whether all members can apply a join in parts.</summary>
     public bool CanJoinInParts() => _metadata?.Current is { } known
         && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= JoinParts);
+
+    /// <summary>Returns whether all members can apply and store leases with an owner.</summary>
+    public bool CanOwnLeases() => _metadata?.Current is { } known
+        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= LeaseOwners);
 
     /// <summary>Returns whether a member says which members it is connected to.</summary>
     public bool ReportsConnections(ulong member) =>

@@ -61,4 +61,7 @@ internal enum PartitionCallKind : byte
 
     /// <summary>Whether the member is connected to a third member. Concerns no partition.</summary>
     Connection = 19,
+
+    /// <summary>What applications use on the member. Concerns no partition.</summary>
+    ApplicationUsage = 20,
 }

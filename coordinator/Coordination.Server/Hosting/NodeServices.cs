@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Coordination.Api;
 using Coordination.Api.Access;
 using Coordination.Api.Administration;
+using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
 using Coordination.Api.Etcd;
@@ -80,6 +81,11 @@ internal static class NodeServices
         foundation.Metrics.Observe(foundation.Store.IsWitness ? null : services.GetRequiredService<PartitionDirector>());
         StoreMemoryMetrics.Observe(foundation.Meters, foundation.Store);
         ClientMemoryMetrics.Observe(foundation.Meters, services.GetRequiredService<ClientMemory>());
+        if (!foundation.Store.IsWitness)
+        {
+            UsageMetrics.Observe(
+                foundation.Meters, services.GetRequiredService<ApplicationAccounts>(), services.GetRequiredService<UsageService>());
+        }
     }
 
     /// <summary>Adds what identifies users, and the services that administer them.</summary>
@@ -96,6 +102,7 @@ internal static class NodeServices
         services.AddSingleton<BasicSignIn>();
         services.AddSingleton<AccessMetrics>();
         services.AddSingleton<UserLimits>();
+        services.AddSingleton<ApplicationAccounts>();
         services.AddSingleton<AuditLog>();
         services.AddSingleton<AuditReader>();
         services.AddSingleton(static provider => new MemberKeys(
@@ -226,6 +233,9 @@ internal static class NodeServices
         services.AddSingleton<LockStreamService>();
         AddService<CompactionService, KeyValueMethods>(services);
         services.AddSingleton<LeaseAccess>();
+        services.AddSingleton<LeaseBudgets>();
+        services.AddSingleton<RecentWrites>();
+        AddService<UsageService, UsageMethods>(services);
         AddService<LeaseService, LeaseMethods>(services);
         AddService<ClusterService, ClusterMethods>(services);
         AddService<MaintenanceService, MaintenanceMethods>(services);

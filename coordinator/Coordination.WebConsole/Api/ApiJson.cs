@@ -34,6 +34,7 @@ namespace Coordination.WebConsole.Api;
 [JsonSerializable(typeof(ExplainedRoute))]
 [JsonSerializable(typeof(PartitionList))]
 [JsonSerializable(typeof(AuditEntries))]
+[JsonSerializable(typeof(UsageList))]
 [JsonSerializable(typeof(FolderPage))]
 [JsonSerializable(typeof(KeyParts))]
 [JsonSerializable(typeof(Revisions))]

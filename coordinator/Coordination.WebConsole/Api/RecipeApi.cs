@@ -44,6 +44,9 @@ internal sealed class RecipeApi(HttpApi http)
         }
     }
 
+    public Task<UsageList> GetUsageAsync(CancellationToken cancellationToken) =>
+        GetAsync("applications", ApiJson.Default.UsageList, cancellationToken);
+
     /// <summary>Changes the weight of an instance, or whether it is draining.</summary>
     public Task UpdateAsync(string service, string id, JsonObject change) =>
         SendAsync(HttpMethod.Post, $"services/{Escape(service)}/instances/{Escape(id)}/update", change);

@@ -27,6 +27,9 @@ internal static class CallFailure
     /// <summary>The beginning of the message of a witness, which has no data and refuses all requests for it.</summary>
     private const string IsWitness = "coordination: this member is a witness";
 
+    /// <summary>A part of the messages about an application's budget. They name the command that raises it.</summary>
+    private const string BudgetUsedUp = " in the budget of the application ";
+
     /// <summary>Messages of members that lack the memory or the disk for a request.</summary>
     private static readonly HashSet<string> Declines = new(StringComparer.Ordinal)
     {
@@ -104,11 +107,14 @@ internal static class CallFailure
         {
             CoordinationError.Compacted => new CompactedException(null, status.Detail, cause),
             CoordinationError.LeaseNotFound => new LeaseNotFoundException(status.Detail, cause),
-            CoordinationError.QuotaExceeded => new RequestRefusedException(
+            CoordinationError.QuotaExceeded when !IsBudgetUsedUp(status) => new RequestRefusedException(
                 error, $"{status.Detail}. Run 'coordctl doctor': it says which space is used up, and how to free it.", cause),
             _ => new RequestRefusedException(error, status.Detail, cause),
         };
     }
+
+    private static bool IsBudgetUsedUp(Status status) =>
+        status.StatusCode == StatusCode.ResourceExhausted && status.Detail.IndexOf(BudgetUsedUp, StringComparison.Ordinal) > 0;
 
     private static CoordinationError ErrorOf(Status status) => (status.StatusCode, status.Detail) switch
     {
@@ -117,6 +123,7 @@ internal static class CallFailure
         (_, "etcdserver: requested lease not found") => CoordinationError.LeaseNotFound,
         (_, "etcdserver: lease already exists") => CoordinationError.LeaseExists,
         (_, "etcdserver: mvcc: database space exceeded") => CoordinationError.QuotaExceeded,
+        _ when IsBudgetUsedUp(status) => CoordinationError.QuotaExceeded,
         (_, PasswordRejected) => CoordinationError.Unauthenticated,
         _ when IsTokenRejected(status) => CoordinationError.Unauthenticated,
         (StatusCode.Unauthenticated, _) => CoordinationError.Unauthenticated,

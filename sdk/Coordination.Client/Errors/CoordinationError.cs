@@ -21,7 +21,7 @@ public enum CoordinationError
     /// <summary>A lease with that id already exists.</summary>
     LeaseExists = 5,
 
-    /// <summary>The store is full. Compact it or delete keys, then disarm the alarm.</summary>
+    /// <summary>The store is full, or the application has used up a budget. The message says what to do.</summary>
     QuotaExceeded = 6,
 
     /// <summary>The user lacks the permission.</summary>

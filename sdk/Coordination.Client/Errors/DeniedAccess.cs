@@ -16,7 +16,9 @@ internal static class DeniedAccess
     /// <param name="request">The request.</param>
     public static CoordinationException Explain(CoordinationException refusal, string? user, IMessage? request)
     {
-        if (refusal.Error != CoordinationError.PermissionDenied || request is null || FindDemands(request) is not { Count: > 0 } demands)
+        // An evicted application lacks no grant.
+        if (refusal.Error != CoordinationError.PermissionDenied || request is null || FindDemands(request) is not { Count: > 0 } demands
+            || refusal.Message.StartsWith("coordination: the application ", StringComparison.Ordinal))
         {
             return refusal;
         }

@@ -113,6 +113,10 @@ internal static class MethodTable
         Row(Partitions.Descriptor, "JoinPartition", new JoinPartitionRequest { PartitionId = 1 }, $"POST {Partition}/join"),
         Row(Partitions.Descriptor, "DropPartition", new DropPartitionRequest { PartitionId = 1 }, $"DELETE {Partition}"),
         Row(V1.Audit.Descriptor, "ListEntries", new ListEntriesRequest(), "GET /v1/audit"),
+        Row(Budgets.Descriptor, "ListUsage", new ListUsageRequest(), "GET /v1/applications"),
+        Row(
+            Budgets.Descriptor, "ListOwnedLeases", new ListOwnedLeasesRequest { Application = "a" },
+            "GET /v1/applications/{application}/leases"),
         Row(Folders.Descriptor, "ListFolder", new ListFolderRequest { Prefix = Key }, "GET /v1/keys"),
         Row(Folders.Descriptor, "ListParts", new ListPartsRequest(), MethodNeed.User, "GET /v1/keys/parts"),
         Row(Folders.Descriptor, "GetRevisions", new GetRevisionsRequest { Key = Key }, "GET /v1/keys/revisions"),

@@ -43,7 +43,7 @@ internal static class WorstRequests
         "Partitions/RepairPartition,JoinPartition,DropPartition", "Audit/ListEntries", "Folders/ListParts,GetRevisions", "Health/Check",
         "Services/Heartbeat,Drain,UpdateInstance,Deregister", "Configuration/Rollback,SetGrayRelease,PromoteGrayRelease,ClearGrayRelease",
         "Queues/Acknowledge,Release,Extend,GiveUp,Count,ListQueues,RequeueAll,Requeue,DeleteDeadLetter",
-        "Sessions/OpenSession,RenewSession,EndSession", "Locks/ReleaseLock", "Elections/Resign",
+        "Sessions/OpenSession,RenewSession,EndSession", "Locks/ReleaseLock", "Elections/Resign", "Budgets/ListUsage,ListOwnedLeases",
     ];
 
     public static IEnumerable<Load> Rows =>

@@ -1,5 +1,7 @@
 using System.Net;
 using Coordination.Api.Access;
+using Coordination.Api.Administration;
+using Coordination.Api.Applications;
 using Coordination.Api.Calls;
 using Coordination.Api.Local;
 using Coordination.Api.Requests;
@@ -61,11 +63,17 @@ internal sealed class WatchServer : IAsyncDisposable
         var memory = new ClientMemory(static () => 1L << 30, options.RequestTimeout, TimeProvider.System, NullLogger.Instance);
         var members = new ClusterMembers(
             new StoredIdentity(11, 12, []), isNew: true, TimeProvider.System, NullLogger<ClusterMembers>.Instance);
-        var locals = new LocalPartitions(host, identity, memory, members, options, TimeProvider.System, NullLogger<SpaceGuard>.Instance);
-        var stores = new PartitionStores(host, maps, _peers, locals, options, TimeProvider.System);
         builder.Services.AddSingleton(identity);
-        builder.Services.AddSingleton(new WatchFeeds(
-            host, maps, stores, new PeerWatches(_peers.Network, members, TimeProvider.System), TimeProvider.System));
+        builder.Services.AddSingleton(_ => new RevisionTimes(host, maps, TimeProvider.System));
+        builder.Services.AddSingleton<RecentWrites>();
+        builder.Services.AddSingleton(provider =>
+        {
+            var locals = new LocalPartitions(
+                host, identity, memory, members, options, TimeProvider.System, provider.GetRequiredService<ApplicationAccounts>(),
+                provider.GetRequiredService<RecentWrites>(), NullLogger<SpaceGuard>.Instance);
+            var stores = new PartitionStores(host, maps, _peers, locals, options, TimeProvider.System);
+            return new WatchFeeds(host, maps, stores, new PeerWatches(_peers.Network, members, TimeProvider.System), TimeProvider.System);
+        });
         builder.Services.AddSingleton(options);
         builder.Services.AddSingleton<TimeProvider>(_time);
         builder.Services.AddMetrics();

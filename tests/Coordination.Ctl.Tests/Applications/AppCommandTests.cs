@@ -74,7 +74,7 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
 
         var output = await cluster.Run("app remove leaving");
 
-        Assert.Contains("elections: 2. Keys that other users may also hold: 1.", output, StringComparison.Ordinal);
+        Assert.Contains("elections: 1. Keys that other users may also hold: 1.", output, StringComparison.Ordinal);
         Assert.Null(await root.Leases.FindAsync(lease, Token));
         Assert.Equal(0, await CountAsync(root, "services/leaving/") + await CountAsync(root, "services/.app-leaving"));
         Assert.Equal((1, 1), (await CountAsync(root, "locks/common/"), await CountAsync(root, "leaving/")));

@@ -1,0 +1,109 @@
+using Coordination.Api.Administration;
+using Coordination.Api.Requests;
+using Coordination.Applications;
+using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Stores;
+using Coordination.Protocol.V1;
+using Coordination.Replication;
+using Coordination.StateMachine.Applications;
+using static Coordination.Api.Applications.ApplicationAccount;
+
+namespace Coordination.Api.Applications;
+
+/// <summary>The service <c>coordination.v1.Budgets</c>. Thread-safe.</summary>
+internal sealed class UsageService(
+    LocalPartition home, PartitionMaps maps, PartitionStores stores, ApplicationAccounts accounts, RecentWrites recent, OtherMembers others)
+{
+    /// <summary>The budgets that members enforce. Proxies enforce that for routes.</summary>
+    public static readonly BudgetKind[] Kinds =
+        [BudgetKind.Leases, BudgetKind.Bytes, BudgetKind.History, BudgetKind.Streams, BudgetKind.Watches];
+
+    /// <summary>The memory for an id in a growing list and in the response.</summary>
+    private const int LeaseIdBytes = 24;
+
+    public async ValueTask<ListUsageResponse> ListAsync(ListUsageRequest request)
+    {
+        await home.ReadAsync().ConfigureAwait(false);
+        var asking = others.CallAsync(PartitionCallKind.ApplicationUsage, request, ListUsageResponse.Parser);
+        var response = ListOwn(request);
+        var byName = response.Applications.ToDictionary(static application => application.Name, StringComparer.Ordinal);
+        foreach (var (member, answer) in await asking.ConfigureAwait(false))
+        {
+            if (answer is null)
+            {
+                response.OtherMembers.Add(member);
+                continue;
+            }
+
+            foreach (var other in answer.Applications.Where(other => byName.ContainsKey(other.Name)))
+            {
+                Merge(byName[other.Name], other);
+            }
+        }
+
+        return response;
+    }
+
+    /// <summary>Returns the usage on this member. It visits all keys of the applications.</summary>
+    public ListUsageResponse ListOwn(ListUsageRequest request) => new()
+    {
+        Applications =
+        {
+            accounts.Applications.Values.Where(application => request.Application.Length == 0 || application.Name == request.Application)
+                .OrderBy(static application => application.Name, StringComparer.Ordinal).Select(Describe),
+        },
+    };
+
+    public async ValueTask<ListOwnedLeasesResponse> ListLeasesAsync(ListOwnedLeasesRequest request)
+    {
+        await home.ReadAsync().ConfigureAwait(false);
+        var name = request.Application;
+        var ids = await home.ListAsync(
+            state => state.MeasureLeases() with { Bytes = state.CountLeases(name) * LeaseIdBytes }, state => state.ListLeases(name))
+            .ConfigureAwait(false);
+        return new ListOwnedLeasesResponse { LeaseIds = { ids } };
+    }
+
+    /// <summary>Returns the usage of a budget on this member, in the partition where it is highest.</summary>
+    public long Measure(StoredApplication application, BudgetKind kind) => kind switch
+    {
+        BudgetKind.Leases => home.Replica.CountLeases(application.Name),
+        BudgetKind.Bytes => ReplicasOf(application).Max(replica => application.Measure(replica.View).All),
+        BudgetKind.History => ReplicasOf(application).Max(replica => recent.Count(replica, application.Name)),
+        BudgetKind.Streams => Math.Max(
+            accounts.Get(application).CountOpen(Pool.Streams), accounts.Get(application).CountOpen(Pool.RenewalStreams)),
+        _ => accounts.Get(application).CountOpen(Pool.Watches),
+    };
+
+    private static void Merge(ApplicationUsage sum, ApplicationUsage other)
+    {
+        sum.Requests += other.Requests;
+        foreach (var (own, added) in sum.Budgets.Join(other.Budgets, static one => one.Name, static one => one.Name, ValueTuple.Create))
+        {
+            own.Used = Math.Max(own.Used, added.Used);
+            own.Refusals += added.Refusals;
+        }
+    }
+
+    private IEnumerable<PartitionReplica> ReplicasOf(StoredApplication application) =>
+        application.Writable.SelectMany(range => maps.Current.Split(range)).Select(static slice => slice.Partition.Id).Distinct()
+            .Select(stores.FindReplica).OfType<PartitionReplica>().Union([home.Replica]);
+
+    private ApplicationUsage Describe(StoredApplication application) => new()
+    {
+        Name = application.Name,
+        Evicted = application.IsEvicted,
+        Requests = accounts.Get(application).Requests,
+        Budgets =
+        {
+            Kinds.Select(kind => new BudgetUsage
+            {
+                Name = Budget.NameOf(kind),
+                Limited = application.FindLimit(kind) is not null,
+                Limit = application.FindLimit(kind) ?? 0,
+                Used = Measure(application, kind),
+                Refusals = accounts.Get(application).CountRefusals(kind),
+            }),
+        },
+    };
+}

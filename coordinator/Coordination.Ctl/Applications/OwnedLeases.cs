@@ -1,0 +1,65 @@
+using System.Text.Json;
+using Coordination.Client;
+using Coordination.Recipes;
+
+namespace Coordination.Ctl.Applications;
+
+/// <summary>
+/// Revokes the leases of an application, except for timers that others rely on. Without them, a lock delay would end early, and the delayed
+/// messages of a queue would be due at once.
+/// </summary>
+internal static class OwnedLeases
+{
+    /// <summary>The revocations at a time. They share the log with the writes of other applications.</summary>
+    private const int ParallelMax = 32;
+
+    /// <summary>Returns the number of revoked leases. Call it when the application can grant no more.</summary>
+    public static async Task<int> RevokeAsync(CoordinationClient client, Application application, IReadOnlyList<long> leases)
+    {
+        var clocks = leases.Count == 0 ? [] : await ListClocksAsync(client, application);
+        var revoked = 0;
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax };
+        await Parallel.ForEachAsync(leases.Except(clocks).Select(static id => new LeaseId(id)), options, async (id, token) =>
+        {
+            try
+            {
+                if (await client.Leases.FindAsync(id, token) is { } lease && !(lease.Keys is [var only] && IsDelay(only)))
+                {
+                    await client.Leases.RevokeAsync(id, token);
+                    Interlocked.Increment(ref revoked);
+                }
+            }
+            catch (LeaseNotFoundException)
+            {
+                // It has just expired.
+            }
+        });
+        return revoked;
+    }
+
+    private static bool IsDelay(Key key) => key.ToString().EndsWith(WaiterKeys.DelaySuffix, StringComparison.Ordinal);
+
+    private static async Task<HashSet<long>> ListClocksAsync(CoordinationClient client, Application application)
+    {
+        HashSet<long> leases = [];
+        var queues = application.Grants.Where(static grant => grant.Verb is "queue" or "write" && grant.Error is null);
+        foreach (var access in queues.SelectMany(GrantKeys.Of))
+        {
+            var keys = client.KeyValues.GetPagesAsync(access.Range, new() { KeysOnly = true }).SelectMany(static page => page.KeyValues);
+            await foreach (var key in keys.Where(static key => key.Key.ToString().EndsWith("/clock", StringComparison.Ordinal)))
+            {
+                try
+                {
+                    var clock = (await client.KeyValues.GetAsync(key.Key)).KeyValue;
+                    leases.Add(clock is null ? 0 : RecipesJson.Reader.Read<QueueClockStart>(clock.Value.Bytes)?.Lease ?? 0);
+                }
+                catch (JsonException)
+                {
+                    // The key belongs to no queue.
+                }
+            }
+        }
+
+        return leases;
+    }
+}

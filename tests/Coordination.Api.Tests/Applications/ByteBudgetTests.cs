@@ -1,0 +1,126 @@
+using Coordination.Client;
+using Coordination.Protocol.V1;
+using Coordination.Server;
+using Google.Protobuf;
+using static Coordination.Api.Tests.Applications.BudgetCluster;
+
+namespace Coordination.Api.Tests.Applications;
+
+public sealed class ByteBudgetTests
+{
+    /// <summary>With a key of six bytes, a put of it costs exactly 16 KiB.</summary>
+    private static readonly string Large = new('v', (16 << 10) - 256 - 6);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_full_application_can_still_overwrite_lock_and_delete_and_others_can_write()
+    {
+        await using var cluster = await StartAsync();
+        await using var other = await cluster.AddAsync("blog", "bytes=65536");
+        await using var shop = await cluster.AddAsync("shop", "bytes=65536");
+        await FillAsync(shop, "shop/", 4);
+
+        await ExceedsAsync("bytes=64KiB", shop.KeyValues.PutAsync("shop/x", "", null, Token));
+        await ExceedsAsync("bytes=64KiB", shop.KeyValues.When().Then(Operation.Put("shop/x", "")).CommitAsync(Token));
+        await FillAsync(shop, "shop/", 4);
+        await FillAsync(other, "blog/", 4);
+        await (await shop.Locks.AcquireAsync("shop", cancellationToken: Token)).DisposeAsync();
+
+        await shop.KeyValues.DeleteAsync("shop/0", cancellationToken: Token);
+        await shop.KeyValues.PutAsync("shop/x", Large, null, Token);
+        await cluster.RestartAsync();
+        await using var restarted = cluster.Connect("shop");
+        await ExceedsAsync("bytes=64KiB", restarted.KeyValues.PutAsync("shop/y", "", null, Token));
+        Assert.Equal(64 << 10, (await cluster.UsageAsync("shop", "bytes")).Used);
+    }
+
+    [Fact]
+    public async Task Simultaneous_small_writes_with_a_lease_end_at_the_reserve()
+    {
+        await using var cluster = await StartAsync();
+        await using var shop = await cluster.AddAsync("shop", "bytes=8192");
+        var leased = new PutOptions { Lease = (await shop.Leases.GrantAsync(TimeSpan.FromHours(1), cancellationToken: Token)).Id };
+
+        await ExceedsAsync("bytes=8KiB", Task.WhenAll(
+            Enumerable.Range(100, 100).Select(i => shop.KeyValues.PutAsync($"shop/{i}", new string('v', 248), leased, Token))));
+
+        Assert.InRange((await cluster.UsageAsync("shop", "bytes")).Used, 512, 8192 + 2048);
+    }
+
+    [Fact]
+    public async Task Filling_shared_keys_takes_none_of_the_space_for_the_own_keys_of_another_application()
+    {
+        await using var cluster = await StartAsync();
+        await using var small = await cluster.AddAsync("blog", "bytes=32768");
+        await using var greedy = await cluster.AddAsync("shop");
+        await FillAsync(greedy, "shared/", 4);
+
+        await FillAsync(small, "blog/", 2);
+        await ExceedsAsync("bytes=32KiB", small.KeyValues.PutAsync("shared/x", "", null, Token));
+        await ExceedsAsync("bytes=32KiB", small.KeyValues.PutAsync("blog/x", "", null, Token));
+    }
+
+    [Fact]
+    public async Task Overwrites_at_all_members_count_until_a_compaction()
+    {
+        await using var cluster = await StartAsync(members: 3);
+        await using var shop = await cluster.AddAsync("shop", "history=65536");
+        await using var elsewhere = cluster.Connect("shop", "n2");
+        for (var i = 0; i < 4; i++)
+        {
+            await (i < 2 ? shop : elsewhere).KeyValues.PutAsync("shop/0", Large, null, Token);
+        }
+
+        await ExceedsAsync("history=64KiB", elsewhere.KeyValues.PutAsync("shop/0", "", null, Token));
+        await (await shop.Locks.AcquireAsync("shop", cancellationToken: Token)).DisposeAsync();
+        var deleted = await shop.KeyValues.DeleteAsync("shop/0", cancellationToken: Token);
+
+        await new Protocol.Etcd.KV.KVClient(cluster.Root).CompactAsync(new() { Revision = deleted.Revision }, cancellationToken: Token);
+        await FillAsync(elsewhere, "shop/", 4);
+    }
+
+    [Fact]
+    public async Task Writes_stop_counting_when_the_members_could_compact_them()
+    {
+        var retention = new AutoCompactionOptions(null, null) { KeptWhenFull = TimeSpan.FromMilliseconds(200) };
+        await using var cluster = await StartAsync(configure: options => options with { AutoCompaction = retention });
+        await using var shop = await cluster.AddAsync("shop", "history=16384");
+        await FillAsync(shop, "shop/", 1);
+
+        await Eventually.Holds(async () => (await cluster.UsageAsync("shop", "history")).Used == 0);
+
+        await FillAsync(shop, "shop/", 1);
+        Assert.True(cluster.Members["n1"].Foundation.Store.Default.View.CompactRevision <= 0);
+    }
+
+    [Fact]
+    public async Task Keys_count_in_the_partition_that_they_have_moved_to_also_at_members_without_a_replica()
+    {
+        await using var cluster = await StartAsync(members: 3);
+        await using var shop = await cluster.AddAsync("shop", "bytes=32768");
+        await FillAsync(shop, "shop/", 2);
+        var partitions = new Partitions.PartitionsClient(cluster.Root);
+
+        var created = await partitions.CreatePartitionAsync(
+            new() { Prefix = ByteString.CopyFromUtf8("shop/"), ReplicaCount = 1 }, cancellationToken: Token);
+        foreach (var member in cluster.Members.Names)
+        {
+            await using var client = cluster.Connect("shop", member);
+            await ExceedsAsync("bytes=32KiB", client.KeyValues.PutAsync("shop/x", "", null, Token));
+        }
+
+        Assert.Equal(32 << 10, (await cluster.UsageAsync("shop", "bytes")).Used);
+        await shop.KeyValues.PutAsync("locks/shop/data", "in partition 0", null, Token);
+        await partitions.JoinPartitionAsync(new() { PartitionId = created.Partition.Id }, cancellationToken: Token);
+        await ExceedsAsync("bytes=32KiB", shop.KeyValues.PutAsync("shop/x", "", null, Token));
+    }
+
+    private static async Task FillAsync(CoordinationClient client, string prefix, int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            await client.KeyValues.PutAsync($"{prefix}{i}", Large, null, Token);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using Coordination.Client;
+using Coordination.EmbeddedNodes;
+using Coordination.Protocol.V1;
+using static Coordination.Api.Tests.Applications.BudgetCluster;
+
+namespace Coordination.Api.Tests.Applications;
+
+public sealed class LeaseBudgetTests
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Grants_at_all_members_together_get_exactly_the_budget()
+    {
+        await using var cluster = await StartAsync(members: 3);
+        await using var other = await cluster.AddAsync("other", "leases=10");
+        await using var first = await cluster.AddAsync("leaker", "leases=10");
+        await using var second = cluster.Connect("leaker", "n2");
+        await using var third = cluster.Connect("leaker", "n3");
+        CoordinationClient[] clients = [first, second, third];
+
+        var grants = Enumerable.Range(0, 60).Select(i => clients[i % 3].Leases.GrantAsync(Hour, cancellationToken: Token)).ToList();
+        await Assert.ThrowsAsync<RequestRefusedException>(() => Task.WhenAll(grants));
+
+        var granted = grants.ToLookup(static grant => grant.IsCompletedSuccessfully);
+        Assert.Equal(10, granted[true].Count());
+        await Task.WhenAll(granted[false].Select(static grant => ExceedsAsync("leases=10", grant)));
+        Assert.Equal(
+            new BudgetUsage { Name = "leases", Limited = true, Limit = 10, Used = 10, Refusals = 50 },
+            await cluster.UsageAsync("leaker", "leases"));
+        await other.Leases.GrantAsync(Hour, cancellationToken: Token);
+        await second.Leases.RevokeAsync((await granted[true].First()).Id, Token);
+        await third.Leases.GrantAsync(Hour, cancellationToken: Token);
+    }
+
+    [Fact]
+    public async Task Leases_get_an_owner_when_all_members_can_store_it_and_keep_it_through_a_restart()
+    {
+        await using var cluster = await StartAsync();
+        await using var early = await cluster.AddAsync("shop", "leases=1");
+        await Release.PublishAsync(cluster.Members["n1"], 13, cluster.Members["n1"].MemberId);
+        await early.Leases.GrantAsync(Hour, cancellationToken: Token);
+        await early.Leases.GrantAsync(Hour, cancellationToken: Token);
+
+        await cluster.RestartAsync();
+        await using var upgraded = cluster.Connect("shop");
+        await Eventually.Holds(cluster.Members["n1"].Foundation.Members.CanOwnLeases);
+        await upgraded.Leases.GrantAsync(Hour, new LeaseId(7), Token);
+
+        await cluster.RestartAsync();
+        var owned = await new Budgets.BudgetsClient(cluster.Root)
+            .ListOwnedLeasesAsync(new() { Application = "shop" }, cancellationToken: Token);
+        Assert.Equal([7], owned.LeaseIds);
+        var sessions = new Sessions.SessionsClient(await cluster.SignInAsync("shop"));
+        await RefusesAsync(
+            Grpc.Core.StatusCode.ResourceExhausted, "raise it with 'coordctl app budget shop leases=2'",
+            sessions.OpenSessionAsync(new(), cancellationToken: Token).ResponseAsync);
+    }
+}
