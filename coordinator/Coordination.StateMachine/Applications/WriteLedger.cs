@@ -51,7 +51,10 @@ public sealed class WriteLedger
     {
         foreach (var (application, account) in _accounts)
         {
-            _accounts[application] = account with { Marks = account.Marks.RemoveRange(0, Math.Max(0, account.FindMark(revision))) };
+            var marks = revision >= account.Revision
+                ? [(account.Revision, account.Total)]
+                : account.Marks.RemoveRange(0, Math.Max(0, account.FindMark(revision)));
+            _accounts[application] = account with { Marks = marks };
         }
     }
 
