@@ -21,7 +21,8 @@ internal sealed class OtherMembers(ReplicaNetwork peers, ClusterMembers members,
     {
         var call = PartitionCallCodec.Encode(kind, request);
         return Task.WhenAll(members.All.Where(member => member.Id != members.SelfId && member is { IsWitness: false, HasStarted: true })
-            .Select(async member => (member.Name, await TryCallAsync(member, call, parser).ConfigureAwait(false))));
+            .Select(async member =>
+                (member.Name, IsKnown(member, kind) ? await TryCallAsync(member, call, parser).ConfigureAwait(false) : null)));
     }
 
     /// <summary>Sends an encoded request to one member. Returns its response, or null if it does not respond.</summary>
@@ -40,4 +41,8 @@ internal sealed class OtherMembers(ReplicaNetwork peers, ClusterMembers members,
             return null;
         }
     }
+
+    /// <summary>An earlier release logs an error for each call that it does not know, and the console repeats this one.</summary>
+    private bool IsKnown(ClusterMember member, PartitionCallKind kind) =>
+        kind != PartitionCallKind.ApplicationUsage || members.KnowsBudgets(member.Id);
 }

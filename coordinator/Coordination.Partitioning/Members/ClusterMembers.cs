@@ -56,7 +56,7 @@ internal sealed partial class ClusterMembers(
     /// <summary>The number of members that can apply a join in parts, and that say which members they are connected to.</summary>
     private const byte JoinParts = 13;
 
-    /// <summary>The number of members that can apply and store leases with an owner.</summary>
+    /// <summary>The number of members that can apply and store leases with an owner, and that enforce budgets.</summary>
     private const byte LeaseOwners = 14;
 
     private const byte Latest = LeaseOwners;
@@ -245,6 +245,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>Returns whether all members can apply and store leases with an owner.</summary>
     public bool CanOwnLeases() => _metadata?.Current is { } known
         && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= LeaseOwners);
+
+    /// <summary>Returns whether a member reports what applications use.</summary>
+    public bool KnowsBudgets(ulong member) =>
+        MemberRows.FindFeatures(_metadata?.Current ?? MetadataSnapshot.Empty, member) >= LeaseOwners;
 
     /// <summary>Returns whether a member says which members it is connected to.</summary>
     public bool ReportsConnections(ulong member) =>

@@ -33,6 +33,10 @@ public sealed class LeaseBudgetTests
         await other.Leases.GrantAsync(Hour, cancellationToken: Token);
         await second.Leases.RevokeAsync((await granted[true].First()).Id, Token);
         await third.Leases.GrantAsync(Hour, cancellationToken: Token);
+
+        await Release.PublishAsync(cluster.Members["n1"], 13, cluster.Members["n3"].MemberId);
+        var mixed = await new Budgets.BudgetsClient(cluster.Root).ListUsageAsync(new(), cancellationToken: Token);
+        Assert.Equal(["n3"], mixed.OtherMembers);
     }
 
     [Fact]
