@@ -63,7 +63,9 @@ public sealed class CoordinationClientOptions
     /// object apply to new connections, so that a program can replace its certificate. To send intermediate certificates, too, set
     /// <see cref="SslClientAuthenticationOptions.ClientCertificateContext"/>.
     /// </summary>
-    /// <value>The default is null: the system's authorities, and no client certificate.</value>
+    /// <value>
+    /// The default is null: no client certificate, and the CA in an endpoint that ends with <c>#ca=...</c>, or else those of the system.
+    /// </value>
     public SslClientAuthenticationOptions? Tls { get; set; }
 
     /// <summary>
@@ -170,6 +172,11 @@ public sealed class CoordinationClientOptions
     internal (string Name, string Password)? User =>
         UserName is { } name ? (name, Password ?? "") : EndpointAddress.FindUser(string.Join(',', WrittenEndpoints));
 
+    /// <summary>Gets <see cref="Tls"/>, or else options for the CA in the endpoints; null without both.</summary>
+    internal SslClientAuthenticationOptions? TlsInUse => Tls ?? (Authority is { } text ? EndpointAuthority.CreateTls(text) : null);
+
+    private string? Authority => EndpointAuthority.FindText(string.Join(',', WrittenEndpoints));
+
     private IEnumerable<string> WrittenEndpoints => Endpoints.Select(endpoint => endpoint?.OriginalString ?? "").Concat(TextEndpoints);
 
     /// <summary>Returns a message for each invalid option; empty when all are valid.</summary>
@@ -179,6 +186,11 @@ public sealed class CoordinationClientOptions
         if (ReadEndpoints(errors).Count == 0 && errors.Count == 0)
         {
             errors.Add($"{nameof(Endpoints)} is empty: name at least one server.");
+        }
+
+        if (Authority is { } authority && EndpointAuthority.Decode(authority) is null)
+        {
+            errors.Add(EndpointAuthority.Damaged);
         }
 
         if (UserName is { Length: 0 })
@@ -225,6 +237,6 @@ public sealed class CoordinationClientOptions
     /// <summary>Returns the addresses of the servers, and adds an error for each entry that is not an address.</summary>
     internal IReadOnlyList<Uri> ReadEndpoints(List<string> errors) =>
     [
-        .. WrittenEndpoints.SelectMany(text => EndpointAddress.Read(text, hasTls: Tls is not null, errors)),
+        .. WrittenEndpoints.SelectMany(text => EndpointAddress.Read(text, hasTls: Tls is not null || Authority is not null, errors)),
     ];
 }

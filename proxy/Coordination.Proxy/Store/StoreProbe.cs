@@ -17,7 +17,7 @@ internal sealed class StoreProbe : IDisposable
     public StoreProbe(IOptions<CoordinationProxyOptions> options, OutgoingTls outgoing)
     {
         // Probes use the same TLS settings as the registry's client.
-        var tls = StoreClient.OptionsOf(options.Value, outgoing.Coordinators, loggers: null, meters: null).Tls;
+        var tls = StoreClient.OptionsOf(options.Value, outgoing.Coordinators, loggers: null, meters: null).TlsInUse;
         _client = new HttpClient(new SocketsHttpHandler
         {
             UseProxy = false,

@@ -79,7 +79,7 @@ internal sealed class Endpoint : IDisposable
 
         // Servers on unix sockets ignore the host name.
         var url = socket is null ? address : new Uri(address.Scheme == "unix" ? "http://localhost" : "https://localhost");
-        var tls = url.Scheme == Uri.UriSchemeHttps ? options.Tls : null;
+        var tls = url.Scheme == Uri.UriSchemeHttps ? options.TlsInUse : null;
         var handler = new SocketsHttpHandler
         {
             UseProxy = false,

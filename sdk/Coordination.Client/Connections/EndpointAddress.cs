@@ -56,9 +56,10 @@ internal static class EndpointAddress
         return null;
     }
 
-    /// <summary>Returns an address without its user and password, for messages.</summary>
+    /// <summary>Returns an address without its user, password and CA, for messages.</summary>
     public static string WithoutUser(string address)
     {
+        address = address.Split(EndpointAuthority.Mark)[0];
         var start = address.IndexOf(SchemeEnd, StringComparison.Ordinal) is >= 0 and var scheme ? scheme + SchemeEnd.Length : 0;
         var end = address.LastIndexOf('@');
         return end > start && address.AsSpan(start..end).Contains(':') ? address.Remove(start, end + 1 - start) : address;

@@ -150,6 +150,6 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
         }
 
         options.ReloadTls?.Invoke();
-        return ClientHandshake.Secure(connection, options.Tls ?? new(), host, SslApplicationProtocol.Http11);
+        return ClientHandshake.Secure(connection, options.TlsInUse ?? new(), host, SslApplicationProtocol.Http11);
     }
 }

@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import * as http from "node:http";
 import * as https from "node:https";
 import { unescape } from "node:querystring";
@@ -23,7 +24,7 @@ export interface ConnectionOptions {
   /** The user, if the cluster has users. The default is that of an endpoint such as `https://alice:secret@host`, or of the certificate. */
   user?: string;
   password?: string;
-  /** The CA to trust, and the client certificate with its key, in PEM format. */
+  /** The CA to trust, and the client certificate with its key, in PEM format. The default CA is that of an endpoint with `#ca=...`. */
   tls?: Pick<https.AgentOptions, "ca" | "cert" | "key" | "passphrase" | "servername">;
   /** The time for one member to respond before the next one is tried. The default is 3 seconds. */
   attemptTimeoutMs?: number;
@@ -71,11 +72,12 @@ export class Transport {
       this.#headers.authorization = `Basic ${Buffer.from(credentials).toString("base64")}`;
     }
 
+    const ca = findAuthority(this.#endpoints);
     for (const endpoint of this.#endpoints) {
-      endpoint.username = endpoint.password = "";
+      endpoint.username = endpoint.password = endpoint.hash = "";
     }
 
-    this.#secure = new https.Agent({ ...options.tls, keepAlive: true });
+    this.#secure = new https.Agent({ ...options.tls, ca: options.tls?.ca ?? ca, keepAlive: true });
     this.#attemptTimeoutMs = options.attemptTimeoutMs ?? 3000;
     this.#requestTimeoutMs = options.requestTimeoutMs ?? 10_000;
   }
@@ -213,6 +215,16 @@ function parseEndpoint(endpoint: string, needsTls: boolean): URL {
   }
 
   return new URL(endpoint);
+}
+
+/** Returns the CA of a connection setting that ends with `#ca=...`, in PEM format. */
+function findAuthority(endpoints: URL[]): string | undefined {
+  const encoded = endpoints.find((endpoint) => endpoint.hash.startsWith("#ca="))?.hash.slice("#ca=".length);
+  try {
+    return encoded === undefined ? undefined : new X509Certificate(Buffer.from(encoded, "base64url")).toString();
+  } catch (error) {
+    throw new TypeError("the certificate after #ca= in the endpoints is damaged; copy the whole setting again", { cause: error });
+  }
 }
 
 function parseResponse<T>(status: number, body: string): T {

@@ -46,7 +46,7 @@ class Client:
             have several, with commas.
         :param user: The user, if the cluster has users. The default is that of an endpoint such as `https://alice:secret@host`, or of the
             client certificate.
-        :param tls: The CA to trust, and the client certificate.
+        :param tls: The CA to trust, and the client certificate. The default is the CA of an endpoint with `#ca=...`.
         :param ttl: The time after which the locks and instances of a crashed process are removed.
         :param attempt_timeout: The time for one member to respond before the next one is tried.
         :param request_timeout: The time for which a request is retried before it fails with an UnavailableError.

@@ -1,3 +1,4 @@
+import base64
 import http.client
 import re
 import socket
@@ -78,6 +79,19 @@ class Endpoint:
         )
         connection.connect()
         return connection
+
+
+def find_authority(urls: list[str]) -> ssl.SSLContext | None:
+    """Returns a context that trusts only the CA of a connection setting that ends with `#ca=...`."""
+    text = next((url.partition("#ca=")[2] for url in urls if "#ca=" in url), None)
+    if text is None:
+        return None
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    try:
+        context.load_verify_locations(cadata=base64.urlsafe_b64decode(text + "=="))
+    except (ValueError, ssl.SSLError) as error:
+        raise ValueError("the certificate after #ca= in the endpoints is damaged; copy the whole setting again") from error
+    return context
 
 
 def _interrupt(channel: socket.socket) -> None:

@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 from urllib.parse import quote, unquote, urlsplit
 
 from ._cancellation import Cancellation, any_of
-from ._endpoint import Endpoint
+from ._endpoint import Endpoint, find_authority
 from ._errors import CoordinationError, RefusedError, UnavailableError
 from ._time import backoff, now
 
@@ -52,6 +52,7 @@ class Transport:
         request_timeout: float,
     ) -> None:
         urls = [url.strip() for url in (endpoints if isinstance(endpoints, str) else ",".join(endpoints)).split(",") if url.strip()]
+        tls = tls or find_authority(urls)
         self._endpoints = [Endpoint(url, tls) for url in urls]
         if not self._endpoints:
             raise ValueError("endpoints is empty; name at least one member")

@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Security.Cryptography.X509Certificates;
 using Coordination.Processes.Languages;
 using Coordination.Recipes.Tests.Servers;
 
@@ -5,6 +7,32 @@ namespace Coordination.Recipes.Tests.Languages;
 
 public sealed partial class ContractTests
 {
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_CA_in_a_connection_setting_is_the_only_trusted_one()
+    {
+        using var authority = new TestCertificateAuthority();
+        using var untrusted = new TestCertificateAuthority("untrusted");
+        var (folder, ports) = (new DirectoryInfo(authority.Folder), LoopbackPorts.Find() with { Scheme = "https" });
+        var own = authority.IssueServer("server", "127.0.0.1");
+        await using var server = ServerProcess.Start(
+            ServerCommand.Coordinator, ports, folder,
+            [$"--cert-file={own.CertificateFile}", $"--key-file={own.KeyFile}", "--peer-auto-tls"]);
+        await Eventually.Holds(() => server.Output.Contains("ready to serve", StringComparison.Ordinal), () => server.Output);
+
+        await ForEachAsync(Trusting(authority), static async worker => await worker.DoAsync("release", (await worker.HoldAsync("a")).Id));
+        await ForEachAsync(
+            Trusting(untrusted) with { Timeout = 1 },
+            static async worker => Assert.Equal($"{worker}: unavailable", $"{worker}: {await worker.RunAsync("lock", "a")}"));
+
+        WorkerSettings Trusting(TestCertificateAuthority trusted)
+        {
+            using var certificate = X509CertificateLoader.LoadCertificateFromFile(trusted.CertificateFile);
+            var url = $"https://127.0.0.1:{ports.Client}";
+            return new WorkerSettings([$"{url},{url}#ca={Base64Url.EncodeToString(certificate.RawData)}"]);
+        }
+    }
+
     [Fact]
     [Trait("Tier", "Long")]
     public async Task A_user_signs_in_by_certificate_or_password_and_locks_only_its_own_names()
