@@ -48,6 +48,10 @@
   items:
   - name: Deployment
     href: operations/deployment.md
+  - name: A secure cluster in five commands
+    href: operations/five-commands.md
+  - name: The built-in CA
+    href: operations/built-in-ca.md
   - name: Security
     href: operations/security.md
   - name: Applications

@@ -59,7 +59,8 @@ internal static class Commands
                 MakeMirrorCommand.Command),
             .. Section(
                 "CONTROL ACCESS",
-                AppCommands.Command, AuthCommands.Command, UserCommands.Command, RoleCommands.Command, ContextCommands.Command),
+                AppCommands.Command, AuthCommands.Command, UserCommands.Command, RoleCommands.Command, ContextCommands.Command,
+                TokenCommands.Command, AuthorityCommands.Command),
             .. Section(
                 "GET HELP",
                 HelpCommand.Command, OptionsCommand.Command, VersionCommand.Command, CompletionCommands.Command),

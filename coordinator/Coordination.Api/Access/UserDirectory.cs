@@ -15,8 +15,15 @@ namespace Coordination.Api.Access;
 /// </summary>
 internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers members, SpaceGuard space, PartitionReplica home)
 {
+    /// <summary>The row of the metadata that only clusters with a built-in CA have.</summary>
+    public const string AuthorityRow = "trust/authority";
+
     /// <summary>A new password can make a row this much longer, because its counter has a variable length.</summary>
     private const int FreeGrowthBytes = 2;
+
+    private static readonly Grpc.Core.Status UsersAreRequired = new(
+        Grpc.Core.StatusCode.FailedPrecondition,
+        "coordination: users cannot be disabled in a cluster with a built-in CA, because every client could then create a join token");
 
     /// <summary>Reads the users and roles for an administrator.</summary>
     /// <exception cref="Grpc.Core.RpcException">The caller is no administrator, or the cluster has no leader.</exception>
@@ -66,9 +73,9 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
         static status => status with { IsEnabled = true });
 
     /// <summary>Disables access control, if it is enabled.</summary>
-    /// <exception cref="Grpc.Core.RpcException">The caller is no administrator.</exception>
+    /// <exception cref="Grpc.Core.RpcException">The caller is no administrator, or the cluster has a built-in CA.</exception>
     public Task DisableAsync(Caller caller) => ChangeAsync(
-        caller, static _ => [],
+        caller, static current => current.Rows.ContainsKey(AuthorityRow) ? throw EtcdErrors.Refuse(UsersAreRequired) : [],
         static status => status.IsEnabled ? status with { IsEnabled = false, Revision = status.Revision + 1 } : status);
 
     private async Task ChangeAsync(

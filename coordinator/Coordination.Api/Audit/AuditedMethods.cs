@@ -12,7 +12,7 @@ internal static class AuditedMethods
     private static readonly string[] Services =
     [
         "/etcdserverpb.KV/", "/etcdserverpb.Lease/", "/etcdserverpb.Cluster/", "/etcdserverpb.Maintenance/", "/etcdserverpb.Auth/",
-        "/coordination.v1.Partitions/",
+        "/coordination.v1.Partitions/", "/coordination.v1.Trust/",
     ];
 
     /// <summary>Their methods that change nothing worth an entry. Methods that are added later get entries.</summary>
@@ -20,7 +20,7 @@ internal static class AuditedMethods
     {
         "Range", "RangeStream", "LeaseGrant", "LeaseKeepAlive", "LeaseTimeToLive", "LeaseLeases", "MemberList", "Status", "Hash", "HashKV",
         "AuthStatus", "UserGet", "UserList", "RoleGet", "RoleList", "ListPartitions", "CheckPartition", "GetSelfCompaction",
-        "ListRoutes",
+        "ListRoutes", "ListJoinTokens", "GetAuthority",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>The fields that say what a request is about. Only these are logged, so passwords and values never are.</summary>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Coordination.Client;
+using Coordination.Ctl.Access;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
 
@@ -98,7 +99,8 @@ internal static class AppCommands
             await GrantConflicts.CheckAsync(invocation, store, application, grants);
         }
 
-        var (urls, hasUsers) = (await ListUrlsAsync(invocation), await store.Accounts.AreEnabledAsync());
+        var (urls, hasUsers) = (await invocation.Connection.ListMemberUrlsAsync(), await store.Accounts.AreEnabledAsync());
+        var authority = await AuthorityCommands.FindTextAsync(invocation.Connection) is { } text ? EndpointAuthority.Mark + text : "";
         await store.Accounts.AddRoleAsync(application.Role);
         await store.GrantAsync(application, grants);
 
@@ -120,7 +122,7 @@ internal static class AppCommands
         await store.SyncAsync(name, leaving: []);
 
         var credentials = password is null ? "" : $"{name}:{password}@";
-        var setting = string.Join(',', urls.Select(url => url.Replace("://", $"://{credentials}", StringComparison.Ordinal)));
+        var setting = string.Join(',', urls.Select(url => url.Replace("://", $"://{credentials}", StringComparison.Ordinal))) + authority;
         var all = application.With(grants).Grants.Select(static grant => $"{grant}").ToList();
         await Console.Error.WriteLineAsync(
             $"Application {name} added: {string.Join(", ", all.DefaultIfEmpty("no grants"))}."
@@ -148,16 +150,6 @@ internal static class AppCommands
         {
             throw new CommandException(ExitCode.Error, error);
         }
-    }
-
-    /// <summary>Returns the members' URLs with the best scheme. Not every client supports unix sockets.</summary>
-    private static async Task<IReadOnlyList<string>> ListUrlsAsync(Invocation invocation)
-    {
-        var members = await invocation.Connection.CallAsync(static (server, call) => server.Cluster.MemberListAsync(new(), call));
-        var urls = members.Members.Where(static member => !member.IsLearner).SelectMany(static member => member.ClientURLs)
-            .DefaultIfEmpty(invocation.Connection.Servers[0].Calls.Address.OriginalString).Select(EndpointAddress.WithoutUser).Distinct();
-        var schemes = urls.GroupBy(static url => url.Split(':')[0]);
-        return [.. schemes.MaxBy(static same => same.Key switch { "https" => 2, "http" => 1, _ => 0 })!];
     }
 
     private static async Task<int> GrantAsync(Invocation invocation)

@@ -59,6 +59,16 @@ internal sealed class Connection : IDisposable
         }
     }
 
+    /// <summary>Returns the members' URLs with the best scheme. Not every client supports unix sockets.</summary>
+    public async Task<IReadOnlyList<string>> ListMemberUrlsAsync()
+    {
+        var members = await CallAsync(static (server, call) => server.Cluster.MemberListAsync(new(), call));
+        var urls = members.Members.Where(static member => !member.IsLearner).SelectMany(static member => member.ClientURLs)
+            .DefaultIfEmpty(Servers[0].Calls.Address.OriginalString).Select(EndpointAddress.WithoutUser).Distinct();
+        var schemes = urls.GroupBy(static url => url.Split(':')[0]);
+        return [.. schemes.MaxBy(static same => same.Key switch { "https" => 2, "http" => 1, _ => 0 })!];
+    }
+
     /// <summary>Sends a call to any server.</summary>
     /// <exception cref="RpcException">The server refused the call, or no server responded in time.</exception>
     public async Task<T> CallAsync<T>(Func<Endpoint, CallOptions, AsyncUnaryCall<T>> call, TimeSpan? timeout = null)

@@ -17,7 +17,7 @@ internal static class ConnectionSettings
         var inUrl = EndpointAddress.FindUser(parsed.Text("endpoints"));
         return new CoordinationClientOptions
         {
-            Tls = ReadTls(parsed.Text("cacert"), parsed.Text("cert"), parsed.Text("key"), parsed.Is("insecure-skip-tls-verify")),
+            Tls = ReadTls(parsed, parsed.Is("insecure-skip-tls-verify")),
             UserName = user ?? inUrl?.Name,
             Password = password ?? inUrl?.Password,
             ConnectTimeout = parsed.Duration("dial-timeout"),
@@ -41,21 +41,29 @@ internal static class ConnectionSettings
             : all;
     }
 
+    /// <summary>Returns the TLS options of the global flags. Without <c>--cacert</c>, the CA in the endpoints or context applies.</summary>
+    public static SslClientAuthenticationOptions? ReadTls(ParsedArguments parsed, bool skipsVerification) => ReadTls(
+        parsed.Text("cacert"), parsed.Text("cert"), parsed.Text("key"), skipsVerification,
+        EndpointAuthority.FindText(parsed.Text("endpoints")) ?? parsed.Values.GetValueOrDefault(ContextFile.Authority));
+
     /// <summary>Returns the TLS options; null if no setting needs them.</summary>
-    public static SslClientAuthenticationOptions? ReadTls(string authorities, string certificate, string key, bool skipsVerification)
+    public static SslClientAuthenticationOptions? ReadTls(
+        string authorities, string certificate, string key, bool skipsVerification, string? embeddedAuthority = null)
     {
         if (certificate.Length > 0 != key.Length > 0)
         {
             throw CommandException.BadArguments($"KeyFile and CertFile must both be present[key: {key}, cert: {certificate}]");
         }
 
-        if (authorities.Length == 0 && certificate.Length == 0 && !skipsVerification)
+        if (authorities.Length == 0 && certificate.Length == 0 && !skipsVerification && embeddedAuthority is null)
         {
             return null;
         }
 
         var tls = ClientHandshake.CreateOptions(
-            authorities.Length > 0 ? ReadFile(authorities, () => PemFiles.ReadAuthorities(authorities)) : null,
+            authorities.Length > 0 ? ReadFile(authorities, () => PemFiles.ReadAuthorities(authorities))
+            : embeddedAuthority is null ? null
+            : [EndpointAuthority.Decode(embeddedAuthority) ?? throw CommandException.BadArguments(EndpointAuthority.Damaged)],
             certificate.Length > 0 ? ReadFile(certificate, () => PemFiles.ReadCertificate(certificate, key)) : null);
         if (skipsVerification)
         {

@@ -1,9 +1,10 @@
+using Coordination.Ctl.Access;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
 
 namespace Coordination.Ctl.Contexts;
 
-/// <summary>The commands <c>context ...</c>. They call no server.</summary>
+/// <summary>The commands <c>context ...</c>. Only <c>refresh</c> calls a server.</summary>
 internal static class ContextCommands
 {
     public static readonly Command Command = new("context", "Saves the addresses, certificates and user of a cluster under a name")
@@ -20,6 +21,10 @@ internal static class ContextCommands
                     """,
             },
             Create("list", "Lists the contexts, without passwords", List) with { Arguments = "", ArgumentsMax = 0 },
+            new Command("refresh", "Stores the URLs of all members and the built-in CA in the selected context", RefreshAsync)
+            {
+                ArgumentsMax = 0,
+            },
             Create("remove", "Removes a context", Remove),
             Create("use", "Selects the context for commands without --context", Use) with
             {
@@ -41,10 +46,9 @@ internal static class ContextCommands
     private static void Add(Invocation invocation, ContextFile file)
     {
         var name = NameOf(invocation);
-        var current = file.Contexts.Count == 0 ? name : file.Current;
-        file.Contexts[name] = ContextSettings.Of(invocation.Parsed);
-        (file with { Current = current }).Write(ContextFile.DefaultPath);
-        var state = current == name ? "It is the current one." : $"To select it: coordctl context use {name}";
+        file = file.With(name, ContextSettings.Of(invocation.Parsed));
+        file.Write(ContextFile.DefaultPath);
+        var state = file.Current == name ? "It is the current one." : $"To select it: coordctl context use {name}";
         invocation.Output.Line($"Context {name} saved. {state}");
     }
 
@@ -59,6 +63,31 @@ internal static class ContextCommands
         }
 
         invocation.Output.Write(listing.ToReply("There is no context. Save one with: coordctl context add NAME --endpoints=HOST:PORT"));
+    }
+
+    private static async Task<int> RefreshAsync(Invocation invocation)
+    {
+        var (parsed, file) = (invocation.Parsed, ContextFile.Read(ContextFile.DefaultPath));
+
+        // Other addresses can be those of another cluster, so they change a context only if it is named.
+        var name = parsed.Has("context") ? parsed.Text("context")
+            : parsed.Has("endpoints") || parsed.Has("discovery-srv") ? null
+            : file.Current;
+        var context = file.Get(name ?? throw CommandException.BadArguments("name the context with --context"));
+        var urls = await invocation.Connection.ListMemberUrlsAsync();
+        if (!context.ContainsKey("discovery-srv"))
+        {
+            context["endpoints"] = string.Join(',', urls);
+        }
+
+        if (await AuthorityCommands.FindTextAsync(invocation.Connection) is { } authority)
+        {
+            context[ContextFile.Authority] = authority;
+        }
+
+        ContextFile.Read(ContextFile.DefaultPath).With(name, context).Write(ContextFile.DefaultPath);
+        invocation.Output.Line($"Context {name} refreshed. The members are at {string.Join(", ", urls)}.");
+        return ExitCode.Success;
     }
 
     private static void Remove(Invocation invocation, ContextFile file)

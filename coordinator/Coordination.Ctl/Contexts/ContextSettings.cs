@@ -11,19 +11,31 @@ internal static class ContextSettings
     private static readonly string[] Files = ["cacert", "cert", "key"];
 
     private static readonly string[] Saved =
-        [.. Addresses, .. Files, "insecure-skip-tls-verify", "insecure-transport", "user", "password", "dial-timeout", "command-timeout"];
+    [
+        .. Addresses, .. Files, ContextFile.Authority, "insecure-skip-tls-verify", "insecure-transport", "user", "password", "dial-timeout",
+        "command-timeout",
+    ];
+
+    /// <exception cref="CommandException">There is no such context.</exception>
+    public static Dictionary<string, string> Get(this ContextFile file, string name) => file.Contexts.GetValueOrDefault(name)
+        ?? throw new CommandException(ExitCode.Error, $"There is no context '{name}'. 'coordctl context list' shows all.");
 
     /// <summary>Returns the context for the given flags and variables.</summary>
     /// <exception cref="CommandException">An address is invalid, or a file cannot be read.</exception>
     public static Dictionary<string, string> Of(ParsedArguments parsed)
     {
-        var tls = ConnectionSettings.ReadTls(parsed.Text("cacert"), parsed.Text("cert"), parsed.Text("key"), skipsVerification: false);
+        var tls = ConnectionSettings.ReadTls(parsed, skipsVerification: false);
         var context = Saved.Where(flag => parsed.Has(flag) && parsed.Text(flag).Length > 0)
             .ToDictionary(static flag => flag, flag => Files.Contains(flag) ? Path.GetFullPath(parsed.Text(flag)) : parsed.Text(flag));
         if (!context.ContainsKey("discovery-srv"))
         {
             context["endpoints"] = string.Join(
                 ',', ConnectionSettings.ReadAddresses(parsed.Text("endpoints"), tls is not null).Select(static address => address.Name));
+        }
+
+        if (EndpointAuthority.FindText(parsed.Text("endpoints")) is { } authority)
+        {
+            context[ContextFile.Authority] = authority;
         }
 
         // Store the password apart from the user name, so that listings can hide it.
@@ -70,7 +82,8 @@ internal static class ContextSettings
 
     private static bool HasAddressesOf(ParsedArguments context, ParsedArguments parsed)
     {
-        var hasTls = Files.Any(context.Has) || context.Is("insecure-skip-tls-verify") || !context.Is("insecure-transport");
+        var hasTls = Files.Append(ContextFile.Authority).Any(context.Has) || context.Is("insecure-skip-tls-verify")
+            || !context.Is("insecure-transport");
         return parsed.Has("discovery-srv")
             ? parsed.Text("discovery-srv") == context.Text("discovery-srv")
             : !parsed.Has("endpoints") || (context.Has("endpoints") && !Read(parsed).Except(Read(context)).Any());

@@ -9,13 +9,26 @@ internal static class ClusteringSettings
         "initial-cluster", UrlForms.Members, new Dictionary<string, IReadOnlyList<Uri>>(),
         "The initial members of a new cluster.", defaultText: "${name}=${initial-advertise-peer-urls}");
 
+    public static readonly Setting<IReadOnlyList<Uri>> AdvertisePeerUrls = SettingSection.Common.Option(
+        "initial-advertise-peer-urls", UrlForms.Advertised, static node => node.InitialAdvertisePeerUrls,
+        static (node, value) => node with { InitialAdvertisePeerUrls = value },
+        "URLs of this member for other members.");
+
+    public static readonly Setting<int> LearnersMax = Section.Option(
+        "max-learners", SettingForms.Int32(1, int.MaxValue), static node => node.LearnersMax,
+        static (node, value) => node with { LearnersMax = value },
+        "Maximum number of members without a vote.");
+
+    public static readonly Setting<OrleansGateway> Gateway = Section.Option(
+        "orleans-gateway",
+        SettingForms.Choice(("loopback", OrleansGateway.Loopback), ("all", OrleansGateway.All), ("off", OrleansGateway.Off)),
+        static node => node.OrleansGateway, static (node, value) => node with { OrleansGateway = value },
+        "Orleans clients that can connect to the client URLs: those from a loopback address (loopback), all, or none (off).");
+
     /// <summary>Gets all settings in the order of the help text.</summary>
     public static IReadOnlyList<IDescribedSetting> All { get; } =
     [
-        SettingSection.Common.Option(
-            "initial-advertise-peer-urls", UrlForms.Advertised, static node => node.InitialAdvertisePeerUrls,
-            static (node, value) => node with { InitialAdvertisePeerUrls = value },
-            "URLs of this member for other members."),
+        AdvertisePeerUrls,
         InitialCluster,
         SettingSection.Common.Option(
             "initial-cluster-state",
@@ -51,10 +64,7 @@ internal static class ClusteringSettings
             "raise-revisions", SettingForms.Boolean, static node => node.RaiseRevisions,
             static (node, value) => node with { RaiseRevisions = value },
             "With --force-new-cluster: continue above all revisions that lost writes can have had, so that fencing tokens grow."),
-        Section.Option(
-            "max-learners", SettingForms.Int32(1, int.MaxValue), static node => node.LearnersMax,
-            static (node, value) => node with { LearnersMax = value },
-            "Maximum number of members without a vote."),
+        LearnersMax,
         Section.Option(
             "max-voters", SettingForms.ZeroOr(3, int.MaxValue), static node => node.VotersMax,
             static (node, value) => node with { VotersMax = (int)value },
@@ -72,10 +82,6 @@ internal static class ClusteringSettings
         Section.Option(
             "orleans-silo", SettingForms.Boolean, static node => node.RunsSilo, static (node, value) => node with { RunsSilo = value },
             "Whether this member runs an Orleans silo, whose grains host its replicas. Native AOT binaries and witnesses have none."),
-        Section.Option(
-            "orleans-gateway",
-            SettingForms.Choice(("loopback", OrleansGateway.Loopback), ("all", OrleansGateway.All), ("off", OrleansGateway.Off)),
-            static node => node.OrleansGateway, static (node, value) => node with { OrleansGateway = value },
-            "Orleans clients that can connect to the client URLs: those from a loopback address (loopback), all, or none (off)."),
+        Gateway,
     ];
 }

@@ -38,12 +38,14 @@ internal static class MemberSettings
         static (node, value) => node with { ElectionTimeout = value },
         "Time without a heartbeat after which a follower starts an election, in milliseconds.");
 
+    public static readonly Setting<string> Name = SettingSection.Common.Option(
+        "name", SettingForms.RequiredText, static node => node.Name, static (node, value) => node with { Name = value },
+        "The name of this member.");
+
     /// <summary>Gets all settings in the order of the help text.</summary>
     public static IReadOnlyList<IDescribedSetting> All { get; } =
     [
-        SettingSection.Common.Option(
-            "name", SettingForms.RequiredText, static node => node.Name, static (node, value) => node with { Name = value },
-            "The name of this member."),
+        Name,
         DataDirectory,
         Section.Option(
             "wal-dir", SettingForms.OptionalText, static node => node.LogDirectory,

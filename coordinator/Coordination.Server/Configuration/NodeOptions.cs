@@ -7,6 +7,7 @@ using Coordination.Replication.Watching;
 using Coordination.Server.Configuration;
 using Coordination.Server.Elastic;
 using Coordination.Server.Listening;
+using Coordination.Server.Trust;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Server;
@@ -43,6 +44,9 @@ public sealed record NodeOptions
 
     /// <summary>Gets the locator of members that have moved; null if only an operator changes addresses.</summary>
     internal MemberLocator? Locator { get; init; }
+
+    /// <summary>Gets the settings of the built-in CA; null if the member does not use it.</summary>
+    internal TrustOptions? Trust { get; init; }
 
     /// <inheritdoc cref="EtcdServiceOptions.IsExemptFromQuota"/>
     internal Func<ReadOnlyMemory<byte>, bool>? IsExemptFromQuota

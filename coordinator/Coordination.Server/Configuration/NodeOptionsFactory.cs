@@ -15,6 +15,7 @@ internal static class NodeOptionsFactory
     public static NodeOptions Create(SettingValues values, ConfigurationReport report)
     {
         FeatureGateRules.Apply(values, report);
+        TrustSettings.Imply(values, report);
         var options = Settings.All.OfType<IOptionSetting>()
             .Aggregate(NodeOptions.Default, (options, setting) => setting.Fill(options, values));
         options = options with
@@ -30,6 +31,7 @@ internal static class NodeOptionsFactory
             Tracing = values.Get(ObservabilitySettings.EnableTracing) ? options.Tracing ?? TracingOptions.Default : null,
         };
         options = RegistrySettings.Fill(options, values, report);
+        options = TrustSettings.Fill(options, values, report);
         CheckTimes(options, values, report);
         UrlRules.Check(options, values, report);
         TlsRules.Check(options, report);

@@ -11,6 +11,7 @@ internal static class Settings
     public static IReadOnlyList<IDescribedSetting> All { get; } =
     [
         .. MemberSettings.All, .. RegistrySettings.All, .. ClusteringSettings.All, .. DiscoverySettings.All,
-        .. TlsSettings.All, .. LimitSettings.All, .. UserSettings.All, .. StorageSettings.All, .. ObservabilitySettings.All,
+        .. TrustSettings.All, .. TlsSettings.All, .. LimitSettings.All, .. UserSettings.All, .. StorageSettings.All,
+        .. ObservabilitySettings.All,
     ];
 }

@@ -9,6 +9,7 @@ using Coordination.Server.Configuration;
 using Coordination.Server.Hosting;
 using Coordination.Server.Http;
 using Coordination.Server.Logging;
+using Coordination.Server.Trust;
 
 namespace Coordination.Server;
 
@@ -188,6 +189,7 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
                 await StartStep.RunAsync(stop => CheckDataAsync(checks, stop), foundation.Ended, cancellationToken);
             }
 
+            await (application.Services.GetService<FirstStart>()?.RunAsync() ?? Task.CompletedTask);
             await StartListeningAsync(application, cancellationToken);
             foundation.Ports.ClientsOpened.SetResult();
             CheckVersion(foundation.Members.Version);

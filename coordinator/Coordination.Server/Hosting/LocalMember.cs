@@ -8,6 +8,7 @@ using Coordination.Server.Incarnations;
 using Coordination.Server.Logging;
 using Coordination.Server.Metrics;
 using Coordination.Server.Tls;
+using Coordination.Server.Trust;
 
 namespace Coordination.Server.Hosting;
 
@@ -58,6 +59,9 @@ internal sealed class LocalMember : IAsyncDisposable
 
     public NodeTls Tls { get; }
 
+    /// <summary>Gets the issuer of this member's certificate; null without the built-in CA.</summary>
+    public MemberCertificate? Certificate { get; private init; }
+
     /// <summary>Gets what asks other members for the list of members.</summary>
     public MemberListReader Reader { get; }
 
@@ -74,11 +78,14 @@ internal sealed class LocalMember : IAsyncDisposable
     {
         var services = BuildServices();
         DataDirectory? directory = null;
+        MemberCertificate? certificate = null;
         NodeTls? tls = null;
         try
         {
             options = await MemberDiscovery.FindAsync(options, logging.Loggers, cancellationToken);
+            options = await Enrollment.PrepareAsync(options, logging.Loggers, cancellationToken);
             directory = DataDirectory.Open(options);
+            certificate = options.Trust is { } trust ? new(options, trust, logging.Loggers.CreateLogger<MemberCertificate>()) : null;
             tls = NodeTls.Open(
                 options, directory.Path, FindPeerUrls(options, directory), logging.Loggers, services.GetRequiredService<IMeterFactory>(),
                 options.TimeProvider);
@@ -98,12 +105,12 @@ internal sealed class LocalMember : IAsyncDisposable
                 directory.Join(identity);
             }
 
-            return new LocalMember(options, logging, services, directory, tls, reader);
+            return new LocalMember(options, logging, services, directory, tls, reader) { Certificate = certificate };
         }
         catch
         {
             // Releases what was opened; the caller handles the exception.
-            await CloseAsync(logging, services, directory, tls);
+            await CloseAsync(logging, services, directory, certificate, tls);
             throw;
         }
     }
@@ -112,7 +119,7 @@ internal sealed class LocalMember : IAsyncDisposable
     public ValueTask DisposeAsync()
     {
         _watchdog.Dispose();
-        return CloseAsync(Logging, _services, Directory, Tls);
+        return CloseAsync(Logging, _services, Directory, Certificate, Tls);
     }
 
     private static ServiceProvider BuildServices()
@@ -135,10 +142,12 @@ internal sealed class LocalMember : IAsyncDisposable
         ? directory.Identity.Members.SelectMany(static member => member.PeerUrls).Select(static url => new Uri(url))
         : options.InitialCluster.Values.SelectMany(static urls => urls);
 
-    private static async ValueTask CloseAsync(NodeLogging logging, ServiceProvider services, DataDirectory? directory, NodeTls? tls)
+    private static async ValueTask CloseAsync(
+        NodeLogging logging, ServiceProvider services, DataDirectory? directory, MemberCertificate? certificate, NodeTls? tls)
     {
         try
         {
+            await (certificate?.DisposeAsync() ?? ValueTask.CompletedTask);
             await (tls?.DisposeAsync() ?? ValueTask.CompletedTask);
         }
         finally

@@ -11,6 +11,7 @@ using Coordination.Server.Identity;
 using Coordination.Server.Incarnations;
 using Coordination.Server.Logging;
 using Coordination.Server.Metrics;
+using Coordination.Server.Trust;
 using Coordination.StateMachine.Metadata;
 
 namespace Coordination.Server.Hosting;
@@ -43,6 +44,9 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
 
     /// <summary>Gets the files of this node's certificates, and when they expire.</summary>
     public IEnumerable<(string File, DateTimeOffset Until)> CertificateExpiries => _member.Tls.Expiries;
+
+    /// <inheritdoc cref="LocalMember.Certificate"/>
+    public MemberCertificate? Certificate => _member.Certificate;
 
     /// <summary>Gets the outputs of the audit log; null if it is disabled.</summary>
     public AuditOutput? Audit => _member.Logging.Audit;

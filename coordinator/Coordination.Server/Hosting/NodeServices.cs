@@ -36,6 +36,7 @@ using Coordination.Server.Discovery;
 using Coordination.Server.Http;
 using Coordination.Server.Keeping;
 using Coordination.Server.Metrics;
+using Coordination.Server.Trust;
 using Coordination.Silo.Partitions;
 using Grpc.AspNetCore.Server;
 using Grpc.AspNetCore.Server.Model;
@@ -75,6 +76,8 @@ internal static class NodeServices
         services.GetRequiredService<PeerMetrics>();
         services.GetRequiredService<SpaceMetrics>();
         StartPartitions(services, foundation);
+        services.GetService<AuthorityKeeper>();
+        services.GetService<LearnerKeeper>();
         foundation.Metrics.Observe(foundation.Store, foundation.Members, options, services.GetRequiredService<CallMetrics>());
         foundation.Metrics.Observe(foundation.Silo);
         foundation.Metrics.Observe(services.GetRequiredService<MemberReplacement>());
@@ -251,6 +254,8 @@ internal static class NodeServices
         AddService<QueueService, QueueMethods>(services);
         AddService<DocumentService, DocumentMethods>(services);
         AddService<AuditService, AuditMethods>(services);
+        services.AddSingleton<JoinService>();
+        AddService<TrustService, TrustMethods>(services);
         services.AddSingleton<ReflectionService>();
         services.AddSingleton<IServiceMethods, GeneratedMethods>();
         services.AddSingleton<IServiceMethodProvider<ApiService>, ApiMethods>();
@@ -284,6 +289,14 @@ internal static class NodeServices
         if (TokenSettings.FindJwt(options.AuthToken) is { } jwt)
         {
             services.AddSingleton<ITokenFormat>(provider => new JwtTokens(jwt, provider.GetRequiredService<TimeProvider>()));
+        }
+
+        if (foundation.Certificate is { } certificate)
+        {
+            services.AddSingleton(certificate);
+            services.AddSingleton<FirstStart>();
+            services.AddSingleton<AuthorityKeeper>();
+            services.AddSingleton<LearnerKeeper>();
         }
 
         services.AddDiscovery(options);

@@ -17,7 +17,7 @@ internal static class DebugVariables
     public const string Path = "/debug/vars";
 
     /// <summary>Answers a request. As in etcd only the client ports serve the variables, since the arguments are among them.</summary>
-    public static async Task AnswerAsync(HttpContext context, PartitionReplica replica)
+    public static async Task AnswerAsync(HttpContext context, PartitionReplica replica, NodeOptions options)
     {
         if (!ClientPort.Has(context))
         {
@@ -34,7 +34,7 @@ internal static class DebugVariables
         }
 
         context.Response.ContentType = "application/json; charset=utf-8";
-        var variables = new JsonObject { ["cmdline"] = DescribeCommandLine() };
+        var variables = new JsonObject { ["cmdline"] = DescribeCommandLine(options) };
         if (ProcessMetrics.FindDescriptorLimit() is { } limit)
         {
             variables["file_descriptor_limit"] = limit;
@@ -46,8 +46,12 @@ internal static class DebugVariables
         variables.WriteTo(json);
     }
 
-    /// <summary>Lists the arguments of the server program. Those of an application that embeds the node may contain secrets.</summary>
-    private static JsonArray DescribeCommandLine() => JsonText.ListOf(NodeProcess.IsProgram ? Environment.GetCommandLineArgs() : []);
+    /// <summary>
+    /// Lists the arguments of the server program. Those of an application that embeds the node may contain secrets, and those of a member
+    /// with the built-in CA a join token.
+    /// </summary>
+    private static JsonArray DescribeCommandLine(NodeOptions options) =>
+        JsonText.ListOf(NodeProcess.IsProgram && options.Trust is null ? Environment.GetCommandLineArgs() : []);
 
     private static JsonObject DescribeMemory(GCMemoryInfo collection, long allocated) => new()
     {

@@ -22,7 +22,8 @@ internal static class HttpEndpoints
         ProbeEndpoint.Live(health, metrics).Map(endpoints);
         ProbeEndpoint.Ready(health, metrics).Map(endpoints);
         var replica = services.GetRequiredService<PartitionReplica>();
-        endpoints.Map(DebugVariables.Path, context => DebugVariables.AnswerAsync(context, replica));
+        var options = services.GetRequiredService<NodeOptions>();
+        endpoints.Map(DebugVariables.Path, context => DebugVariables.AnswerAsync(context, replica, options));
         var exporter = services.GetRequiredService<PrometheusExporter>();
         endpoints.MapGet("/metrics", context => AnswerMetricsAsync(context, exporter));
         endpoints.MapGet(HistoryEndpoint.Path, services.GetRequiredService<HistoryEndpoint>().AnswerAsync);

@@ -48,9 +48,7 @@ internal sealed class DataDirectory : IDisposable
         IDisposable? held = null;
         try
         {
-            RealFileSystem.Instance.CreateDirectory(path);
-            held = DirectoryLock.TryTake(path) ?? throw new NodeStartException(
-                $"The data directory {path} is in use by another node. Stop that one first, or give this one a --data-dir of its own.");
+            held = Lock(path);
             var identity = IdentityFile.Find(RealFileSystem.Instance, path) is { } stored
                 ? UpdateWitness(stored, path, options)
                 : Create(path, options);
@@ -66,16 +64,31 @@ internal sealed class DataDirectory : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new NodeStartException(
-                $"The data directory {path} cannot be used: {exception.Message.TrimEnd('.')}. Make it writable, or give another "
-                + "--data-dir.",
-                exception);
+            throw Unusable(path, exception);
         }
         finally
         {
             held?.Dispose();
         }
     }
+
+    /// <summary>Creates a directory if it is missing, and takes its lock.</summary>
+    /// <exception cref="NodeStartException">Another node has the lock.</exception>
+    /// <exception cref="IOException">The directory cannot be written.</exception>
+    public static IDisposable Lock(string path)
+    {
+        RealFileSystem.Instance.CreateDirectory(path);
+        return DirectoryLock.TryTake(path) ?? throw new NodeStartException(
+            $"The data directory {path} is in use by another node. Stop that one first, or give this one a --data-dir of its own.");
+    }
+
+    /// <summary>Returns whether a directory has a log or a state, also of a real etcd.</summary>
+    public static bool HasData(string path) => FindData(path) is not null || Directory.Exists(System.IO.Path.Combine(path, FolderOfEtcd));
+
+    /// <summary>Returns the error for a directory that cannot be read or written.</summary>
+    public static NodeStartException Unusable(string path, Exception failure) => new(
+        $"The data directory {path} cannot be used: {failure.Message.TrimEnd('.')}. Make it writable, or give another --data-dir.",
+        failure);
 
     /// <summary>Returns the identity that a new directory gets with these options.</summary>
     public static StoredIdentity InitialIdentityOf(NodeOptions options) =>

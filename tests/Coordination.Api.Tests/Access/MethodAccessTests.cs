@@ -66,6 +66,12 @@ public sealed class MethodAccessTests(SecuredNode secured) : IClassFixture<Secur
     {
         var row = MethodTable.Rows[method];
         var isOpen = row.Need == MethodNeed.Nothing;
+        if (row.Need == MethodNeed.JoinToken)
+        {
+            Assert.Equal(StatusCode.Unauthenticated, (await CallAsync(row, null)).StatusCode);
+            Assert.Equal(StatusCode.Unauthenticated, (await CallAsync(row, secured.Token)).StatusCode);
+            return;
+        }
 
         Assert.Equal(isOpen ? Status.DefaultSuccess : NoUser, await CallAsync(row, null));
         Assert.Equal(isOpen ? Status.DefaultSuccess : InvalidToken, await CallAsync(row, "wrong"));

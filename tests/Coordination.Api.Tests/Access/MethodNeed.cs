@@ -11,4 +11,7 @@ internal enum MethodNeed
 
     /// <summary>A permission for the keys of the request, or the role root.</summary>
     Permission,
+
+    /// <summary>A join token. Users make no difference.</summary>
+    JoinToken,
 }

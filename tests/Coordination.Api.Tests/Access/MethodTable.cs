@@ -117,6 +117,12 @@ internal static class MethodTable
         Row(
             Budgets.Descriptor, "ListOwnedLeases", new ListOwnedLeasesRequest { Application = "a" },
             "GET /v1/applications/{application}/leases"),
+        Row(Trust.Descriptor, "CreateJoinToken", new CreateJoinTokenRequest { TtlSeconds = 60 }),
+        Row(Trust.Descriptor, "ListJoinTokens", new ListJoinTokensRequest()),
+        Row(Trust.Descriptor, "RevokeJoinToken", new RevokeJoinTokenRequest { Id = "1" }),
+        Row(Trust.Descriptor, "GetAuthority", new GetAuthorityRequest(), MethodNeed.User),
+        Row(Trust.Descriptor, "RotateAuthority", new RotateAuthorityRequest()),
+        Row(Trust.Descriptor, "Join", new JoinRequest { Id = "1", Name = Name }, MethodNeed.JoinToken),
         Row(Folders.Descriptor, "ListFolder", new ListFolderRequest { Prefix = Key }, "GET /v1/keys"),
         Row(Folders.Descriptor, "ListParts", new ListPartsRequest(), MethodNeed.User, "GET /v1/keys/parts"),
         Row(Folders.Descriptor, "GetRevisions", new GetRevisionsRequest { Key = Key }, "GET /v1/keys/revisions"),

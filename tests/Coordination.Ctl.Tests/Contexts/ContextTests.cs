@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Contexts;
+using Coordination.Programs;
 
 namespace Coordination.Ctl.Tests.Contexts;
 
@@ -59,9 +60,9 @@ public sealed class ContextTests
 
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
         await File.WriteAllTextAsync(file, """{"contexts":{"prod":null}}""", Token);
-        Assert.Contains("cannot be read", Assert.Throws<CommandException>(() => ContextFile.Read(file)).Message, StringComparison.Ordinal);
+        Assert.Contains("cannot be read", Assert.Throws<IOException>(() => ContextFile.Read(file)).Message, StringComparison.Ordinal);
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.OtherRead);
-        Assert.Contains("chmod 600", Assert.Throws<CommandException>(() => ContextFile.Read(file)).Message, StringComparison.Ordinal);
+        Assert.Contains("chmod 600", Assert.Throws<IOException>(() => ContextFile.Read(file)).Message, StringComparison.Ordinal);
 
         Task<ProgramRun> RunAsync(string[] arguments, string? folder = null, string variable = "") => ProgramRun.Of(
             "env", [$"COORDCTL_CONTEXTS={file}", $"ETCDCTL_CONTEXT={variable}", CtlProgram.Path, .. arguments], TimeSpan.FromMinutes(1),

@@ -1,14 +1,16 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Coordination.Ctl.CommandLine;
 
-namespace Coordination.Ctl.Contexts;
+namespace Coordination.Programs;
 
-/// <summary>The saved contexts. They can contain passwords, so only its owner may read the file.</summary>
+/// <summary>The saved contexts of <c>coordctl</c>. They can contain passwords, so only its owner may read the file.</summary>
 /// <param name="Current">The name of the context that commands use by default; null for none.</param>
 /// <param name="Contexts">The values of the flags of each context.</param>
 internal sealed record ContextFile(string? Current, Dictionary<string, Dictionary<string, string>> Contexts)
 {
+    /// <summary>The value of a context that is no flag: the certificate of a built-in CA, as in a connection setting.</summary>
+    public const string Authority = "ca";
+
     public static string DefaultPath => Environment.GetEnvironmentVariable("COORDCTL_CONTEXTS") is { Length: > 0 } path
         ? Path.GetFullPath(path)
         : Path.Combine(ConfigurationFolder, "coordctl", "contexts.json");
@@ -17,7 +19,7 @@ internal sealed record ContextFile(string? Current, Dictionary<string, Dictionar
         Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify);
 
     /// <summary>Reads the file. A missing one has no contexts.</summary>
-    /// <exception cref="CommandException">The file is damaged, or other users have access to it.</exception>
+    /// <exception cref="IOException">The file is damaged, or other users have access to it.</exception>
     public static ContextFile Read(string path)
     {
         if (!File.Exists(path))
@@ -27,18 +29,18 @@ internal sealed record ContextFile(string? Current, Dictionary<string, Dictionar
 
         if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & PrivateFile.GroupAndOthers) != 0)
         {
-            throw new CommandException(ExitCode.Error, $"Other users have access to the contexts. Run: chmod 600 {path}");
+            throw new IOException($"Other users have access to the contexts. Run: chmod 600 {path}");
         }
 
-        var file = StoredJson.Find(File.ReadAllBytes(path), ContextJson.Default.ContextFile);
+        var file = Parse(File.ReadAllBytes(path));
         return file?.Contexts?.Values.All(static flags => flags?.Values.All(static value => value is not null) == true) == true
             ? file
-            : throw new CommandException(ExitCode.Error, $"The contexts in {path} cannot be read. Correct or delete the file.");
+            : throw new IOException($"The contexts in {path} cannot be read. Correct or delete the file.");
     }
 
-    /// <exception cref="CommandException">There is no such context.</exception>
-    public Dictionary<string, string> Get(string name) => Contexts.GetValueOrDefault(name)
-        ?? throw new CommandException(ExitCode.Error, $"There is no context '{name}'. 'coordctl context list' shows all.");
+    /// <summary>Adds or replaces a context. The first one becomes the current one.</summary>
+    public ContextFile With(string name, Dictionary<string, string> context) =>
+        new(Contexts.Count == 0 ? name : Current, new Dictionary<string, Dictionary<string, string>>(Contexts) { [name] = context });
 
     /// <summary>Replaces the file atomically.</summary>
     public void Write(string path)
@@ -58,6 +60,18 @@ internal sealed record ContextFile(string? Current, Dictionary<string, Dictionar
         finally
         {
             File.Delete(next);
+        }
+    }
+
+    private static ContextFile? Parse(byte[] content)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(content, ContextJson.Default.ContextFile);
+        }
+        catch (JsonException)
+        {
+            return null;
         }
     }
 }

@@ -1,0 +1,141 @@
+using System.Net;
+using Coordination.Server.Trust;
+using Coordination.Transport.Links;
+
+namespace Coordination.Server.Configuration;
+
+/// <summary>Declares <c>--init</c> and <c>--join</c>, and derives the other settings of such a member.</summary>
+internal static class TrustSettings
+{
+    private static readonly SettingSection Section = new(SettingGroup.Security);
+
+    private static readonly Setting<bool> Init = Section.Part(
+        "init", SettingForms.Boolean, false,
+        "Create a cluster with a built-in CA, TLS and users, unless this member has data.");
+
+    private static readonly Setting<string?> Join = Section.Part(
+        "join", SettingForms.OptionalText, null,
+        "Token from 'coordctl token create', or a file with it. Joins its cluster, unless this member has data.");
+
+    private static readonly Setting<string?> Address = Section.Part(
+        "address", SettingForms.OptionalText, null,
+        "With --init or --join: IP address or host name of this machine. The name and the URLs follow from it.");
+
+    private static readonly Setting<TimeSpan> Lifetime = Section.Part(
+        "certificate-lifetime", SettingForms.Duration(TimeSpan.FromSeconds(5)), TimeSpan.FromDays(30),
+        "With --init or --join: time for which this member's certificate is valid. It is renewed after a third.");
+
+    /// <summary>Gets all settings in the order of the help text.</summary>
+    public static IReadOnlyList<IDescribedSetting> All { get; } = [Init, Join, Address, Lifetime];
+
+    /// <summary>Sets the values that follow from these settings, unless they are given.</summary>
+    public static void Imply(SettingValues values, ConfigurationReport report)
+    {
+        if (FindMode(values) is not { } mode)
+        {
+            if (values.Get(Address) is not null)
+            {
+                report.Note($"{values.Describe(Address)} has no effect without --init or --join.");
+            }
+
+            return;
+        }
+
+        // The second member is a learner until the third one runs. Orleans clients would reach the silo itself without a user.
+        var source = new GivenSetting(SettingSource.Flag, $"--{mode.Name}", mode.Name, string.Empty);
+        Imply(values, ClusteringSettings.LearnersMax, 2, source);
+        Imply(values, ClusteringSettings.Gateway, OrleansGateway.Off, source);
+        if (values.Get(Address)?.Trim() is not { } address)
+        {
+            return;
+        }
+
+        var isNumeric = IPAddress.TryParse(address, out var parsed);
+        if (Uri.CheckHostName(address) == UriHostNameType.Unknown || address.Contains("]:", StringComparison.Ordinal)
+            || IPAddress.Any.Equals(parsed) || IPAddress.IPv6Any.Equals(parsed))
+        {
+            report.Refuse($"{values.Describe(Address)} must be one IP address or host name of this machine, without a scheme or port.");
+            return;
+        }
+
+        var host = new UriBuilder(Uri.UriSchemeHttps, address).Uri.Host;
+        var listened = isNumeric || host == "localhost" ? host : "0.0.0.0";
+        source = new GivenSetting(SettingSource.Flag, $"--{Address.Name}", Address.Name, address);
+        Imply(values, MemberSettings.Name, host, source);
+        Imply(values, MemberSettings.AdvertiseClientUrls, [new Uri($"https://{host}:2379")], source);
+        Imply(values, ClusteringSettings.AdvertisePeerUrls, [new Uri($"https://{host}:2380")], source);
+        Imply(values, MemberSettings.ListenClientUrls, [new Uri($"https://{listened}:2379")], source);
+        Imply(values, MemberSettings.ListenPeerUrls, [new Uri($"https://{listened}:2380")], source);
+    }
+
+    /// <summary>Returns the options with the files of the built-in CA, if the member uses it.</summary>
+    public static NodeOptions Fill(NodeOptions options, SettingValues values, ConfigurationReport report)
+    {
+        if (FindMode(values) is not { } mode)
+        {
+            return options;
+        }
+
+        Check(options, values, mode, report);
+        var folder = new TrustFolder(options.DataDirectory);
+        return options with
+        {
+            Trust = new TrustOptions(values.Get(Join)?.Trim(), values.Get(Lifetime)),
+            ClientTls = options.ClientTls with { CertificateFile = folder.MemberFile, KeyFile = folder.MemberFile },
+            PeerTls = options.PeerTls with
+            {
+                CertificateFile = folder.MemberFile,
+                KeyFile = folder.MemberFile,
+                AuthorityFile = folder.TrustedFile,
+                RequireClientCertificate = true,
+
+                // Only members have certificates of this CA, and each can issue one for any address.
+                SkipAddressCheck = true,
+            },
+        };
+    }
+
+    /// <summary>An empty token beside an address is a mistake, such as an unset variable. It must not start an open cluster.</summary>
+    private static Setting? FindMode(SettingValues values) =>
+        values.Get(Init) ? Init : values.IsGiven(Join) && (values.Get(Join) ?? values.Get(Address)) is not null ? Join : null;
+
+    private static void Imply<T>(SettingValues values, Setting<T> setting, T value, GivenSetting source)
+    {
+        if (!values.IsGiven(setting))
+        {
+            _ = values.TryAdd(setting, value, source, out _);
+        }
+    }
+
+    private static void Check(NodeOptions options, SettingValues values, Setting mode, ConfigurationReport report)
+    {
+        (bool IsBroken, string Rule)[] rules =
+        [
+            (mode == Init && values.Get(Join) is not null, "and --join exclude each other; use --init only for the first member"),
+            (mode == Join && string.IsNullOrWhiteSpace(values.Get(Join)), "is empty; give the output of 'coordctl token create'"),
+            (
+                !options.ListenPeerUrls.Concat(options.InitialAdvertisePeerUrls).Concat(options.AdvertiseClientUrls).All(IsHttps),
+                "needs --address, the IP address or host name of this machine. Peer URLs and advertised URLs must begin with https://"),
+            (
+                options.ListenClientUrls.Any(static url => !UrlScheme.IsSecured(url) && !UrlScheme.IsSocket(url) && !url.IsLoopback),
+                "allows http:// in --listen-client-urls only for loopback addresses; use https://"),
+            (
+                options.ClientTls.HasCertificate || options.PeerTls.HasCertificate || options.PeerTls.AuthorityFile is not null
+                || options.PeerTls.OutgoingCertificateFile is not null,
+                "uses the built-in CA; remove the flags for this member's certificates, for auto-tls, and --peer-trusted-ca-file"),
+            (
+                values.IsGiven(ClusteringSettings.InitialCluster) || options.InitialClusterState != InitialClusterState.New
+                || options.Discovery is not null || options.Witness is not null,
+                "finds the members itself; remove --initial-cluster, --initial-cluster-state, --witness and the flags for discovery"),
+            (values.Get(Lifetime) > TimeSpan.FromDays(3660), "allows a --certificate-lifetime of at most ten years"),
+        ];
+
+        // Without the value, which can be a token.
+        foreach (var (_, rule) in rules.Where(static rule => rule.IsBroken))
+        {
+            report.Refuse($"--{mode.Name} {rule}.");
+        }
+    }
+
+    private static bool IsHttps(Uri url) => url.Scheme == Uri.UriSchemeHttps;
+}

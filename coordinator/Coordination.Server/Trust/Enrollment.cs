@@ -1,0 +1,120 @@
+using Coordination.Replication.Directories;
+using Coordination.Server.Identity;
+using Coordination.Storage.Files;
+
+namespace Coordination.Server.Trust;
+
+/// <summary>
+/// The first step of a start with <c>--init</c> or <c>--join</c>. It gives a directory without data a CA, and returns the options with
+/// which the node creates or joins a cluster as it does with etcd's flags. A member with data skips it.
+/// </summary>
+/// <remarks>
+/// A directory without a log has promised nothing under its identity. So a start that was interrupted begins again, with a new identity.
+/// </remarks>
+internal static class Enrollment
+{
+    /// <summary>Members call a missing member at least once a second.</summary>
+    private static readonly TimeSpan ListenFor = TimeSpan.FromSeconds(3);
+
+    /// <exception cref="NodeStartException">The member must not start; the message says why.</exception>
+    public static async Task<NodeOptions> PrepareAsync(NodeOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
+    {
+        var path = Path.GetFullPath(options.DataDirectory);
+        var folder = new TrustFolder(path);
+        if (options.Trust is not { } trust)
+        {
+            return !folder.HasAuthority || options.PeerTls.HasCertificate ? options : throw new NodeStartException(
+                $"The member in {path} uses the built-in CA. Start it as the first time: with --address, and --init or --join.");
+        }
+
+        try
+        {
+            using var held = DataDirectory.Lock(path);
+            if (DataDirectory.HasData(path))
+            {
+                AdoptRestored(options, path, folder);
+                return options;
+            }
+
+            var client = trust.Join is null
+                ? null
+                : new JoinClient(options, JoinToken.Read(trust.Join), loggers.CreateLogger<JoinClient>());
+            await using var probe = new PeerProbe(options.ListenPeerUrls);
+            return client is null
+                ? await CreateAsync(options, path, probe, cancellationToken)
+                : await JoinAsync(options, path, client, probe, cancellationToken);
+        }
+        catch (Exception refusal) when (refusal is DataDirectoryException or InvalidDataException)
+        {
+            throw new NodeStartException(refusal.Message, refusal);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw DataDirectory.Unusable(path, failure);
+        }
+    }
+
+    /// <summary>A new CA would cut a member off from the others, so only a restored cluster of one member gets one.</summary>
+    private static void AdoptRestored(NodeOptions options, string path, TrustFolder folder)
+    {
+        var identity = IdentityFile.Find(RealFileSystem.Instance, path);
+        var isRestored = identity is { Incarnation.IsPending: true };
+        var urls = string.Join(',', options.InitialAdvertisePeerUrls.Select(static url => url.OriginalString));
+        if (isRestored && (options.Trust is not { Join: null } || identity!.Members is not [var only]
+            || string.Join(',', only.PeerUrls) != urls))
+        {
+            throw new NodeStartException(
+                $"The restore in {path} does not fit these settings. Restore a cluster of one member with the peer URL {urls}, start it "
+                + "with --init, and let the others join with empty directories.");
+        }
+
+        if (!folder.HasAuthority)
+        {
+            folder.Write(isRestored ? Authority.Create() : throw new NodeStartException(
+                $"The data directory {path} has data, but no built-in CA. Give an empty --data-dir, or start the member without --init and "
+                + $"--join. If {folder.AuthorityFile} was lost, copy it from another member."));
+        }
+    }
+
+    private static async Task<NodeOptions> CreateAsync(
+        NodeOptions options, string path, PeerProbe probe, CancellationToken cancellationToken)
+    {
+        const string Advice = "If this member has lost its data, start it with --join and a token from 'coordctl token create'.";
+        if (OperatorContext.FindExisting(options) is { } context)
+        {
+            throw new NodeStartException(
+                $"--init has already created a cluster at this address, and {path} has no data. Check --data-dir. {Advice} To create "
+                + $"another cluster, first run: coordctl context remove {context}");
+        }
+
+        await Task.WhenAny(probe.Caller, Task.Delay(ListenFor, options.TimeProvider, cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        if (probe.Caller.IsCompleted)
+        {
+            throw new NodeStartException(
+                $"--init would create a second cluster: a member at {await probe.Caller} calls this address, and {path} has no data. "
+                + $"Check --data-dir. {Advice}");
+        }
+
+        Begin(path, Authority.Create());
+
+        // The token makes the id of the cluster unique.
+        return options with { InitialClusterToken = $"{Guid.NewGuid()}" };
+    }
+
+    private static async Task<NodeOptions> JoinAsync(
+        NodeOptions options, string path, JoinClient client, PeerProbe probe, CancellationToken cancellationToken)
+    {
+        var joined = await client.JoinAsync(probe.Proof, cancellationToken);
+        Begin(path, Authority.Parse(joined.Authority.Span));
+        var members = joined.PeerUrls.ToDictionary(static url => url, static IReadOnlyList<Uri> (url) => [new Uri(url)]);
+        members[options.Name] = options.InitialAdvertisePeerUrls;
+        return options with { InitialClusterState = InitialClusterState.Existing, InitialCluster = members };
+    }
+
+    private static void Begin(string path, Authority authority)
+    {
+        File.Delete(Path.Combine(path, IdentityFile.FileName));
+        new TrustFolder(path).Write(authority);
+    }
+}

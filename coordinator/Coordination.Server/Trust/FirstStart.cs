@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using Coordination.Api.Access;
+using Coordination.Client;
+using Coordination.Partitioning.Requests;
+using Coordination.Replication;
+using Coordination.Server.Identity;
+using Coordination.StateMachine.Access;
+using Coordination.StateMachine.Metadata;
+
+namespace Coordination.Server.Trust;
+
+/// <summary>
+/// Secures a new or restored cluster before its client port opens. One write stores the CA, the user root and the first join token, and
+/// enables users. The secrets are saved before it, and a start that was interrupted creates new ones.
+/// </summary>
+internal sealed class FirstStart(NodeOptions options, MemberCertificate certificate, PartitionReplica home, Passwords passwords)
+{
+    private const int PasswordDigits = 40;
+    private static readonly TimeSpan TokenLifetime = TimeSpan.FromDays(1);
+
+    /// <summary>Does nothing in a cluster that has its CA. The store must have answered a linearizable read.</summary>
+    /// <exception cref="NodeStartException">The store or the data directory cannot be written.</exception>
+    public async Task RunAsync()
+    {
+        var known = home.Metadata.Current;
+        if (known.Rows.ContainsKey(UserDirectory.AuthorityRow))
+        {
+            return;
+        }
+
+        var folder = new TrustFolder(Path.GetFullPath(options.DataDirectory));
+        var password = RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true);
+        var token = JoinToken.Create(options.AdvertiseClientUrls.Select(static url => url.OriginalString), certificate.Authority);
+        var context = Save(folder, token, password);
+        await WriteAsync(
+        [
+            TrustRows.Write(known, certificate.Authority), TrustRows.Write(token, options.TimeProvider.GetUtcNow() + TokenLifetime),
+            .. EnableUsers(known, await passwords.HashAsync(password)),
+        ]);
+
+        // Only a terminal gets the token. Other output is usually stored as a log.
+        await Console.Out.WriteLineAsync($"""
+            Created a cluster with TLS and users. {context}
+            The connection setting of the user root is in {folder.RootFile}
+            A join token for 24 hours is in {folder.TokenFile}
+            On each further machine, run: coordinator --address=HOST --join={(Console.IsOutputRedirected ? "TOKEN" : token.Format())}
+            """);
+    }
+
+    /// <summary>A restored cluster keeps its other users.</summary>
+    private static MetadataWrite[] EnableUsers(MetadataSnapshot known, string hash)
+    {
+        var status = AccessRows.GetStatus(known);
+        status = status with { IsEnabled = true, Revision = status.Revision + 1, Changes = status.Changes + 1 };
+        var root = new StoredUser(StoredRole.Root, hash, [StoredRole.Root], status.Changes);
+        return [AccessRows.Write(known, status), AccessRows.Write(root)];
+    }
+
+    private string Save(TrustFolder folder, JoinToken token, string password)
+    {
+        try
+        {
+            var urls = token.ClientUrls.Select(url => url.Replace("://", $"://root:{password}@", StringComparison.Ordinal));
+            folder.Write(folder.RootFile, $"{string.Join(',', urls)}{EndpointAuthority.Mark}{token.Root}\n");
+            folder.Write(folder.TokenFile, $"{token.Format()}\n");
+            return OperatorContext.Save(options, token, password);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw DataDirectory.Unusable(options.DataDirectory, failure);
+        }
+    }
+
+    private async Task WriteAsync(MetadataWrite[] rows)
+    {
+        try
+        {
+            if (!await home.Metadata.WriteAsync(rows))
+            {
+                throw new NodeStartException("Another member has changed the users of the new cluster. Start this member again.");
+            }
+        }
+        catch (RefusedException refusal)
+        {
+            throw new NodeStartException($"Users could not be enabled: {refusal.Message}. Start this member again.", refusal);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using Coordination.Partitioning.Changes;
+
+namespace Coordination.Server.Trust;
+
+/// <summary>
+/// Issues this member's certificate from the CA on its own disk: at every start, and after a third of its lifetime. So a member needs no
+/// valid certificate and no quorum to start. The ports reload the files by themselves. Thread-safe.
+/// </summary>
+internal sealed partial class MemberCertificate : IAsyncDisposable
+{
+    private static readonly TimeSpan CheckIntervalMax = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly TrustFolder _folder;
+    private readonly string[] _hosts;
+    private readonly TimeSpan _lifetime;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly BackgroundTask _renewal;
+    private volatile Authority _authority;
+    private (long Version, DateTimeOffset Time) _issued;
+    private bool _hasFailed;
+
+    /// <exception cref="NodeStartException">The CA cannot be read.</exception>
+    public MemberCertificate(NodeOptions options, TrustOptions trust, ILogger<MemberCertificate> logger)
+    {
+        (_folder, _lifetime, _time, _logger) = (new(options.DataDirectory), trust.CertificateLifetime, options.TimeProvider, logger);
+        var urls = options.AdvertiseClientUrls.Concat(options.InitialAdvertisePeerUrls);
+        _hosts = [.. urls.Select(static url => url.IdnHost).Union(["localhost", "127.0.0.1"])];
+        _authority = _folder.ReadAuthority();
+        TryRenew();
+        _renewal = BackgroundTask.Start("renewing the certificate", RenewLaterAsync, _time, logger);
+    }
+
+    /// <summary>Gets the CA on this member's disk.</summary>
+    public Authority Authority => _authority;
+
+    /// <summary>Stores a CA if it is newer, and renews the certificate if that is due. Returns whether the files are up to date.</summary>
+    /// <remarks>A member with a full disk starts and runs with its previous certificate.</remarks>
+    public bool TryRenew(Authority? authority = null)
+    {
+        try
+        {
+            lock (_lock)
+            {
+                RenewLocked(authority);
+            }
+
+            Volatile.Write(ref _hasFailed, false);
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            if (!Interlocked.Exchange(ref _hasFailed, true))
+            {
+                LogNotRenewed(_folder.MemberFile, failure.Message);
+            }
+
+            return false;
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _renewal.DisposeAsync();
+
+    private async Task RenewLaterAsync(CancellationToken stopping)
+    {
+        await Task.Delay(_lifetime / 10 < CheckIntervalMax ? _lifetime / 10 : CheckIntervalMax, _time, stopping);
+        TryRenew();
+    }
+
+    private void RenewLocked(Authority? authority)
+    {
+        if (authority?.Version > _authority.Version)
+        {
+            _folder.Write(authority);
+            _authority = authority;
+        }
+
+        // A clock that was set back also needs a new certificate.
+        var now = _time.GetUtcNow();
+        if (_issued.Version != _authority.Version || now < _issued.Time || now >= _issued.Time + (_lifetime / 3))
+        {
+            _folder.Write(_folder.TrustedFile, _authority.TrustedPem);
+            _folder.Write(_folder.MemberFile, _authority.Issue(_hosts, now, _lifetime));
+            _issued = (_authority.Version, now);
+        }
+    }
+
+    [LoggerMessage(8700, LogLevel.Error, "could not renew the certificate {File}; retrying until it can be written: {Reason}")]
+    private partial void LogNotRenewed(string file, string reason);
+}

@@ -1,0 +1,44 @@
+namespace Coordination.Server.Trust;
+
+/// <summary>The context of <c>coordctl</c> that <c>--init</c> saves for the user who runs it. It is named after the client URL.</summary>
+internal static class OperatorContext
+{
+    /// <summary>Returns the name of the context if it exists. It shows that this machine has created a cluster before.</summary>
+    public static string? FindExisting(NodeOptions options)
+    {
+        try
+        {
+            return ContextFile.Read(ContextFile.DefaultPath).Contexts.ContainsKey(NameOf(options)) ? NameOf(options) : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Saving the context reports this.
+            return null;
+        }
+    }
+
+    /// <summary>Saves the context, and returns a sentence for the operator.</summary>
+    public static string Save(NodeOptions options, JoinToken cluster, string password)
+    {
+        var name = NameOf(options);
+        try
+        {
+            var file = ContextFile.Read(ContextFile.DefaultPath).With(name, new()
+            {
+                ["endpoints"] = string.Join(',', cluster.ClientUrls),
+                [ContextFile.Authority] = cluster.Root,
+                ["user"] = "root",
+                ["password"] = password,
+            });
+            file.Write(ContextFile.DefaultPath);
+            return file.Current == name ? $"coordctl signs in with the context {name}." : $"To manage it, run: coordctl context use {name}";
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Containers often have no home directory. The data directory has the same values.
+            return $"No context for coordctl was saved: {failure.Message}";
+        }
+    }
+
+    private static string NameOf(NodeOptions options) => options.AdvertiseClientUrls[0].Authority;
+}

@@ -1,0 +1,65 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Security.Cryptography;
+using Coordination.Api.Access;
+using Coordination.StateMachine.Metadata;
+
+namespace Coordination.Server.Trust;
+
+/// <summary>
+/// The rows of the cluster's metadata with the CA and the join tokens. Ranges, watches and the snapshots of clients contain no such rows.
+/// Their keys and values are part of the disk format.
+/// </summary>
+internal static class TrustRows
+{
+    private const string TokensBegin = "trust/tokens/";
+    private const string MembersBegin = "trust/members/";
+
+    public static Authority? FindAuthority(MetadataSnapshot known) =>
+        known.Rows.TryGetValue(UserDirectory.AuthorityRow, out var row) ? Authority.Parse(row.Value.Span) : null;
+
+    /// <summary>Returns the write of the CA, which fails if that has changed since <paramref name="basis"/>.</summary>
+    public static MetadataWrite Write(MetadataSnapshot basis, Authority authority) => new(
+        UserDirectory.AuthorityRow,
+        basis.Rows.TryGetValue(UserDirectory.AuthorityRow, out var row)
+            ? MetadataCondition.AtVersion(row.Version)
+            : MetadataCondition.Absent,
+        authority.Serialize());
+
+    /// <summary>Returns the version of the CA that a member has stored and uses. Every member has at least the first.</summary>
+    public static long GetVersion(MetadataSnapshot known, ulong member) =>
+        known.Rows.TryGetValue(KeyOf(member), out var row) ? BinaryPrimitives.ReadInt64BigEndian(row.Value.Span) : 1;
+
+    public static MetadataWrite WriteVersion(ulong member, long version) => new(KeyOf(member), MetadataCondition.None, BytesOf(version));
+
+    /// <summary>Returns the ids of all tokens, and when they expire.</summary>
+    public static IEnumerable<(string Id, DateTimeOffset Expires)> GetTokens(MetadataSnapshot known) =>
+        from row in known.Rows
+        where row.Key.StartsWith(TokensBegin, StringComparison.Ordinal)
+        select (row.Key[TokensBegin.Length..], ExpiryOf(row.Value));
+
+    /// <summary>Returns when a token expires; null if it does not exist, or has another secret.</summary>
+    public static DateTimeOffset? FindExpiry(MetadataSnapshot known, string id, ReadOnlySpan<byte> secret) =>
+        known.Rows.TryGetValue(TokensBegin + id, out var row)
+        && CryptographicOperations.FixedTimeEquals(row.Value.Span[sizeof(long)..], SHA256.HashData(secret))
+            ? ExpiryOf(row)
+            : null;
+
+    public static MetadataWrite Write(JoinToken token, DateTimeOffset expires) => new(
+        TokensBegin + token.Id, MetadataCondition.Absent,
+        (byte[])[.. BytesOf(expires.ToUnixTimeSeconds()), .. SHA256.HashData(token.Secret)]);
+
+    public static MetadataWrite DeleteToken(string id) => new(TokensBegin + id, MetadataCondition.None, null);
+
+    private static DateTimeOffset ExpiryOf(MetadataRow token) =>
+        DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(token.Value.Span));
+
+    private static string KeyOf(ulong member) => MembersBegin + member.ToString("x16", CultureInfo.InvariantCulture);
+
+    private static byte[] BytesOf(long number)
+    {
+        var bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, number);
+        return bytes;
+    }
+}

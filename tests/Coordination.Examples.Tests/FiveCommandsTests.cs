@@ -1,0 +1,46 @@
+namespace Coordination.Examples.Tests;
+
+/// <summary>Follows docs/operations/five-commands.md in a network that has the page's addresses.</summary>
+public sealed class FiveCommandsTests
+{
+    /// <summary>Each server gets its own terminal. Like a reader, the script waits for its message before the next command.</summary>
+    private const string Machines = """
+        for project in Coordination.Server Coordination.Ctl Coordination.Proxy; do PATH=$PATH:$PWD/artifacts/bin/$project/$build; done
+        cd "$(mktemp -d)"
+        export HOME=$PWD XDG_CONFIG_HOME= no_proxy='*' ETCDCTL_DIAL_TIMEOUT=30s ETCDCTL_COMMAND_TIMEOUT=60s
+        for machine in 1 2 3; do ip address add 10.0.0.$machine/32 dev lo; done
+        ln -s 10.0.0.1.etcd/pki/join-token join-token
+        coordinator() {
+            env coordinator "$@" > "${1#*=}.log" 2>&1 &
+            expect "grep -c 'ready to serve' ${1#*=}.log" 1
+            if [ "${1#*=}" = 10.0.0.3 ]; then expect 'cat 10.*.log | grep -c "no longer a learner"' 2; fi
+        }
+        coordination-proxy() { env coordination-proxy "$@" > proxy.log 2>&1 & }
+        """;
+
+    /// <summary>The application has nothing but its setting, and continues without the first member.</summary>
+    private const string Application = """
+        export ETCDCTL_ENDPOINTS=$tickets HOME=$PWD/application
+        mkdir site && echo Hello > site/index.html
+        coordctl run --service tickets --port 8000 --address 127.0.0.1 -- python3 -m http.server -b 127.0.0.1 -d site 8000 > run.log 2>&1 &
+        kill -9 %1
+        expect 'curl -s http://127.0.0.1:8080/tickets/' Hello
+        expect 'coordctl put payments/a 1 2>&1 | grep -o "permission denied"' 'permission denied'
+        echo served
+        """;
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task Five_commands_give_three_members_a_proxy_and_an_application()
+    {
+        const string Page = "docs/operations/five-commands.md";
+        var commands = PageScript.BlocksOf(Page).Where(static block => block.Groups["language"].Value == "sh")
+            .SelectMany(static block => block.Groups["text"].Value.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        var build = new DirectoryInfo(AppContext.BaseDirectory).Name;
+
+        var run = await PageScript.Run(Page, $"build={build}\n{Machines}", Application);
+
+        Assert.Equal(5, commands.Count());
+        Assert.EndsWith("served\n", run.Output, StringComparison.Ordinal);
+    }
+}
