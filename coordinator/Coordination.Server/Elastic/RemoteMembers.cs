@@ -27,7 +27,7 @@ internal sealed class RemoteMembers : IDisposable
     /// <summary>The time after which a member that does not answer a ping loses its calls and streams.</summary>
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly Func<CancellationToken, Task<IEnumerable<Uri>>> _findSeeds;
+    private readonly SeedLookup _seeds;
     private readonly SocketsHttpHandler _handler;
     private readonly HttpClient _http;
     private volatile IReadOnlyList<string> _known = [];
@@ -36,7 +36,7 @@ internal sealed class RemoteMembers : IDisposable
 
     public RemoteMembers(Func<CancellationToken, Task<IEnumerable<Uri>>> findSeeds, OutgoingTls? tls)
     {
-        _findSeeds = findSeeds;
+        _seeds = new SeedLookup(findSeeds, TimeProvider.System);
         _handler = new SocketsHttpHandler
         {
             UseProxy = false,
@@ -184,32 +184,9 @@ internal sealed class RemoteMembers : IDisposable
 
     private async Task<string[]?> AskSeedsAsync(Question ask, CancellationToken limit)
     {
-        try
-        {
-            return Join(await Task.WhenAll((await _findSeeds(limit)).Select(seed => AskSeedAsync(seed, ask, limit))));
-        }
-        catch (Exception failure) when (failure is not OutOfMemoryException)
-        {
-            // The application's seed function can throw anything. Treat the search as incomplete, and retry later.
-            Problem = $"the seeds could not be found ({failure.Message.TrimEnd('.')})";
-            return [];
-        }
-    }
-
-    /// <summary>Asks every address of a name, because only some of the processes are members.</summary>
-    private async Task<string[]?> AskSeedAsync(Uri seed, Question ask, CancellationToken limit)
-    {
-        try
-        {
-            var addresses = await Dns.GetHostAddressesAsync(seed.DnsSafeHost, limit);
-            return Join(await Task.WhenAll(addresses.Select(
-                address => ask(new Uri($"{seed.Scheme}://{new IPEndPoint(address, seed.Port)}"), seed.Authority))));
-        }
-        catch (Exception failure) when (failure is SocketException or ArgumentException or OperationCanceledException)
-        {
-            Problem = $"{seed.Host} has no address ({failure.Message.TrimEnd('.')})";
-            return null;
-        }
+        var seeds = await _seeds.FindAsync(limit);
+        Problem = seeds.Problem ?? Problem;
+        return seeds.IsComplete ? Join(await Task.WhenAll(seeds.Servers.Select(server => ask(server.Url, server.Host)))) : [];
     }
 
     /// <returns>The peer URLs of the members; none if the server has no list of this cluster; null if it does not answer.</returns>
