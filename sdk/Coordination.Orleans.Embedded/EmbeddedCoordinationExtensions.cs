@@ -59,6 +59,7 @@ public static class EmbeddedCoordinationExtensions
         if (options.Address is not null || options.HasSeeds)
         {
             CallDrain.AddTo(builder);
+            builder.AddGrainService<StoreAccessService>();
         }
 
         // A silo that joins waits for the silos of killed processes, until they have not written a sign of life for three of these periods.

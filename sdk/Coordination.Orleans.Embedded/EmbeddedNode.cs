@@ -80,6 +80,17 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
             ? _calls.CreateClient(_loggers, GetOwnAddress, host.Root.Prefix)
             : host);
 
+    /// <summary>Stops the application, because it cannot use the store.</summary>
+    public void Stop(string reason)
+    {
+        var logger = _loggers.CreateLogger<EmbeddedNode>();
+        LogFailed(logger, reason);
+
+        // A supervisor restarts only a process that has failed.
+        Environment.ExitCode = 1;
+        _services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+    }
+
     /// <inheritdoc/>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -96,8 +107,8 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
         {
             await _elastic.StartAsync(Attach, cancellationToken).ConfigureAwait(false);
             _ = _elastic.Ended.ContinueWith(
-                ended => Stop(ended.Exception!.GetBaseException()), CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted,
-                TaskScheduler.Default);
+                ended => Stop(ended.Exception!.GetBaseException().Message), CancellationToken.None,
+                TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
         }
     }
 
@@ -197,17 +208,7 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
             && membership.Members.Any(static silo => silo.Item1.Status is SiloStatus.ShuttingDown or SiloStatus.Stopping);
     }
 
-    private async Task StopOnFailureAsync(Task<Exception> failed) => Stop(await failed.ConfigureAwait(false));
-
-    private void Stop(Exception failure)
-    {
-        var logger = _loggers.CreateLogger<EmbeddedNode>();
-        LogFailed(logger, failure.Message);
-
-        // A supervisor restarts only a process that has failed.
-        Environment.ExitCode = 1;
-        _services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
-    }
+    private async Task StopOnFailureAsync(Task<Exception> failed) => Stop((await failed.ConfigureAwait(false)).Message);
 
     [LoggerMessage(
         EventId = 51, Level = LogLevel.Critical, Message = "the store of this process cannot continue, so the application stops: {Reason}")]

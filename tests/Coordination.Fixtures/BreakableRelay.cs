@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Coordination.Client.Tests.Servers;
+namespace Coordination.Fixtures;
 
 /// <summary>A TCP relay to a server. The test can break its connections, and block new ones for a while.</summary>
-public sealed class TcpRelay : IAsyncDisposable
+public sealed class BreakableRelay : IAsyncDisposable
 {
     private readonly Uri _server;
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -16,7 +16,7 @@ public sealed class TcpRelay : IAsyncDisposable
     private volatile bool _isCut;
     private long _delivered;
 
-    private TcpRelay(Uri server) => _server = server;
+    private BreakableRelay(Uri server) => _server = server;
 
     /// <summary>Gets the URL of the relay.</summary>
     public string Url => $"http://{_listener.LocalEndpoint}";
@@ -24,9 +24,9 @@ public sealed class TcpRelay : IAsyncDisposable
     /// <summary>Gets the number of bytes that were sent to clients.</summary>
     public long Delivered => Interlocked.Read(ref _delivered);
 
-    public static TcpRelay Start(string url)
+    public static BreakableRelay Start(string url)
     {
-        var relay = new TcpRelay(new Uri(url));
+        var relay = new BreakableRelay(new Uri(url));
         relay._listener.Start();
         relay._accepting = relay.Accept();
         return relay;

@@ -54,7 +54,7 @@ public sealed class RealCacheTests
     public async Task A_cache_that_missed_compacted_changes_recovers_the_current_state(ServerKind kind)
     {
         await using var server = await ServerCluster.Start(kind, size: 1, TestLimits.Token);
-        await using var relay = TcpRelay.Start(server.Url);
+        await using var relay = BreakableRelay.Start(server.Url);
         await using var writer = new CoordinationClient(server.Url);
         await using var client = new CoordinationClient(relay.Url);
         await writer.KeyValues.PutAsync("k/gone", "1", cancellationToken: Cancelled);

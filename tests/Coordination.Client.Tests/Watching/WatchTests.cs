@@ -75,7 +75,7 @@ public sealed class WatchTests(SharedServers servers)
         const int Changes = 40;
         const int Size = 1 << 20;
         await using var server = await ServerCluster.Start(kind, size: 1, TestLimits.Token);
-        await using var relay = TcpRelay.Start(server.Url);
+        await using var relay = BreakableRelay.Start(server.Url);
         await using var writer = new CoordinationClient(server.Url);
         await using var reader = new CoordinationClient(relay.Url);
         var first = await writer.KeyValues.PutAsync("k", "", cancellationToken: Cancelled);
