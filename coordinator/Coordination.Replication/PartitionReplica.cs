@@ -175,6 +175,9 @@ public sealed class PartitionReplica
     /// <summary>Returns the number of an application's leases in the applied state.</summary>
     public long CountLeases(string application) => _loop.Applier.State.CountLeases(application);
 
+    /// <summary>Returns the application that owns a lease in the applied state, or null.</summary>
+    public string? FindLeaseOwner(long id) => _loop.Applier.State.FindLeaseOwner(id);
+
     /// <summary>Gets the status of the replica.</summary>
     public ReplicaStatus GetStatus() => _loop.GetStatus();
 

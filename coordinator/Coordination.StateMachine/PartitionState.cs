@@ -208,6 +208,9 @@ public sealed class PartitionState
     /// <summary>Returns the number of an application's leases after the last command. For any thread.</summary>
     public long CountLeases(string application) => _leases.CountOf(application);
 
+    /// <summary>Returns the application that owns a lease after the last command, or null. For any thread.</summary>
+    public string? FindLeaseOwner(long id) => _leases.FindOwner(id);
+
     /// <summary>Returns the ids of an application's leases. It visits all leases. For the applying thread.</summary>
     public IReadOnlyList<long> ListLeases(string application) =>
         [.. AllLeases.Where(lease => lease.Owner == application).Select(static lease => lease.Id)];

@@ -102,8 +102,9 @@ public sealed class CoordinationCache(CoordinationNamespace store, string prefix
         }
 
         var entry = new CacheEntry(now + left, expiry, value);
-        var written = await store.KeyValues.PutAsync(
-            storedKey, entry.Write(), new PutOptions { Lease = lease, ReturnPrevious = true }, token).ConfigureAwait(false);
+        var put = store.KeyValues.PutAsync(storedKey, entry.Write(), new PutOptions { Lease = lease, ReturnPrevious = true }, token);
+        var written = await store.Leases.RevokeIfRefusedAsync(
+            put, expiry == CacheExpiry.SlidingUntilDeadline ? [lease, DeadlineOf(lease)] : [lease], token).ConfigureAwait(false);
         Limit.Return(written.Previous is null ? 0 : StoredSize.OfKey(storedKey, length) - StoredSize.OfChange(storedKey, length));
         await RevokeAsync(written.Previous, token).ConfigureAwait(false);
     }

@@ -15,7 +15,7 @@ namespace Coordination.Api.Applications;
 /// </summary>
 internal sealed class ByteBudgets(PartitionReplica replica, ApplicationAccounts accounts, RecentWrites recent)
 {
-    /// <summary>The reserve beyond each budget is this part of it.</summary>
+    /// <summary>The reserve is the budget divided by this number.</summary>
     private const int ReserveDivisor = 4;
 
     private readonly ConcurrentDictionary<string, PendingWrites> _writes = new(concurrencyLevel: 1, capacity: 1, StringComparer.Ordinal);
@@ -65,9 +65,11 @@ internal sealed class ByteBudgets(PartitionReplica replica, ApplicationAccounts 
         var permit = new Permit(writes, size);
         lock (writes.Lock)
         {
+            // What other applications have stored in shared keys must not keep this one from taking a lock or draining a queue.
+            var usesSharedBudget = size is { IsShared: true, UsesReserve: true };
             if (size.Growth > 0 && application.FindLimit(BudgetKind.Bytes) is { } bytesMax
-                && (writes.Meter.Estimate(application, size.IsShared, isFresh) is not { } stored
-                    || stored + writes.Growth + size.Growth > WithReserve(bytesMax, size)))
+                && (Exceeds(bytesMax, withShared: size.IsShared && !usesSharedBudget)
+                    || (usesSharedBudget && application.SharedBytesMax is { } sum && Exceeds(sum, withShared: true))))
             {
                 exceeded = new Budget(BudgetKind.Bytes, bytesMax);
                 return null;
@@ -83,6 +85,9 @@ internal sealed class ByteBudgets(PartitionReplica replica, ApplicationAccounts 
             (writes.Written, writes.Growth, exceeded) = (writes.Written + size.Written, writes.Growth + size.Growth, default);
             return permit;
         }
+
+        bool Exceeds(long limit, bool withShared) => writes.Meter.Estimate(application, withShared, isFresh) is not { } stored
+            || stored + writes.Growth + size.Growth > WithReserve(limit, size);
     }
 
     /// <summary>The pending writes of one application.</summary>

@@ -21,7 +21,7 @@ internal sealed class StoredBytesMeter(PartitionReplica replica, ApplicationAcco
     private Task _running = Task.CompletedTask;
     private Task? _next;
 
-    /// <summary>Returns the size at most; null if keys may have come in other ways than by writes, or the grants have changed.</summary>
+    /// <summary>Returns an upper bound of the size; null after a compaction, a snapshot, or a change of users or roles.</summary>
     /// <param name="application">The application as it is now.</param>
     /// <param name="withShared">Whether to include the keys that another application may write, too.</param>
     /// <param name="isFresh">Whether the caller has just waited for <see cref="MeasureAsync"/>. Then there is a result.</param>

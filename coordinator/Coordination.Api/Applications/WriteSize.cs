@@ -1,3 +1,5 @@
+using System.Text;
+using Coordination.Recipes;
 using Coordination.StateMachine.Applications;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
@@ -9,12 +11,15 @@ namespace Coordination.Api.Applications;
 /// <param name="Growth">What they add to the existing keys.</param>
 /// <param name="IsShared">Whether it puts a key that another application may write, too.</param>
 /// <param name="HasLeaseOrDeletion">Whether it attaches a key to a lease, or deletes one.</param>
-internal readonly record struct WriteSize(long Written, long Growth, bool IsShared, bool HasLeaseOrDeletion)
+/// <param name="Net">The size of its puts, less that of the single keys that it deletes. It is small for a move, as in a queue.</param>
+internal readonly record struct WriteSize(long Written, long Growth, bool IsShared, bool HasLeaseOrDeletion, long Net)
 {
     private const int SmallBytesMax = 8 << 10;
 
-    /// <summary>Gets a value that indicates whether it may use the reserve, as the writes of locks and registrations do.</summary>
-    public bool UsesReserve => HasLeaseOrDeletion && Written <= SmallBytesMax;
+    private static readonly byte[] DelaySuffix = Encoding.UTF8.GetBytes(WaiterKeys.DelaySuffix);
+
+    /// <summary>Gets a value that indicates whether it may use the reserve, as the writes of locks and consumers do.</summary>
+    public bool UsesReserve => HasLeaseOrDeletion && Net <= SmallBytesMax;
 
     public static WriteSize Of(Operation operation, StoreView view, StoredApplication application)
     {
@@ -23,16 +28,22 @@ internal readonly record struct WriteSize(long Written, long Growth, bool IsShar
             case PutOperation put:
                 var before = view.MeasureKey(put.Key);
                 var size = put.IgnoreValue ? before : WriteLedger.KeyOverheadBytes + put.Key.Length + put.Value.Length;
-                return new WriteSize(size, Math.Max(0, size - before), application.Shares(put.Key), put.Lease != 0 || put.IgnoreLease);
+
+                // The marker of a lock delay gets its lease later.
+                var isLeased = put.Lease != 0 || put.IgnoreLease || put.Key.AsSpan().EndsWith(DelaySuffix);
+                return new WriteSize(size, Math.Max(0, size - before), application.Shares(put.Key), isLeased, size);
             case TxnOperation txn:
                 var (first, second) = (Of(txn.Success, view, application), Of(txn.Failure, view, application));
                 return first.Add(second) with
                 {
                     Written = Math.Max(first.Written, second.Written),
                     Growth = Math.Max(first.Growth, second.Growth),
+                    Net = Math.Max(first.Net, second.Net),
                 };
+            case DeleteRangeOperation { Range: var range }:
+                return new WriteSize(0, 0, false, true, range.IsSingleKey ? -view.MeasureKey(range.Start) : 0);
             default:
-                return new WriteSize(0, 0, false, operation is DeleteRangeOperation);
+                return default;
         }
     }
 
@@ -47,6 +58,7 @@ internal readonly record struct WriteSize(long Written, long Growth, bool IsShar
         return sum;
     }
 
-    private WriteSize Add(WriteSize other) =>
-        new(Written + other.Written, Growth + other.Growth, IsShared || other.IsShared, HasLeaseOrDeletion || other.HasLeaseOrDeletion);
+    private WriteSize Add(WriteSize other) => new(
+        Written + other.Written, Growth + other.Growth, IsShared || other.IsShared, HasLeaseOrDeletion || other.HasLeaseOrDeletion,
+        Net + other.Net);
 }

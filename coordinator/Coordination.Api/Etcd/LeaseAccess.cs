@@ -58,7 +58,8 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
     /// <exception cref="Grpc.Core.RpcException">The caller may not.</exception>
     public async ValueTask CheckRenewalAsync(long id, Caller caller)
     {
-        if (caller.User is { } user && !caller.CanWrite(All))
+        // An owner needs no look at the keys, which would wait for the writes that are being applied.
+        if (caller.User is { } user && !caller.CanWrite(All) && !IsOwner(id, user))
         {
             Require(await holders.CanRenewAsync(id, user).ConfigureAwait(false));
         }
@@ -87,6 +88,9 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
         var reading = FindStores(partitions).Select(store => store.ReadLeaseKeysAsync(id).AsTask());
         return [.. (await Task.WhenAll(reading).ConfigureAwait(false)).SelectMany(static part => part)];
     }
+
+    private bool IsOwner(long id, string user) =>
+        partition.Replica.FindLeaseOwner(id) is { } owner && partition.Replica.View.Access.FindApplication(user)?.Name == owner;
 
     private IEnumerable<IPartitionStore> FindStores(PartitionSet partitions) => partitions.IsEmpty
         ? []

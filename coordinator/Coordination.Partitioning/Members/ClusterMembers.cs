@@ -56,7 +56,7 @@ internal sealed partial class ClusterMembers(
     /// <summary>The number of members that can apply a join in parts, and that say which members they are connected to.</summary>
     private const byte JoinParts = 13;
 
-    /// <summary>The number of members that can apply and store leases with an owner, and that enforce budgets.</summary>
+    /// <summary>The feature number from which a member stores the owners of leases, and enforces budgets.</summary>
     private const byte LeaseOwners = 14;
 
     private const byte Latest = LeaseOwners;

@@ -46,8 +46,17 @@ public sealed class StoredApplication
     /// <summary>Gets the keys that its role may write, in order.</summary>
     public IReadOnlyList<KeyRange> Writable => _writable.Ranges;
 
-    private KeyRangeSet Shared =>
-        field ??= KeyRangeSet.Of(_all().Where(other => other != this).SelectMany(other => other._writable.Intersect(_writable)));
+    /// <summary>Gets the sum of <c>bytes</c> of it and of all applications that it shares keys with; null if one has no limit.</summary>
+    public long? SharedBytesMax => Sharers.Aggregate(
+        FindLimit(BudgetKind.Bytes),
+        static (sum, other) => (sum, other.FindLimit(BudgetKind.Bytes)) is ({ } first, { } second) && first <= long.MaxValue - second
+            ? first + second
+            : null);
+
+    private StoredApplication[] Sharers =>
+        field ??= [.. _all().Where(other => other != this && other._writable.Intersect(_writable).Any())];
+
+    private KeyRangeSet Shared => field ??= KeyRangeSet.Of(Sharers.SelectMany(other => other._writable.Intersect(_writable)));
 
     /// <summary>Returns the limit of a budget; null if it has none.</summary>
     public long? FindLimit(BudgetKind kind) => _limits[(int)kind];

@@ -9,6 +9,7 @@ internal sealed class LeaseTable
 {
     private readonly SortedDictionary<long, Lease> _leases = [];
     private readonly ConcurrentDictionary<string, long> _owned = new(concurrencyLevel: 1, capacity: 1, StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<long, string> _owners = new(concurrencyLevel: 1, capacity: 1);
 
     public IReadOnlyCollection<Lease> All => _leases.Values;
 
@@ -22,20 +23,23 @@ internal sealed class LeaseTable
     /// <summary>Returns the number of an application's leases. Thread-safe.</summary>
     public long CountOf(string owner) => _owned.GetValueOrDefault(owner);
 
+    /// <summary>Returns the application that owns a lease, or null. Thread-safe.</summary>
+    public string? FindOwner(long id) => _owners.GetValueOrDefault(id);
+
     /// <summary>Restores the stored leases, without their keys.</summary>
     public void Restore(IEnumerable<StoredLease> leases)
     {
         foreach (var lease in leases)
         {
             _leases.Add(lease.Id, new Lease(lease));
-            Count(lease.Owner, 1);
+            AddOwner(lease);
         }
     }
 
     public void Add(StoredLease stored, StateChanges changes)
     {
         _leases.Add(stored.Id, new Lease(stored));
-        Count(stored.Owner, 1);
+        AddOwner(stored);
         changes.SetLease(stored);
     }
 
@@ -51,7 +55,7 @@ internal sealed class LeaseTable
         if (_leases.Remove(id, out var removed))
         {
             KeyCount -= removed.Keys.Count;
-            Count(removed.Stored.Owner, -1);
+            RemoveOwner(id);
         }
 
         changes.RemoveLease(id);
@@ -97,9 +101,18 @@ internal sealed class LeaseTable
         }
     }
 
-    private void Count(string? owner, int change)
+    private void AddOwner(StoredLease lease)
     {
-        if (owner is not null && (_owned[owner] = CountOf(owner) + change) == 0)
+        if (lease.Owner is { } owner)
+        {
+            _owners[lease.Id] = owner;
+            _owned[owner] = CountOf(owner) + 1;
+        }
+    }
+
+    private void RemoveOwner(long id)
+    {
+        if (_owners.TryRemove(id, out var owner) && --_owned[owner] == 0)
         {
             _owned.TryRemove(owner, out _);
         }

@@ -109,8 +109,9 @@ internal sealed class QueueClock(CoordinationNamespace store, Key key, TimeProvi
         Remember(lease.Id, now);
 
         // If another process was faster, its clock is used, and this lease expires.
-        await store.KeyValues.When(Condition.ModRevision(key, Comparison.Equal, clock?.ModRevision ?? 0))
-            .Then(Operation.Put(key, text)).CommitAsync(cancellationToken).ConfigureAwait(false);
+        var write = store.KeyValues.When(Condition.ModRevision(key, Comparison.Equal, clock?.ModRevision ?? 0))
+            .Then(Operation.Put(key, text)).CommitAsync(cancellationToken);
+        await store.Leases.RevokeIfRefusedAsync(write, [lease.Id], cancellationToken).ConfigureAwait(false);
     }
 
     private static QueueClockStart? Parse(KeyValue? clock)

@@ -77,9 +77,10 @@ internal sealed class OutputCacheStore(CoordinationNamespace store, Coordination
 
         var lease = await store.Leases.GrantAsync(validFor, cancellationToken: cancellationToken).ConfigureAwait(false);
         var leased = new PutOptions { Lease = lease.Id };
-        return await store.KeyValues.When()
+        var write = store.KeyValues.When()
             .Then([Operation.Put(EntryKey(key), entry, leased), .. tagKeys.Select(tagKey => Operation.Put(tagKey, string.Empty, leased))])
-            .CommitAsync(cancellationToken).ConfigureAwait(false);
+            .CommitAsync(cancellationToken);
+        return await store.Leases.RevokeIfRefusedAsync(write, [lease.Id], cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Removes the response of a tag's key. A response that has replaced it has another lease, and stays.</summary>

@@ -1,5 +1,6 @@
 using Coordination.Client;
 using Coordination.Protocol.V1;
+using Coordination.Recipes;
 using Coordination.Server;
 using Google.Protobuf;
 using static Coordination.Api.Tests.Applications.BudgetCluster;
@@ -59,6 +60,56 @@ public sealed class ByteBudgetTests
         await FillAsync(small, "blog/", 2);
         await ExceedsAsync("bytes=32KiB", small.KeyValues.PutAsync("shared/x", "", null, Token));
         await ExceedsAsync("bytes=32KiB", small.KeyValues.PutAsync("blog/x", "", null, Token));
+    }
+
+    [Fact]
+    public async Task A_full_application_can_move_a_large_key_and_take_a_lock_with_a_delay()
+    {
+        await using var cluster = await StartAsync();
+        await using var shop = await cluster.AddAsync("shop", "bytes=131072", "history=131072");
+        await FillAsync(shop, "shop/", 8);
+
+        await shop.KeyValues.When().Then(Operation.Delete("shop/0"), Operation.Put("shop/x", Large)).CommitAsync(Token);
+        var delayed = new DistributedMutex(shop.Root, "shop/lock", new LockOptions { LockDelay = TimeSpan.FromSeconds(1) });
+        await (await delayed.AcquireAsync(Token)).DisposeAsync();
+
+        await ExceedsAsync(
+            "bytes=128KiB", shop.KeyValues.When().Then(Operation.Delete("shop/none"), Operation.Put("shop/y", Large)).CommitAsync(Token));
+    }
+
+    [Fact]
+    public async Task The_backlog_of_another_application_does_not_stop_claims_of_shared_keys()
+    {
+        await using var cluster = await StartAsync();
+        await using var consumer = await cluster.AddAsync("blog", "bytes=4096");
+        await using var producer = await cluster.AddAsync("shop", "bytes=65536");
+        await FillAsync(producer, "shared/", 4);
+        var leased = new PutOptions { Lease = (await consumer.Leases.GrantAsync(TimeSpan.FromHours(1), cancellationToken: Token)).Id };
+
+        await consumer.KeyValues.PutAsync("shared/claim", "", leased, Token);
+
+        await ExceedsAsync("bytes=4KiB", ClaimWithoutEndAsync());
+
+        async Task ClaimWithoutEndAsync()
+        {
+            for (var i = 0; i < 10; i++)
+            {
+                await consumer.KeyValues.PutAsync($"shared/claim{i}", new string('v', 4000), leased, Token);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_refused_write_keeps_no_lease_that_was_granted_for_it()
+    {
+        await using var cluster = await StartAsync();
+        await using var shop = await cluster.AddAsync("shop", "bytes=4096");
+        var lease = (await shop.Leases.GrantAsync(TimeSpan.FromHours(1), cancellationToken: Token)).Id;
+        var put = shop.KeyValues.PutAsync("shop/0", Large, new PutOptions { Lease = lease }, Token);
+
+        await ExceedsAsync("bytes=4KiB", shop.Leases.RevokeIfRefusedAsync(put, [lease, LeaseId.None], Token));
+
+        Assert.Equal(0, (await cluster.UsageAsync("shop", "leases")).Used);
     }
 
     [Fact]
