@@ -31,13 +31,13 @@ internal static class ClientOptionsFactory
             UserName = settings.UserName,
             Password = settings.Password,
         };
-        UseTls(options, settings.Tls);
         foreach (var endpoint in settings.Endpoints)
         {
             options.Endpoints.Add(endpoint);
         }
 
         options.TextEndpoints.AddRange(settings.TextEndpoints);
+        UseTls(options, settings.Tls);
         options.Namespace = settings.Namespace is { } prefix ? prefix : options.Namespace;
         options.EndpointSelection = settings.EndpointSelection ?? options.EndpointSelection;
         options.Zone = settings.Zone ?? options.Zone;
@@ -61,7 +61,7 @@ internal static class ClientOptionsFactory
         }
 
         var tls = settings.TrustedAuthorityFile is null
-            ? new SslClientAuthenticationOptions()
+            ? options.TlsInUse ?? new SslClientAuthenticationOptions()
             : ClientHandshake.CreateOptions(authorities: null, own: null);
         List<IReloadable> files = [];
         if (settings.TrustedAuthorityFile is { } authorities)

@@ -38,7 +38,8 @@ internal sealed class SettingTable
 
     /// <summary>
     /// Reads the settings in the environment. Unknown variables with the prefix cause only a notice, since Kubernetes sets
-    /// <c>ETCD_PORT</c> and others in all pods if a service is called etcd. As in etcd, empty variables are ignored.
+    /// <c>ETCD_PORT</c> and others in all pods if a service is called etcd. As in etcd, empty variables are ignored. An empty join
+    /// token is kept, because the member would otherwise start a cluster of its own.
     /// </summary>
     public IReadOnlyList<GivenSetting> ReadEnvironment(IReadOnlyDictionary<string, string> environment, ConfigurationReport report)
     {
@@ -46,7 +47,7 @@ internal sealed class SettingTable
         foreach ((var variable, var value) in environment.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
             if (!variable.StartsWith(_environmentPrefix, StringComparison.Ordinal)
-                || value.Length == 0 || variable == EnvironmentName(ConfigFile))
+                || (value.Length == 0 && variable != EnvironmentName("join")) || variable == EnvironmentName(ConfigFile))
             {
                 continue;
             }

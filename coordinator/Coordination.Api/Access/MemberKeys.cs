@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication.Metadata;
 using Coordination.StateMachine.Metadata;
@@ -79,9 +80,16 @@ internal sealed class MemberKeys(ClusterMetadata metadata, ulong member) : IDisp
 
     /// <summary>The value of a row is the keys of a member, the newest first. They all have the same length.</summary>
     private static byte[]? Find(MetadataSnapshot metadata, byte[] name) => metadata.Rows
-        .Where(static row => row.Key.StartsWith(RowsBegin, StringComparison.Ordinal))
+        .Where(row => row.Key.StartsWith(RowsBegin, StringComparison.Ordinal) && !IsRevoked(metadata, row.Key))
         .SelectMany(static row => Split(row.Value.Value))
         .FirstOrDefault(key => NameOf(key).AsSpan().SequenceEqual(name));
+
+    /// <summary>
+    /// With a built-in CA, a removed member could otherwise sign a token for root, and get the next CA's key. Other clusters keep its
+    /// tokens valid, as etcd does.
+    /// </summary>
+    private static bool IsRevoked(MetadataSnapshot metadata, string row) => metadata.Rows.ContainsKey(UserDirectory.AuthorityRow)
+        && MemberRows.IsRemoved(metadata, ulong.Parse(row.AsSpan(RowsBegin.Length), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
 
     private static IEnumerable<byte[]> Split(ReadOnlyMemory<byte> keys) => keys.ToArray().Chunk(PublicKeyBytes);
 

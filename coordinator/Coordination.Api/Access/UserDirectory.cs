@@ -84,8 +84,14 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
         while (true)
         {
             var current = await ReadAsync(caller).ConfigureAwait(false);
-            await members.WaitForStartsAsync().ConfigureAwait(false);
-            members.RequireAccessControl();
+
+            // With a built-in CA all members support users, including those that are still joining.
+            if (!current.Rows.ContainsKey(AuthorityRow))
+            {
+                await members.WaitForStartsAsync().ConfigureAwait(false);
+                members.RequireAccessControl();
+            }
+
             var writes = change(current);
             var status = AccessRows.GetStatus(current);
             var changed = next(status);

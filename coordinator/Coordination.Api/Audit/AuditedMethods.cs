@@ -8,6 +8,9 @@ namespace Coordination.Api.Audit;
 /// <summary>Describes calls for the audit log.</summary>
 internal static class AuditedMethods
 {
+    /// <summary>Callers without a user choose some of the names, and must not be able to fill the log.</summary>
+    private const int TextLengthMax = 1024;
+
     /// <summary>The services whose methods change data or the cluster. Recipes use them, so their own methods need no entries.</summary>
     private static readonly string[] Services =
     [
@@ -50,9 +53,10 @@ internal static class AuditedMethods
             if (SubjectFields.Contains(field.Name) && !field.IsRepeated && field.FieldType != FieldType.Message)
             {
                 var value = field.Accessor.GetValue(message);
-                subject[field.Name] = value is ByteString bytes
+                var text = value is ByteString bytes
                     ? AuditedKeys.TextOf(bytes)
                     : Convert.ToString(value, System.Globalization.CultureInfo.InvariantCulture) ?? string.Empty;
+                subject[field.Name] = value is string { Length: > TextLengthMax } ? $"{text.AsSpan(0, TextLengthMax)}..." : text;
             }
         }
 

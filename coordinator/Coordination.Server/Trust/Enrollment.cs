@@ -9,7 +9,7 @@ namespace Coordination.Server.Trust;
 /// which the node creates or joins a cluster as it does with etcd's flags. A member with data skips it.
 /// </summary>
 /// <remarks>
-/// A directory without a log has promised nothing under its identity. So a start that was interrupted begins again, with a new identity.
+/// A member without a log has neither voted nor acknowledged entries. So an interrupted start can begin again with a new id.
 /// </remarks>
 internal static class Enrollment
 {
@@ -24,7 +24,7 @@ internal static class Enrollment
         if (options.Trust is not { } trust)
         {
             return !folder.HasAuthority || options.PeerTls.HasCertificate ? options : throw new NodeStartException(
-                $"The member in {path} uses the built-in CA. Start it as the first time: with --address, and --init or --join.");
+                $"The member in {path} uses the built-in CA. Start it with --address, and either --init or --join.");
         }
 
         try
@@ -36,6 +36,7 @@ internal static class Enrollment
                 return options;
             }
 
+            CheckLogFolder(options, path);
             var client = trust.Join is null
                 ? null
                 : new JoinClient(options, JoinToken.Read(trust.Join), loggers.CreateLogger<JoinClient>());
@@ -76,6 +77,23 @@ internal static class Enrollment
         }
     }
 
+    /// <summary>A join removes the member that had this address, so the start must not be refused for this reason afterwards.</summary>
+    private static void CheckLogFolder(NodeOptions options, string path)
+    {
+        if (options.LogDirectory is { } log && Directory.Exists(log) && Directory.EnumerateFiles(log).Any())
+        {
+            throw new NodeStartException(
+                $"The folder {log} of --wal-dir has files, but {path} has no data. Check that the data directory is mounted. If it is "
+                + "lost, empty that folder.");
+        }
+    }
+
+    /// <summary>The default data directory is named after the address, so it changes when the machine gets another one.</summary>
+    private static string? FindDirectoryOfOtherAddress(NodeOptions options, string path) => options.DataDirectory != $"{options.Name}.etcd"
+        ? null
+        : Directory.EnumerateDirectories(Path.GetDirectoryName(path)!, "*.etcd")
+            .FirstOrDefault(other => other != path && new TrustFolder(other).HasAuthority);
+
     private static async Task<NodeOptions> CreateAsync(
         NodeOptions options, string path, PeerProbe probe, CancellationToken cancellationToken)
     {
@@ -84,7 +102,14 @@ internal static class Enrollment
         {
             throw new NodeStartException(
                 $"--init has already created a cluster at this address, and {path} has no data. Check --data-dir. {Advice} To create "
-                + $"another cluster, first run: coordctl context remove {context}");
+                + $"another cluster, first remove the context from {ContextFile.DefaultPath}: coordctl context remove {context}");
+        }
+
+        if (FindDirectoryOfOtherAddress(options, path) is { } other)
+        {
+            throw new NodeStartException(
+                $"--init would create a second cluster beside the member in {other}. If its address has changed, add --data-dir={other}. "
+                + $"To create another cluster, add --data-dir={path}.");
         }
 
         await Task.WhenAny(probe.Caller, Task.Delay(ListenFor, options.TimeProvider, cancellationToken));

@@ -33,9 +33,11 @@ internal sealed class JoinService(UserDirectory directory, ClusterMembers member
                 + $"lost: coordctl member remove {namesake.Id:x}");
         }
 
+        // The token can be revoked while the address is checked.
         await CheckAddressAsync(request);
+        CheckToken(request, await directory.ReadAsync());
 
-        // The caller has the address, so a member with it is an interrupted join, or has lost its data. Its id must never return.
+        // A member with this address has failed to join, or has lost its data. Remove it, so that its id is never reused.
         foreach (var former in atAddress[true])
         {
             await cluster.RemoveAsync(new MemberRemoveRequest { ID = former.Id });
@@ -44,9 +46,11 @@ internal sealed class JoinService(UserDirectory directory, ClusterMembers member
         var added = await cluster.AddAsync(new MemberAddRequest { PeerURLs = { request.PeerUrls }, IsLearner = true });
 
         // The CA is read after the addition. From then on, a rotation waits for the new member.
+        known = await directory.ReadAsync();
+        CheckToken(request, known);
         return new JoinResponse
         {
-            Authority = ByteString.CopyFrom(TrustRows.FindAuthority(await directory.ReadAsync())!.Serialize()),
+            Authority = ByteString.CopyFrom(TrustRows.FindAuthority(known)!.Serialize()),
             PeerUrls = { added.Members.Where(static member => member.ClientURLs.Count > 0).SelectMany(static member => member.PeerURLs) },
         };
     }
@@ -64,7 +68,7 @@ internal sealed class JoinService(UserDirectory directory, ClusterMembers member
         {
             var problem = Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme == Uri.UriSchemeHttps
                 ? await PeerProbe.FindProblemAsync(url, request.Proof.Memory)
-                : "it is no https URL";
+                : "it is not an https URL";
             if (problem is not null)
             {
                 throw Refuse(

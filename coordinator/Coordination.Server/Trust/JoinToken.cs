@@ -41,7 +41,7 @@ internal sealed record JoinToken(string Id, byte[] Secret, IReadOnlyList<string>
         // A terminal or an editor may have wrapped the line.
         text = string.Concat(text.Where(static letter => !char.IsWhiteSpace(letter)));
         return Parse(text) ?? throw new NodeStartException(
-            text.Contains("://", StringComparison.Ordinal) ? $"--join has a client's connection setting, which makes no member. {Advice}"
+            text.Contains("://", StringComparison.Ordinal) ? $"--join needs a join token, not a client's connection setting. {Advice}"
             : text.StartsWith(Prefix, StringComparison.Ordinal) ? $"The token of --join is incomplete or damaged. {Advice}"
             : $"--join is neither a join token nor an existing file with one. {Advice}");
     }

@@ -57,10 +57,11 @@ public sealed class InitTests : IAsyncDisposable
         await machine.ExpectRefusalAsync("token is wrong", $"--join={valid.Replace(parts[2], foreign[2], StringComparison.Ordinal)}");
         await machine.ExpectRefusalAsync("another cluster", $"--join={valid.Replace(parts[4], foreign[4], StringComparison.Ordinal)}");
         await machine.ExpectRefusalAsync("incomplete or damaged", $"--join={valid[..^20]}");
-        await machine.ExpectRefusalAsync("makes no member", $"--join={await _site.RunAsync("app", "add", "edge", "role", "proxy")}");
+        await machine.ExpectRefusalAsync("needs a join token", $"--join={await _site.RunAsync("app", "add", "edge", "role", "proxy")}");
         await machine.ExpectRefusalAsync("has the name m1", _site.Join, "--name=m1");
         await machine.ExpectRefusalAsync("cannot reach it", _site.Join, $"--initial-advertise-peer-urls={_site.Add().PeerUrl}");
         await machine.ExpectRefusalAsync("another program", _site.Join, $"--initial-advertise-peer-urls={First.PeerUrl}");
+        await machine.ExpectRefusalAsync("of --wal-dir has files", _site.Join, $"--wal-dir={First.PathOf("")}");
         Assert.Single(await _site.ListMembersAsync());
         Assert.False(File.Exists(machine.PathOf("authority")));
 

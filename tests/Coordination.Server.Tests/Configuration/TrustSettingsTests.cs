@@ -40,6 +40,15 @@ public sealed class TrustSettingsTests
     }
 
     [Fact]
+    public void An_empty_variable_for_the_token_is_refused_only_beside_an_address()
+    {
+        Dictionary<string, string> empty = new() { ["ETCD_JOIN"] = "" };
+
+        Assert.Null(Configurations.Run(empty).Trust);
+        Assert.Contains("--join is empty", Configurations.Refuse(empty, "--address=a"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_address_alone_changes_nothing() => Assert.Equal(
         Configurations.Text(Configurations.Run()),
         Configurations.Text(Configurations.Run(new Dictionary<string, string> { ["ETCD_ADDRESS"] = "http://elsewhere:2379" })));
