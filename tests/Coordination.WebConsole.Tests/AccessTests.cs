@@ -12,6 +12,19 @@ public sealed class AccessTests(ConsoleServer server)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task The_link_of_coordctl_signs_its_user_in()
+    {
+        await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);
+        await CallAsync(node, "kv/put", $$"""{"key":"{{Encode("a")}}","value":"{{Encode("blue")}}"}""");
+        await AddRootAsync(node);
+        await CallAsync(node, "auth/enable", "{}");
+
+        await using var page = await server.OpenAsync("key?name=a#sign-in=long-secret:root", node.ClientUrl);
+
+        await page.WaitForTextAsync(".value", "blue");
+    }
+
+    [Fact]
     public async Task Users_sign_in_and_see_what_they_may_do()
     {
         await using var node = await CoordinatorNode.StartEmbeddedAsync(null, null, Cancelled);

@@ -36,6 +36,9 @@ internal sealed class Connection : IDisposable
     /// <summary>Gets the TLS options for other requests to the same servers; null without TLS.</summary>
     public SslClientAuthenticationOptions? Tls => _options.Tls;
 
+    /// <summary>Gets the user that signs in; null without one.</summary>
+    public (string Name, string Password)? User => _options.User;
+
     /// <summary>Uses the client URLs of all members instead of <c>--endpoints</c>.</summary>
     /// <param name="withWitness">Whether to include the witness, which only reports its status.</param>
     public async Task UseMembersAsync(bool withWitness = false)

@@ -10,7 +10,7 @@ namespace Coordination.Ctl.Ui;
 /// the certificate of a user, so pages of other sites must not use it: they cannot send the console's header, and requests for other host
 /// names are refused. Thread-safe.
 /// </summary>
-internal sealed class ServerRelay(IReadOnlyList<Uri> servers, SslClientAuthenticationOptions? tls) : IDisposable
+internal sealed class ServerRelay(IReadOnlyList<Uri> servers, SslClientAuthenticationOptions? tls, SignInLink? link) : IDisposable
 {
     private const int BufferBytes = 16 * 1024;
 
@@ -32,13 +32,14 @@ internal sealed class ServerRelay(IReadOnlyList<Uri> servers, SslClientAuthentic
 
         using var body = new MemoryStream();
         await http.Request.Body.CopyToAsync(body, http.RequestAborted);
+        var content = link?.Translate(http.Request.Path, body.ToArray()) ?? body.ToArray();
         var reason = string.Empty;
         for (var attempt = 0; attempt < servers.Count; attempt++)
         {
             var server = _current;
             try
             {
-                using var request = Create(http.Request, servers[server], body.ToArray());
+                using var request = Create(http.Request, servers[server], content);
                 using var response = await _client.SendAsync(
                     request, HttpCompletionOption.ResponseHeadersRead, http.RequestAborted);
                 await ReturnAsync(response, http);

@@ -27,8 +27,9 @@ internal static class UiCommand
         }
 
         using var signals = new ProcessSignals();
+        var link = invocation.Connection.User is var (user, password) ? new SignInLink(user, password) : null;
         using var relay = new ServerRelay(
-            [.. invocation.Connection.Servers.Select(static server => server.Calls.Address)], invocation.Connection.Tls);
+            [.. invocation.Connection.Servers.Select(static server => server.Calls.Address)], invocation.Connection.Tls, link);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, (int)port));
         builder.Services.AddRouting();
@@ -56,7 +57,7 @@ internal static class UiCommand
             throw new CommandException(ExitCode.Error, $"{taken.Message} Choose another port with --port.");
         }
 
-        invocation.Output.Line($"The console is at {application.Urls.Single()}{ConsoleEndpoint.Path}/");
+        invocation.Output.Line($"The console is at {application.Urls.Single()}{ConsoleEndpoint.Path}/{link?.Fragment}");
         await Task.Delay(Timeout.Infinite, signals.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await application.StopAsync(CancellationToken.None);
         return ExitCode.Success;

@@ -12,6 +12,7 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
 {
     private const string TokenItem = "coordination-token";
     private const string UserItem = "coordination-user";
+    private const string LinkMark = "#sign-in=";
 
     private List<Permission> _permissions = [];
     private bool _isUnlimited = true;
@@ -46,12 +47,18 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
     public string FirstPrefix => Readable is [{ IsPrefix: true } first, ..] ? first.Name : string.Empty;
 
     /// <summary>Finds out whether the cluster has users, and continues the session of the tab.</summary>
-    public async Task StartAsync()
+    /// <param name="address">The address of the page, which can be a link that signs in.</param>
+    public async Task StartAsync(string address = "")
     {
         http.Token = await browser.InvokeAsync<string?>("sessionStorage.getItem", TokenItem);
         User = await browser.InvokeAsync<string?>("sessionStorage.getItem", UserItem);
         try
         {
+            if (await TakeLinkAsync(address) is [var key, var name] && await TrySignInAsync(Uri.UnescapeDataString(name), key))
+            {
+                return;
+            }
+
             if (await etcd.HasUsersAsync())
             {
                 await ReadPermissionsAsync();
@@ -116,6 +123,32 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
     /// <summary>Returns whether one permission covers the range. Several that cover it together do not count, which is rare.</summary>
     private bool IsAllowed(KeyRange range, string kind) => _isUnlimited || _permissions.Any(permission =>
         (permission.Kind == kind || permission.Kind == "READWRITE") && permission.Covers(range));
+
+    /// <summary>Returns the key and the user in a link that <c>coordctl ui</c> has printed, and removes them from the address.</summary>
+    private async Task<string[]> TakeLinkAsync(string address)
+    {
+        if (address.Split(LinkMark, 2) is not [var page, var link])
+        {
+            return [];
+        }
+
+        await browser.InvokeVoidAsync("history.replaceState", null, string.Empty, page);
+        return link.Split(':', 2);
+    }
+
+    /// <summary>The link is outdated after a restart of <c>coordctl ui</c>. The console then asks for a password.</summary>
+    private async Task<bool> TrySignInAsync(string name, string key)
+    {
+        try
+        {
+            await SignInAsync(name, key);
+            return true;
+        }
+        catch (ApiException)
+        {
+            return false;
+        }
+    }
 
     private async Task ReadPermissionsAsync()
     {
