@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Coordination.Tokens;
 
 namespace Coordination.Proxy;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Coordination.Tokens;
 using Microsoft.IdentityModel.Tokens;
 
 namespace Coordination.Proxy;
@@ -9,9 +10,6 @@ internal static class KeyDownload
 {
     private const int BytesMax = 1024 * 1024;
 
-    /// <summary>Limits the work for a token without a key id, which is tried with every key.</summary>
-    private const int KeysMax = 100;
-
     /// <summary>Returns the public keys. Throws if they cannot be loaded, or if there are none.</summary>
     /// <param name="issuer">The issuer.</param>
     /// <param name="url">The URL of its key set; null to use OpenID Connect discovery.</param>
@@ -19,9 +17,7 @@ internal static class KeyDownload
     public static async Task<IReadOnlyList<SecurityKey>> GetAsync(string issuer, string? url, CancellationToken cancellationToken)
     {
         var location = url is null ? await DiscoverAsync(issuer, cancellationToken) : new Uri(url);
-        var set = new JsonWebKeySet(await ReadAsync(location, cancellationToken));
-        SecurityKey[] keys = [.. set.GetSigningKeys().Where(static key => key is AsymmetricSecurityKey).Take(KeysMax)];
-        return keys.Length > 0 ? keys : throw new InvalidDataException($"{location} has no RSA or EC key for signatures.");
+        return IssuerKeys.Parse(await ReadAsync(location, cancellationToken), location);
     }
 
     private static async Task<Uri> DiscoverAsync(string issuer, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text.Json;
+using Coordination.Tokens;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
@@ -8,16 +9,7 @@ namespace Coordination.Proxy;
 /// <summary>Validates the bearer token of a request (RFC 6750), and sets the identity headers from its claims. Any thread.</summary>
 internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider time)
 {
-    public const int LengthMax = 16 * 1024;
-
     private const string Scheme = "Bearer ";
-
-    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(1);
-
-    /// <summary>Only asymmetric algorithms: with HMAC, a client could use the issuer's public key as the secret.</summary>
-    private static readonly string[] Algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"];
-
-    private static readonly JsonWebTokenHandler Handler = new();
 
     private static readonly AccessRefusal Missing = new(StatusCodes.Status401Unauthorized, "This route requires a bearer token.", "Bearer");
 
@@ -35,12 +27,12 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
             return Missing;
         }
 
-        if (text.Length > LengthMax)
+        if (text.Length > SignedToken.LengthMax)
         {
-            return Invalid($"is longer than {LengthMax} bytes");
+            return Invalid($"is longer than {SignedToken.LengthMax} bytes");
         }
 
-        if (Parse(text.AsMemory()) is not var (token, keyId, claimed))
+        if (SignedToken.Parse(text) is not (var token, var keyId, var claimed) signed)
         {
             return Invalid("is not a JWT with an RSA or ECDSA signature");
         }
@@ -57,7 +49,8 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
             return Invalid("is signed with an unknown key");
         }
 
-        var result = await Handler.ValidateTokenAsync(token, RulesWith(issuer, keys));
+        var audiences = jwt.AudienceClaim is null ? jwt.Audience ?? [] : null;
+        var result = await signed.ValidateAsync(issuer, keys, audiences, time.GetUtcNow().UtcDateTime);
         if (result.IsValid)
         {
             _keys[issuer].OnAccepted();
@@ -76,14 +69,7 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
             logged.User = token.TryGetPayloadValue("sub", out string subject) ? subject : null;
         }
 
-        return result.IsValid ? CheckClaims(token, context.Request.Headers) : Invalid(result.Exception switch
-        {
-            SecurityTokenInvalidLifetimeException => "has expired, is not valid yet, or has no expiry",
-            SecurityTokenInvalidAudienceException => "is for another audience",
-            SecurityTokenInvalidIssuerException => "is from another issuer",
-            SecurityTokenInvalidSignatureException => "has an invalid signature",
-            _ => "is not valid",
-        });
+        return result.IsValid ? CheckClaims(token, context.Request.Headers) : Invalid(SignedToken.Describe(result.Exception));
     }
 
     /// <summary>Returns the only token of a request. With several, the instance could read another one than the proxy.</summary>
@@ -99,40 +85,6 @@ internal sealed class TokenCheck(JwtEntry jwt, Issuers issuers, TimeProvider tim
             ? header[Scheme.Length..].TrimStart(' ')
             : null;
         return query.Count == 0 || query == token ? token : null;
-    }
-
-    private static (JsonWebToken Token, string KeyId, string Issuer)? Parse(ReadOnlyMemory<char> text)
-    {
-        try
-        {
-            // Encrypted tokens have four dots. "crit" lists extensions that a validator must understand (RFC 7515, section 4.1.11).
-            return text.Span.Count('.') == 2 && new JsonWebToken(text) is { IsSigned: true } token && Algorithms.Contains(token.Alg)
-                && !token.TryGetHeaderValue<object>("crit", out _)
-                ? (token, token.Kid ?? string.Empty, token.Issuer ?? string.Empty)
-                : null;
-        }
-        catch (Exception malformed) when (malformed is not OutOfMemoryException)
-        {
-            // The parser throws many types for malformed input. The request is refused in every case.
-            return null;
-        }
-    }
-
-    private TokenValidationParameters RulesWith(string issuer, SecurityKey[] keys) => new()
-    {
-        IssuerSigningKeys = keys,
-        ValidAlgorithms = Algorithms,
-        ValidIssuer = issuer,
-        ValidateAudience = jwt.AudienceClaim is null,
-        ValidAudiences = jwt.Audience,
-        IgnoreTrailingSlashWhenValidatingAudience = false,
-        LifetimeValidator = IsCurrent,
-    };
-
-    private bool IsCurrent(DateTime? begin, DateTime? end, SecurityToken token, TokenValidationParameters rules)
-    {
-        var now = time.GetUtcNow().UtcDateTime;
-        return end > now - ClockSkew && (begin is null || begin <= now + ClockSkew);
     }
 
     private AccessRefusal? CheckClaims(JsonWebToken token, IHeaderDictionary headers)

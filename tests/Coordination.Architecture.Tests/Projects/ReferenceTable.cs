@@ -108,7 +108,7 @@ internal static class ReferenceTable
                 "Coordination.Transport", "Coordination.Replication", "Coordination.Silo", "Coordination.Protocol", "Coordination.Client",
                 "Coordination.Recipes", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Snapshots",
                 "Coordination.WebConsole.Hosting", "Coordination.Discovery", "Coordination.Programs", "Coordination.Consul",
-                "Coordination.Formats", "Coordination.Silo.Contracts", "Coordination.Proxy.Declarations",
+                "Coordination.Formats", "Coordination.Silo.Contracts", "Coordination.Proxy.Declarations", "Coordination.Tokens",
             ],
 
             // The project references Microsoft.CodeAnalysis only to exclude it from published output. Its package contains the projects
@@ -145,6 +145,9 @@ internal static class ReferenceTable
 
         // Exports the metrics of this repository's programs. Applications do not use it.
         ["Coordination.Metrics"] = new("common", [], []),
+
+        // Verifies the JWTs of other issuers, for the server and the proxy.
+        ["Coordination.Tokens"] = new("common", [], ["Microsoft.IdentityModel.JsonWebTokens"]),
 
         // Reads and verifies certificates, for the client and this repository's programs. Applications do not use it either.
         ["Coordination.Certificates"] = new("common", [], []),
@@ -207,7 +210,7 @@ internal static class ReferenceTable
             [
                 "Coordination.Formats",
                 .. ForApplications, "Coordination.Protocol", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Discovery",
-                "Coordination.Programs", "Coordination.Consul", "Coordination.Proxy.Declarations",
+                "Coordination.Programs", "Coordination.Consul", "Coordination.Proxy.Declarations", "Coordination.Tokens",
             ],
             [
                 "Yarp.", "Polly.", "YamlDotNet", "Microsoft.CodeAnalysis.PublicApiAnalyzers", "Microsoft.IdentityModel.JsonWebTokens",

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Coordination.Tokens;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.IdentityModel.Tokens;
 

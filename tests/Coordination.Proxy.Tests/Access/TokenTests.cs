@@ -1,5 +1,6 @@
 using System.Net.WebSockets;
 using Coordination.Proxy.Tests.Forwarding;
+using Coordination.Tokens;
 using Grpc.Core;
 using Grpc.Net.Client;
 
@@ -62,7 +63,7 @@ public sealed class TokenTests(GuardedSite site)
         await AssertInvalid($"{own[0]}.{other[1]}.{own[2]}", "invalid signature");
         await AssertInvalid($"{own[0]}.{own[1]}.", "is not a JWT");
         await AssertInvalid($"{own[0]}.{own[1]}.%%", "The token");
-        await AssertInvalid(site.Issuer.Sign($$"""{"x":"{{new string('x', TokenCheck.LengthMax)}}"}"""), "is longer than");
+        await AssertInvalid(site.Issuer.Sign($$"""{"x":"{{new string('x', SignedToken.LengthMax)}}"}"""), "is longer than");
         foreach (var garbage in (string[])["x", "..", "a.b.c", "a.b.c.d.e", "W10.W10.W10", $"{own[0]}.bnVsbA.{own[2]}"])
         {
             await AssertInvalid(garbage, "is not a JWT");

@@ -1,6 +1,7 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
 
-namespace Coordination.Proxy;
+namespace Coordination.Tokens;
 
 /// <summary>
 /// Caches the signing keys of one issuer. Requests trigger the downloads: one at a time, with a pause between them, so that tokens with
@@ -27,6 +28,9 @@ internal sealed partial class IssuerKeys(
     /// <summary>The time for which a failure is reported if no further request repeats it.</summary>
     public static readonly TimeSpan FailureMemory = TimeSpan.FromMinutes(5);
 
+    /// <summary>Limits the work for a token without a key id, which is tried with every key.</summary>
+    private const int KeysMax = 100;
+
     private static readonly TimeSpan DownloadMax = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -36,6 +40,14 @@ internal sealed partial class IssuerKeys(
     private volatile Failure? _failure;
     private volatile Failure? _missed;
     private volatile bool _hasAccepted;
+
+    /// <summary>Returns the public keys in a JSON Web Key Set.</summary>
+    /// <exception cref="InvalidDataException">It has none. The parser throws other types.</exception>
+    public static IReadOnlyList<SecurityKey> Parse(string json, Uri source)
+    {
+        SecurityKey[] keys = [.. new JsonWebKeySet(json).GetSigningKeys().Where(static key => key is AsymmetricSecurityKey).Take(KeysMax)];
+        return keys.Length > 0 ? keys : throw new InvalidDataException($"{source} has no RSA or EC key for signatures.");
+    }
 
     /// <summary>Returns the keys that may have signed a token; null if the issuer's keys are not available.</summary>
     /// <param name="keyId">The key id in the token; empty for none.</param>
