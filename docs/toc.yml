@@ -56,6 +56,8 @@
     href: operations/security.md
   - name: Applications
     href: operations/applications.md
+  - name: Kubernetes service accounts
+    href: operations/service-accounts.md
   - name: Backups
     href: operations/backups.md
   - name: Sizing

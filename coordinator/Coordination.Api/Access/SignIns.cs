@@ -1,13 +1,17 @@
 using System.Net;
+using System.Text;
+using Coordination.Applications;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
 using Coordination.StateMachine.Access;
+using Coordination.StateMachine.Metadata;
 
 namespace Coordination.Api.Access;
 
-/// <summary>Verifies the names and passwords of users. Thread-safe.</summary>
+/// <summary>Verifies the names and passwords of users. A password can be the token of a service account. Thread-safe.</summary>
 internal sealed class SignIns(
-    PartitionReplica home, UserDirectory directory, Passwords passwords, SignInDelays delays, AccessMetrics metrics)
+    PartitionReplica home, UserDirectory directory, Passwords passwords, SignInDelays delays, AccessMetrics metrics,
+    IServiceAccounts? accounts = null)
 {
     /// <summary>Verifies a password. After repeated failures that takes some seconds more.</summary>
     /// <param name="name">The name of the user.</param>
@@ -17,6 +21,12 @@ internal sealed class SignIns(
     /// <exception cref="Grpc.Core.RpcException">The name or password is wrong, or access control is disabled.</exception>
     public async Task<(StoredUser User, ulong Revision)> VerifyAsync(string name, string password, IPAddress? address)
     {
+        // Tokens cannot be guessed, so the wrong passwords of others do not delay them.
+        if (accounts is not null && await FindByAccountAsync(accounts, name, password).ConfigureAwait(false) is { } pod)
+        {
+            return pod;
+        }
+
         await delays.WaitAsync(name, address).ConfigureAwait(false);
         while (true)
         {
@@ -32,7 +42,10 @@ internal sealed class SignIns(
             {
                 delays.OnFailed(name, address);
                 metrics.OnSignInFailed();
-                throw EtcdErrors.Refuse(user is { PasswordHash: null } ? EtcdErrors.NoPasswordUser : EtcdErrors.AuthFailed);
+
+                // Clients repeat a rejected password, and so sign in when a pod's token is replaced or its grant is added.
+                var hasNone = user is { PasswordHash: null } && !GetAccounts(current, user).Any();
+                throw EtcdErrors.Refuse(hasNone ? EtcdErrors.NoPasswordUser : EtcdErrors.AuthFailed);
             }
 
             // The password may have changed during the slow verification.
@@ -42,5 +55,36 @@ internal sealed class SignIns(
                 return (user, AccessRows.GetStatus(latest).Revision);
             }
         }
+    }
+
+    /// <summary>Returns the service accounts that may sign in as the user of an application.</summary>
+    private static IEnumerable<string> GetAccounts(MetadataSnapshot metadata, StoredUser user) =>
+        from role in user.Roles
+        where role == ApplicationRole.NamePrefix + user.Name
+        from permission in AccessRows.FindRole(metadata, role)?.Permissions ?? []
+        select Encoding.UTF8.GetString(permission.Key) into key
+        where key.StartsWith(ApplicationRole.AccountPrefix, StringComparison.Ordinal)
+        select key[ApplicationRole.AccountPrefix.Length..];
+
+    private async ValueTask<(StoredUser, ulong)?> FindByAccountAsync(IServiceAccounts verifier, string name, string password)
+    {
+        if (await verifier.FindAsync(name, password).ConfigureAwait(false) is not { } account)
+        {
+            return null;
+        }
+
+        var current = await directory.ReadAsync().ConfigureAwait(false);
+        if (AccessRows.GetStatus(current) is not { IsEnabled: true } status)
+        {
+            return null;
+        }
+
+        if (AccessRows.FindUser(current, name) is { } user && GetAccounts(current, user).Contains(account))
+        {
+            return (user, status.Revision);
+        }
+
+        verifier.OnNotGranted(name, account);
+        return null;
     }
 }

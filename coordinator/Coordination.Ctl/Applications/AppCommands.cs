@@ -21,6 +21,7 @@ internal static class AppCommands
           config NAME             read a configuration document
           read KEY, write KEY     use keys
           role proxy|backup       run a proxy or a backup worker
+          account NAMESPACE/NAME  sign in with the token of this Kubernetes service account
         """;
 
     private static readonly Flag Force = Flag.Switch("force", "accept grants that overlap those of others, or that end a working route");
@@ -114,14 +115,15 @@ internal static class AppCommands
         }
 
         // The user comes last, so that a command that fails earlier can be repeated.
-        var password = roles is null && !parsed.Is("no-password")
+        var hasAccount = grants.Any(static grant => grant.Verb == "account");
+        var password = roles is null && !parsed.Is("no-password") && !hasAccount
             ? RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true)
             : null;
         await (roles is null ? store.Accounts.AddUserAsync(name, password) : Task.CompletedTask);
         await store.Accounts.GrantRoleAsync(name, application.Role);
         await store.SyncAsync(name, leaving: []);
 
-        var credentials = password is null ? "" : $"{name}:{password}@";
+        var credentials = password is null && !hasAccount ? "" : $"{name}:{password}@";
         var setting = string.Join(',', urls.Select(url => url.Replace("://", $"://{credentials}", StringComparison.Ordinal))) + authority;
         var all = application.With(grants).Grants.Select(static grant => $"{grant}").ToList();
         await Console.Error.WriteLineAsync(
@@ -129,6 +131,7 @@ internal static class AppCommands
             + $"\nIt has {(hasBudgets ? "the default" : "no new")} budgets; see 'coordctl app budget {name}'."
             + (roles is [_, ..] ? $"\nIts user keeps these roles until 'coordctl user revoke-role': {string.Join(", ", roles)}." : "")
             + (hasUsers ? "" : "\nUsers are disabled, so permissions have no effect until 'coordctl auth enable'.")
+            + (hasAccount ? $"\nMount the token of its service account at {TokenFile.PathDefault}." : "")
             + (password is null ? "" : "\nUse this as the endpoints of its client. The password is not shown again:"));
         var json = GoJson.Object(("application", name), ("endpoints", setting), ("grants", all));
         invocation.Output.Write(new Reply([setting]) { Json = json });

@@ -19,7 +19,8 @@ internal sealed partial record Grant(string Verb, string Target)
         "lock" or "campaign" or "queue" or "job" or "config" or "read" or "write" =>
             NamePattern().IsMatch(Target) ? null : "an asterisk can only be the last character",
         "role" => Target is "proxy" or "backup" ? null : "the roles are proxy and backup",
-        _ => "begin it with register, discover, serve, lock, campaign, queue, job, config, read, write or role",
+        "account" => AccountName().IsMatch(Target) ? null : "write NAMESPACE/NAME of a service account, in lower case",
+        _ => "begin it with register, discover, serve, lock, campaign, queue, job, config, read, write, role or account",
     };
 
     /// <summary>Gets the routes that it permits; null for none. A service always has its default route.</summary>
@@ -61,4 +62,7 @@ internal sealed partial record Grant(string Verb, string Target)
 
     [GeneratedRegex(@"^(?:[^*\s\p{Cc}]+\*?|\*)\z")]
     private static partial Regex NamePattern();
+
+    [GeneratedRegex(@"^[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*\z")]
+    private static partial Regex AccountName();
 }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Coordination.Client;
 
 namespace Coordination.Ctl.Ui;
 
@@ -18,7 +19,7 @@ internal sealed class SignInLink(string user, string password)
 
     /// <summary>Returns the body to forward: a sign-in with the key gets the password, and all other requests are unchanged.</summary>
     public byte[] Translate(string path, byte[] body) => path == "/v3/auth/authenticate" && HasKey(body)
-        ? Encoding.UTF8.GetBytes(new JsonObject { ["name"] = user, ["password"] = password }.ToJsonString())
+        ? Encoding.UTF8.GetBytes(new JsonObject { ["name"] = user, ["password"] = TokenFile.ReadIfEmpty(password) }.ToJsonString())
         : body;
 
     private bool HasKey(byte[] body)

@@ -12,6 +12,9 @@ public static class ApplicationRole
     /// <summary>The beginning of a budget's key. <see cref="Budget.Record"/> follows.</summary>
     public const string BudgetPrefix = RecordPrefix + "budget ";
 
+    /// <summary>The beginning of the key that lets a Kubernetes service account sign in. <c>NAMESPACE/NAME</c> follows.</summary>
+    public const string AccountPrefix = RecordPrefix + "account ";
+
     /// <summary>The key that marks an evicted application.</summary>
     public const string EvictedKey = RecordPrefix + "state evicted";
 }

@@ -290,6 +290,15 @@ public sealed record NodeOptions
     /// <summary>Gets the time after which an unused simple token expires, in whole seconds; zero for 300 seconds.</summary>
     public TimeSpan AuthTokenLifetime { get => Api.AuthTokenLifetime; init => Api = Api with { AuthTokenLifetime = value }; }
 
+    /// <summary>Gets the audience of the service account tokens with which pods sign in; null to accept none.</summary>
+    public string? KubernetesAudience { get; init; }
+
+    /// <summary>Gets the URL of the API server whose keys sign those tokens.</summary>
+    public string KubernetesApi { get; init; } = "https://kubernetes.default.svc";
+
+    /// <summary>Gets the folder with the files <c>token</c> and <c>ca.crt</c>, with which this member calls the API server.</summary>
+    public string KubernetesAccountDirectory { get; init; } = "/var/run/secrets/kubernetes.io/serviceaccount";
+
     /// <summary>Gets the cost of hashing a password with bcrypt, from 4 to 31. Each step doubles the time.</summary>
     public int PasswordHashCost { get => Api.PasswordHashCost; init => Api = Api with { PasswordHashCost = value }; }
 

@@ -5,6 +5,8 @@ internal static class UserSettings
 {
     private static readonly SettingSection Section = new(SettingGroup.Users);
 
+    private static readonly SettingForm<string> ApiForm = new(CheckApi, static value => value, HasLimits: true);
+
     /// <summary>Gets all settings in the order of the help text.</summary>
     public static IReadOnlyList<IDescribedSetting> All { get; } =
     [
@@ -20,6 +22,17 @@ internal static class UserSettings
             "bcrypt-cost", SettingForms.Int32(4, 31), static node => node.PasswordHashCost,
             static (node, value) => node with { PasswordHashCost = value },
             "Cost of hashing a password; each step doubles the time."),
+        Section.Option(
+            "kubernetes-audience", SettingForms.OptionalText, static node => node.KubernetesAudience,
+            static (node, value) => node with { KubernetesAudience = value },
+            "Let pods sign in with service account tokens for this audience, such as coordination."),
+        Section.Option(
+            "kubernetes-api", ApiForm, static node => node.KubernetesApi, static (node, value) => node with { KubernetesApi = value },
+            "With --kubernetes-audience: URL of the API server."),
+        Section.Option(
+            "kubernetes-account-dir", SettingForms.Text, static node => node.KubernetesAccountDirectory,
+            static (node, value) => node with { KubernetesAccountDirectory = value },
+            "With --kubernetes-audience: folder with the files token and ca.crt for the API server."),
         Section.Option(
             "user-requests-per-second", SettingForms.Int32(0, int.MaxValue), static node => node.UserLimits.RequestsPerSecond,
             static (node, value) => node with { UserLimits = node.UserLimits with { RequestsPerSecond = value } },
@@ -42,4 +55,14 @@ internal static class UserSettings
             "Outputs of the audit log, separated by commas: default, stdout, stderr, or paths. Without outputs, the node writes no "
                 + "audit log."),
     ];
+
+    /// <summary>Whoever can change the response can sign in as any application.</summary>
+    private static string? CheckApi(GivenSetting given, out string value)
+    {
+        value = given.Text.Trim();
+        return Uri.TryCreate(value, UriKind.Absolute, out var url)
+            && (url.Scheme == Uri.UriSchemeHttps || (url.Scheme == Uri.UriSchemeHttp && url.IsLoopback))
+            ? null
+            : "must be a URL that begins with https://";
+    }
 }

@@ -35,6 +35,7 @@ using Coordination.Server.Configuration;
 using Coordination.Server.Discovery;
 using Coordination.Server.Http;
 using Coordination.Server.Keeping;
+using Coordination.Server.Kubernetes;
 using Coordination.Server.Metrics;
 using Coordination.Server.Trust;
 using Coordination.Silo.Partitions;
@@ -63,6 +64,7 @@ internal static class NodeServices
         AddPartitions(services);
         AddKeepers(services, options, foundation);
         AddAccessControl(services);
+        services.AddSingleton<IServiceAccounts>(new ServiceAccounts(options, foundation.Loggers.CreateLogger<ServiceAccounts>()));
         AddCalls(services);
         AddApi(services);
         AddHttp(services, foundation);

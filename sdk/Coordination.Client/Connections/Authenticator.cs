@@ -102,7 +102,8 @@ internal sealed class Authenticator
         try
         {
             using var limit = new CancellationTokenSource(_answerMax, _time);
-            var answer = await endpoint.Auth.AuthenticateAsync(_request, cancellationToken: limit.Token).ConfigureAwait(false);
+            var request = new Etcd.AuthenticateRequest { Name = _request!.Name, Password = TokenFile.ReadIfEmpty(_request.Password) };
+            var answer = await endpoint.Auth.AuthenticateAsync(request, cancellationToken: limit.Token).ConfigureAwait(false);
             _telemetry.TokenGot(endpoint.Address);
             return headers = CallHeaders.Of(answer.Token);
         }

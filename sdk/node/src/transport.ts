@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
 import { unescape } from "node:querystring";
@@ -47,7 +48,7 @@ export interface Request {
 /** Sends requests to one member, and moves to the next when it fails. Every request of this package is safe to repeat. */
 export class Transport {
   readonly #endpoints: URL[];
-  readonly #headers: Record<string, string> = { "content-type": "application/json" };
+  readonly #user: { name: string; password: string } | undefined;
   readonly #plain = new http.Agent({ keepAlive: true });
   readonly #secure: https.Agent;
   readonly #attemptTimeoutMs: number;
@@ -66,11 +67,10 @@ export class Transport {
     }
 
     const named = this.#endpoints.find((endpoint) => endpoint.username !== "");
-    const credentials =
-      options.user !== undefined ? `${options.user}:${options.password ?? ""}` : named && unescape(`${named.username}:${named.password}`);
-    if (credentials !== undefined) {
-      this.#headers.authorization = `Basic ${Buffer.from(credentials).toString("base64")}`;
-    }
+    this.#user =
+      options.user !== undefined
+        ? { name: options.user, password: options.password ?? "" }
+        : named && { name: unescape(named.username), password: unescape(named.password) };
 
     const ca = findAuthority(this.#endpoints);
     for (const endpoint of this.#endpoints) {
@@ -158,12 +158,21 @@ export class Transport {
     }
   }
 
+  #createHeaders(): Record<string, string> {
+    const headers: Record<string, string> = { "content-type": "application/json" };
+    if (this.#user !== undefined) {
+      headers.authorization = `Basic ${Buffer.from(`${this.#user.name}:${this.#user.password || readToken()}`).toString("base64")}`;
+    }
+
+    return headers;
+  }
+
   async #exchange<T>(endpoint: URL, request: Request, signal: AbortSignal | undefined): Promise<T> {
     const isSecure = endpoint.protocol === "https:";
     const outgoing = (isSecure ? https : http).request(endpoint, {
       method: request.method,
       path: endpoint.pathname.replace(/\/$/, "") + request.path,
-      headers: this.#headers,
+      headers: this.#createHeaders(),
       agent: isSecure ? this.#secure : this.#plain,
       signal,
     });
@@ -239,4 +248,13 @@ function parseResponse<T>(status: number, body: string): T {
   }
 
   throw new RefusedError(status, message);
+}
+
+/** Returns a pod's service account token, or nothing. It reads the file each time, because the kubelet replaces it. */
+function readToken(): string {
+  try {
+    return readFileSync(process.env.COORDINATION_TOKEN_FILE || "/var/run/secrets/coordination/token", "utf8").trim();
+  } catch {
+    return "";
+  }
 }

@@ -3,6 +3,7 @@ import http.client
 import itertools
 import json
 import math
+import os
 import re
 import ssl
 import threading
@@ -10,6 +11,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import quote, unquote, urlsplit
 
@@ -62,12 +64,10 @@ class Transport:
 
         # The probe paths of the long polls. A member has an entry while a thread probes it.
         self._polls: dict[Endpoint, list[str]] = {}
-        self._headers = {"Content-Type": "application/json"}
         for parts in map(urlsplit, urls):
             if user is None and parts.username:
                 user, password = unquote(parts.username), unquote(parts.password or "")
-        if user is not None:
-            self._headers["Authorization"] = "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
+        self._user, self._password = user, password
 
     def call(self, request: Request, cancel: Cancellation) -> Json:
         """Sends a request until a member responds."""
@@ -99,12 +99,18 @@ class Transport:
         for endpoint in self._endpoints:
             endpoint.reset()
 
+    def _create_headers(self) -> dict[str, str]:
+        headers = {"Content-Type": "application/json"}
+        if self._user is not None:
+            headers["Authorization"] = "Basic " + base64.b64encode(f"{self._user}:{self._password or _read_token()}".encode()).decode()
+        return headers
+
     def _send_to(self, endpoint: Endpoint, request: Request, cancel: Cancellation) -> Json:
         body = None if request.body is None else json.dumps(request.body).encode()
-        timeout = min(self._attempt_timeout, request.timeout)
+        headers, timeout = self._create_headers(), min(self._attempt_timeout, request.timeout)
         with any_of(cancel, endpoint.failure if request.wait else None) as interruption:
             try:
-                return _parse(*endpoint.exchange(request.method, request.path, body, self._headers, timeout, request.wait, interruption))
+                return _parse(*endpoint.exchange(request.method, request.path, body, headers, timeout, request.wait, interruption))
             except RefusedError as refusal:
                 # Another member may have the memory that this one lacks.
                 if refusal.status == 429:
@@ -164,3 +170,11 @@ def _parse(status: int, body: bytes) -> Json:
     if not isinstance(message, str) or status >= 499 or re.match("there is no [A-Z]+ /", message):
         raise http.client.HTTPException(f"status {status}: {message or body[:200].decode(errors='replace')}")
     raise RefusedError(status, message)
+
+
+def _read_token() -> str:
+    """Returns a pod's service account token, or nothing. It reads the file each time, because the kubelet replaces it."""
+    try:
+        return Path(os.environ.get("COORDINATION_TOKEN_FILE") or "/var/run/secrets/coordination/token").read_text("utf-8").strip()
+    except (OSError, UnicodeError):
+        return ""
