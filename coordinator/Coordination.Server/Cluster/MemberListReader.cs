@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Coordination.Partitioning.Members;
 using Coordination.Replication.Directories;
@@ -72,7 +73,8 @@ internal sealed class MemberListReader(OutgoingTls? tls)
             };
         }
         catch (Exception failure) when (
-            failure is HttpRequestException or IOException or JsonException or InvalidOperationException or KeyNotFoundException
+            failure is HttpRequestException or IOException or SocketException or JsonException or InvalidOperationException
+                or KeyNotFoundException
             || (failure is TaskCanceledException && !cancellationToken.IsCancellationRequested))
         {
             // The member has not started yet, or another server has its URL.
@@ -118,7 +120,7 @@ internal sealed class MemberListReader(OutgoingTls? tls)
             };
         }
         catch (Exception failure) when (
-            failure is HttpRequestException or IOException
+            failure is HttpRequestException or IOException or SocketException
             || (failure is TaskCanceledException && !cancellationToken.IsCancellationRequested))
         {
             return $"{url} does not answer ({failure.GetBaseException().Message.TrimEnd('.')})";

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Coordination.Partitioning.Members;
 using Coordination.Replication.Repairs;
 using Coordination.Server.Tls;
@@ -105,7 +106,7 @@ internal sealed partial class SkippedEntryCheck(
                 : (null, $"{url} belongs to another cluster");
         }
         catch (Exception failure) when (
-            failure is HttpRequestException or IOException
+            failure is HttpRequestException or IOException or SocketException
             || (failure is TaskCanceledException && !cancellationToken.IsCancellationRequested))
         {
             return (null, $"{url}: {failure.GetBaseException().Message.TrimEnd('.')}");

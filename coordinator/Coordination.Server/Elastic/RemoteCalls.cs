@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using Coordination.Partitioning.Requests;
 using Coordination.Server.Hosting;
 using Google.Protobuf;
@@ -79,7 +80,7 @@ internal sealed class RemoteCalls(RemoteMembers members) : CallInvoker
     private static NotSupportedException NotCarried(IMethod method) => new($"Calls of {method.FullName} are not made on the peer port.");
 
     private static bool WasNeverSent(Exception failure) =>
-        failure is TaskCanceledException { InnerException: TimeoutException }
+        failure is SocketException or TaskCanceledException { InnerException: TimeoutException }
         || (failure as HttpRequestException)?.HttpRequestError
             is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError;
 

@@ -63,7 +63,9 @@ internal sealed class RemoteMembers : IDisposable
     public string Problem { get; private set; } = "no member has answered yet";
 
     /// <summary>Returns whether an exception of a request means that there is no response.</summary>
-    public static bool IsUnanswered(Exception failure) => failure is HttpRequestException or IOException or OperationCanceledException;
+    /// <remarks>HttpClient does not wrap the error of a connection that is reset just after it was accepted.</remarks>
+    public static bool IsUnanswered(Exception failure) =>
+        failure is HttpRequestException or IOException or SocketException or OperationCanceledException;
 
     /// <summary>Keeps to the cluster of this process's data directory.</summary>
     public void KeepTo(ulong clusterId) => Volatile.Write(ref _clusterId, clusterId);

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using Coordination.Tokens;
 using Microsoft.IdentityModel.Tokens;
 
@@ -33,7 +34,8 @@ internal sealed class ClusterKeys(NodeOptions options)
             Save(json);
             return keys;
         }
-        catch (Exception failure) when (mayUseCopy && failure is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception failure) when (
+            mayUseCopy && failure is HttpRequestException or IOException or SocketException or OperationCanceledException)
         {
             return IssuerKeys.Parse(await File.ReadAllTextAsync(_copy, cancellationToken), _url);
         }

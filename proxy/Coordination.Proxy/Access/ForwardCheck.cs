@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
@@ -83,7 +84,7 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
             await response.Content.LoadIntoBufferAsync(BodyBytesMax, either.Token);
             return CopyRefusal(context, response, await response.Content.ReadAsByteArrayAsync(either.Token));
         }
-        catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or IOException or SocketException or OperationCanceledException)
         {
             return context.RequestAborted.IsCancellationRequested
                 ? Abandon(context, time.GetElapsedTime(begin))

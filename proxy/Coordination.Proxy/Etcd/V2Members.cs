@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text.Json;
 
 namespace Coordination.Proxy;
@@ -79,7 +80,8 @@ internal sealed partial class V2Members : BackgroundService
                 WriteFile();
                 return;
             }
-            catch (Exception failure) when (failure is HttpRequestException or JsonException or OperationCanceledException)
+            catch (Exception failure) when (
+                failure is HttpRequestException or SocketException or JsonException or OperationCanceledException)
             {
                 LogUnreachable(_logger, peer, failure.Message);
             }

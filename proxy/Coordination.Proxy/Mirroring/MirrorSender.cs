@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.Extensions.Hosting;
 
 namespace Coordination.Proxy;
@@ -41,7 +42,7 @@ internal sealed class MirrorSender(IHostApplicationLifetime lifetime, TimeProvid
             await response.Content.CopyToAsync(Stream.Null, either.Token);
             outcome = MirrorOutcome.Answered;
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or IOException)
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or IOException or SocketException)
         {
             // The metric counts it as failed.
         }

@@ -128,7 +128,7 @@ internal sealed class LocalMember(string name, string folder, int clientPort, in
             return response.IsSuccessStatusCode;
         }
         catch (Exception failure) when (
-            failure is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            failure is HttpRequestException or SocketException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             return false;
         }
