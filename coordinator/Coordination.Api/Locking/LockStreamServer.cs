@@ -30,7 +30,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     /// <summary>An unreachable partition blocks the creation of all later watches. A new stream continues without it.</summary>
     private const int StalledTicksMax = 300;
 
-    /// <summary>The number of steps from which a stream is busy, and the ticks for which it then postpones the watches of holders.</summary>
+    /// <summary>A stream with this many steps is busy. It then postpones the watches of holders for some ticks.</summary>
     private const int BusySteps = 32;
     private const int BusyTicks = 10;
 

@@ -3,7 +3,7 @@ namespace Coordination.Client;
 /// <summary>A write whose leases were granted only for it.</summary>
 internal static class LeasedWrite
 {
-    /// <summary>Waits for the write. If it is refused, its leases are revoked, because they would use up the application's budget.</summary>
+    /// <summary>Waits for the write. A refusal revokes its leases, which would otherwise use up the application's budget.</summary>
     public static async Task<T> RevokeIfRefusedAsync<T>(
         this LeaseClient leases, Task<T> write, LeaseId[] granted, CancellationToken cancellationToken)
     {

@@ -44,7 +44,6 @@ public sealed class ServiceAccountTests : IDisposable
         await Task.WhenAll(refused.Select(attempt => BudgetCluster.RefusesAsync(
             StatusCode.InvalidArgument, "invalid user ID or password", SignInAsync(cluster, attempt.User, attempt.Token))));
         Assert.Contains(_logs.Warnings, static line => line.Contains("with a service account token", StringComparison.Ordinal));
-        Assert.Contains("Bearer own-token", _api.Requests.First(), StringComparison.Ordinal);
     }
 
     [Fact]

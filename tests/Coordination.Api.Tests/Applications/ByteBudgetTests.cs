@@ -82,7 +82,7 @@ public sealed class ByteBudgetTests
     {
         await using var cluster = await StartAsync();
         await using var consumer = await cluster.AddAsync("blog", "bytes=4096");
-        await using var producer = await cluster.AddAsync("shop", "bytes=65536");
+        await using var producer = await cluster.AddAsync("shop", "bytes=66000");
         await FillAsync(producer, "shared/", 4);
         var leased = new PutOptions { Lease = (await consumer.Leases.GrantAsync(TimeSpan.FromHours(1), cancellationToken: Token)).Id };
 

@@ -25,6 +25,9 @@ internal static partial class TidyRules
         "tests/Coordination.Conformance.Tests/Durability/Kills/Assassin.cs",
         "tests/Coordination.Conformance.Tests/Durability/Kills/KillRun.cs",
 
+        // The delay is the fault: a silo answers three seconds late.
+        "tests/Coordination.Orleans.Tests/EndedSiloTests.cs",
+
         // The pause between two checks of a condition.
         "tests/Coordination.Fixtures/Eventually.cs",
 
