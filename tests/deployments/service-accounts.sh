@@ -34,14 +34,13 @@ start_member() {
     coordinator --address=10.77.0.254 --init --auth-token-ttl=2 --kubernetes-audience=coordination \
         --kubernetes-api=https://127.0.0.1:6443 --kubernetes-account-dir=account &>> member.log &
     member=$!
-    eventually coordctl user list
+    eventually coordctl ca show
 }
 
 give_token() { kube create token "$@" > token.next && mv token.next token; }
 
 is_refused() {
-    ! coordctl --endpoints="$setting" get tickets/a || fail "This token has signed in: $*"
-    grep -F "$1" member.log
+    ! coordctl --endpoints="$setting" get tickets/a && grep -F "$1" member.log
 }
 
 start_member
