@@ -162,6 +162,12 @@ public sealed class CoordinationClientOptions
     /// <summary>Gets or sets a token that another program has got, for calls without a signed-in user. It is never renewed.</summary>
     internal string? Token { get; set; }
 
+    /// <summary>
+    /// Gets or sets a value that indicates whether only the given credentials count. The client then acts for someone else or on another
+    /// cluster, and uses neither the user in an endpoint nor the <see cref="TokenFile"/>.
+    /// </summary>
+    internal bool HasOnlyGivenUser { get; set; }
+
     /// <summary>Gets or sets a function that updates <see cref="Tls"/> before a connection is secured.</summary>
     internal Action? ReloadTls { get; set; }
 
@@ -170,7 +176,9 @@ public sealed class CoordinationClientOptions
 
     /// <summary>Gets the user to sign in: that of <see cref="UserName"/>, or else of the first endpoint that has one.</summary>
     internal (string Name, string Password)? User =>
-        UserName is { } name ? (name, Password ?? "") : EndpointAddress.FindUser(string.Join(',', WrittenEndpoints));
+        UserName is { } name ? (name, Password ?? "")
+        : HasOnlyGivenUser ? null
+        : EndpointAddress.FindUser(string.Join(',', WrittenEndpoints));
 
     /// <summary>Gets <see cref="Tls"/>, or else options for the CA in the endpoints; null without both.</summary>
     internal SslClientAuthenticationOptions? TlsInUse => Tls ?? (Authority is { } text ? EndpointAuthority.CreateTls(text) : null);
@@ -178,6 +186,9 @@ public sealed class CoordinationClientOptions
     private string? Authority => EndpointAuthority.FindText(string.Join(',', WrittenEndpoints));
 
     private IEnumerable<string> WrittenEndpoints => Endpoints.Select(endpoint => endpoint?.OriginalString ?? "").Concat(TextEndpoints);
+
+    /// <summary>Returns the password to send now. An empty one stands for the <see cref="TokenFile"/>.</summary>
+    internal string ResolvePassword(string password) => password.Length > 0 || HasOnlyGivenUser ? password : TokenFile.Read();
 
     /// <summary>Returns a message for each invalid option; empty when all are valid.</summary>
     public IReadOnlyList<string> FindErrors()

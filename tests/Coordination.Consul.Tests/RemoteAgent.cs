@@ -35,9 +35,10 @@ internal sealed class RemoteAgent : IAsyncDisposable
 
         CoordinationClientOptions CreateOptions()
         {
-            var options = new CoordinationClientOptions { UserName = user, Password = user is null ? null : AccessTests.Password };
+            var options = new CoordinationClientOptions();
+            var credentials = user is null ? "://" : $"://{user}:{Uri.EscapeDataString(AccessTests.Password)}@";
             (options.RequestTimeout, options.AttemptTimeout, options.KeepAlivePingTimeout) = (Patience, Patience / 3, Patience);
-            urls.Select(static url => new Uri(url)).ToList().ForEach(options.Endpoints.Add);
+            urls.Select(url => new Uri(url.Replace("://", credentials, StringComparison.Ordinal))).ToList().ForEach(options.Endpoints.Add);
             return options;
         }
     }

@@ -178,7 +178,7 @@ internal sealed class Connection : IDisposable
 
         try
         {
-            var request = new AuthenticateRequest { Name = user, Password = TokenFile.ReadIfEmpty(_options.Password ?? "") };
+            var request = new AuthenticateRequest { Name = user, Password = _options.ResolvePassword(_options.Password ?? "") };
             var answer = await server.Calls.Auth.AuthenticateAsync(
                 request, Servers.Count > 1 ? [NeedsLeader] : null, cancellationToken: cancellationToken);
             return new Metadata { { "token", answer.Token } };

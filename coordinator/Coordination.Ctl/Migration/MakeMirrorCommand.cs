@@ -100,6 +100,7 @@ internal static class MakeMirrorCommand
         {
             UserName = user ?? inUrl?.Name,
             Password = password ?? inUrl?.Password,
+            HasOnlyGivenUser = true,
             Tls = ConnectionSettings.ReadTls(
                 parsed.Text("dest-cacert"), parsed.Text("dest-cert"), parsed.Text("dest-key"), skipsVerification: false),
         };

@@ -83,6 +83,7 @@ internal static class MigrateCommand
                 parsed.Text("from-cacert"), parsed.Text("from-cert"), parsed.Text("from-key"), skipsVerification: false),
             UserName = user[0].Length > 0 ? user[0] : inUrl?.Name,
             Password = user.Length > 1 ? user[1] : inUrl?.Password,
+            HasOnlyGivenUser = true,
         };
         return new Connection(
             ConnectionSettings.ReadAddresses(parsed.Text("from"), options.Tls is not null), options, parsed.Duration("command-timeout"));

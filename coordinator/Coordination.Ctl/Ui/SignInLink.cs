@@ -17,9 +17,11 @@ internal sealed class SignInLink(string user, string password)
     /// <summary>Gets the end of the console's address. Browsers do not send it to a server.</summary>
     public string Fragment => $"#sign-in={_key}:{Uri.EscapeDataString(user)}";
 
+    private string Password => password.Length > 0 ? password : TokenFile.Read();
+
     /// <summary>Returns the body to forward: a sign-in with the key gets the password, and all other requests are unchanged.</summary>
     public byte[] Translate(string path, byte[] body) => path == "/v3/auth/authenticate" && HasKey(body)
-        ? Encoding.UTF8.GetBytes(new JsonObject { ["name"] = user, ["password"] = TokenFile.ReadIfEmpty(password) }.ToJsonString())
+        ? Encoding.UTF8.GetBytes(new JsonObject { ["name"] = user, ["password"] = Password }.ToJsonString())
         : body;
 
     private bool HasKey(byte[] body)

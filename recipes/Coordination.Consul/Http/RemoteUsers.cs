@@ -58,6 +58,7 @@ internal sealed class RemoteUsers(Func<CoordinationClientOptions> createOptions)
     private CoordinationClient Create(Credentials credentials)
     {
         var options = createOptions();
+        options.HasOnlyGivenUser = true;
         options.UserName = credentials.User?.Name;
         options.Password = credentials.User?.Password;
         options.Token = credentials is { User: null, Text.Length: > 0 } ? credentials.Text : NoToken;

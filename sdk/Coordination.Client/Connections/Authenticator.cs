@@ -17,6 +17,7 @@ internal sealed class Authenticator
 
     private readonly Lock _lock = new();
     private readonly Etcd.AuthenticateRequest? _request;
+    private readonly Func<string, string> _resolvePassword;
     private readonly TimeSpan _answerMax;
     private readonly TimeProvider _time;
     private readonly Telemetry _telemetry;
@@ -30,6 +31,7 @@ internal sealed class Authenticator
     public Authenticator(CoordinationClientOptions options, Telemetry telemetry)
     {
         _telemetry = telemetry;
+        _resolvePassword = options.ResolvePassword;
         _answerMax = options.AttemptTimeout;
         _time = options.TimeProvider;
         _withoutUser = options.Token is { } token ? CallHeaders.Of(token) : CallHeaders.Anonymous;
@@ -102,7 +104,7 @@ internal sealed class Authenticator
         try
         {
             using var limit = new CancellationTokenSource(_answerMax, _time);
-            var request = new Etcd.AuthenticateRequest { Name = _request!.Name, Password = TokenFile.ReadIfEmpty(_request.Password) };
+            var request = new Etcd.AuthenticateRequest { Name = _request!.Name, Password = _resolvePassword(_request.Password) };
             var answer = await endpoint.Auth.AuthenticateAsync(request, cancellationToken: limit.Token).ConfigureAwait(false);
             _telemetry.TokenGot(endpoint.Address);
             return headers = CallHeaders.Of(answer.Token);

@@ -7,18 +7,18 @@ internal static class TokenFile
 
     public const string PathDefault = "/var/run/secrets/coordination/token";
 
-    /// <summary>Returns the password to send. It reads the file each time, because the kubelet replaces it.</summary>
-    public static string ReadIfEmpty(string password)
+    /// <summary>Returns the token, or an empty text. It reads the file each time, because the kubelet replaces it.</summary>
+    public static string Read()
     {
         try
         {
             var path = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given ? given : PathDefault;
-            return password.Length > 0 ? password : File.ReadAllText(path).Trim();
+            return File.ReadAllText(path).Trim();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // The password may really be empty. Otherwise the server rejects it, and the next sign-in reads the file again.
-            return password;
+            return string.Empty;
         }
     }
 }

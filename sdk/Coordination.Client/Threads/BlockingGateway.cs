@@ -41,7 +41,7 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
         }
         catch (RpcException error) when (CallFailure.IsTokenRejected(error.Status) && options.User is var (user, password))
         {
-            SignIn(server, user, TokenFile.ReadIfEmpty(password));
+            SignIn(server, user, options.ResolvePassword(password));
             return Send(server, path, json, _token);
         }
     }
