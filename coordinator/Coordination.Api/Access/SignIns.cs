@@ -43,7 +43,7 @@ internal sealed class SignIns(
                 delays.OnFailed(name, address);
                 metrics.OnSignInFailed();
 
-                // Clients repeat a rejected password, and so sign in when a pod's token is replaced or its grant is added.
+                // Clients retry AuthFailed. A pod's retry succeeds after its token is replaced or its grant is added.
                 var hasNone = user is { PasswordHash: null } && !GetAccounts(current, user).Any();
                 throw EtcdErrors.Refuse(hasNone ? EtcdErrors.NoPasswordUser : EtcdErrors.AuthFailed);
             }

@@ -48,6 +48,12 @@ internal static class ContextSettings
             (context["user"], context["password"]) = inUrl;
         }
 
+        // A user without a password is asked for one. The colon says that it is empty, as for a service account.
+        if (context.ContainsKey("user") && context.GetValueOrDefault("password") is "" && context.Remove("password"))
+        {
+            context["user"] += ":";
+        }
+
         return context;
     }
 

@@ -56,7 +56,7 @@ internal static class UserSettings
                 + "audit log."),
     ];
 
-    /// <summary>Whoever can change the response can sign in as any application.</summary>
+    /// <summary>Requires HTTPS, because an attacker who replaces the keys can sign in as any application.</summary>
     private static string? CheckApi(GivenSetting given, out string value)
     {
         value = given.Text.Trim();

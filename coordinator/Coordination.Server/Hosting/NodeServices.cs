@@ -64,7 +64,7 @@ internal static class NodeServices
         AddPartitions(services);
         AddKeepers(services, options, foundation);
         AddAccessControl(services);
-        services.AddSingleton<IServiceAccounts>(new ServiceAccounts(options, foundation.Loggers.CreateLogger<ServiceAccounts>()));
+        services.AddSingleton<IServiceAccounts>(_ => new ServiceAccounts(options, foundation.Loggers.CreateLogger<ServiceAccounts>()));
         AddCalls(services);
         AddApi(services);
         AddHttp(services, foundation);
@@ -80,6 +80,7 @@ internal static class NodeServices
         StartPartitions(services, foundation);
         services.GetService<AuthorityKeeper>();
         services.GetService<LearnerKeeper>();
+        services.GetRequiredService<IServiceAccounts>();
         foundation.Metrics.Observe(foundation.Store, foundation.Members, options, services.GetRequiredService<CallMetrics>());
         foundation.Metrics.Observe(foundation.Silo);
         foundation.Metrics.Observe(services.GetRequiredService<MemberReplacement>());

@@ -13,7 +13,7 @@ internal sealed class ClusterKeys(NodeOptions options)
 {
     private const int BytesMax = 1024 * 1024;
 
-    /// <summary>Less than the time for which a sign-in waits, so that the first one gets the copy.</summary>
+    /// <summary>Shorter than a sign-in's wait, so the first sign-in can fall back to the saved keys.</summary>
     private static readonly TimeSpan FirstDownloadMax = IssuerKeys.WaitMax * 0.75;
 
     private readonly Uri _url = new($"{options.KubernetesApi.TrimEnd('/')}/openid/v1/jwks");

@@ -1,20 +1,36 @@
 using Coordination.Api.Access;
+using Coordination.Partitioning.Changes;
 using Coordination.Tokens;
 using Grpc.Core;
 
 namespace Coordination.Server.Kubernetes;
 
 /// <summary>Verifies the tokens of pods with the keys of one Kubernetes cluster. Nothing is stored for a sign-in. Thread-safe.</summary>
-internal sealed partial class ServiceAccounts(NodeOptions options, ILogger<ServiceAccounts> logger) : IServiceAccounts
+internal sealed partial class ServiceAccounts : IServiceAccounts, IAsyncDisposable
 {
     private const int WarningIntervalMilliseconds = 10_000;
     private const int LoggedLengthMax = 100;
 
-    private static readonly Status NoKeys = new(
-        StatusCode.Unavailable, "coordination: this member cannot load the keys of Kubernetes' service accounts; its log has the reason");
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
 
-    private readonly IssuerKeys _keys = new(options.KubernetesApi, new ClusterKeys(options).LoadAsync, options.TimeProvider, logger);
+    /// <summary>Clients keep their locks and retry. The cluster may have a new key that this member has not loaded yet.</summary>
+    private static readonly Status NoKey = new(
+        StatusCode.Unavailable, "coordination: this member does not have the key of the service account token; its log has the reason");
+
+    private readonly NodeOptions _options;
+    private readonly ILogger _logger;
+    private readonly IssuerKeys _keys;
+    private readonly BackgroundTask? _refreshing;
     private long _warnAt;
+
+    public ServiceAccounts(NodeOptions options, ILogger logger)
+    {
+        (_options, _logger) = (options, logger);
+        _keys = new IssuerKeys(options.KubernetesApi, new ClusterKeys(options).LoadAsync, options.TimeProvider, logger);
+        _refreshing = options.KubernetesAudience is null
+            ? null
+            : BackgroundTask.Start("loading the keys of service accounts", RefreshAsync, options.TimeProvider, logger);
+    }
 
     /// <inheritdoc/>
     public async ValueTask<string?> FindAsync(string user, string password)
@@ -24,25 +40,36 @@ internal sealed partial class ServiceAccounts(NodeOptions options, ILogger<Servi
             return null;
         }
 
-        if (options.KubernetesAudience is not { } audience)
+        if (_options.KubernetesAudience is not { } audience)
         {
             return Refuse(user, "needs --kubernetes-audience on this member");
         }
 
-        if ((await _keys.FindAsync(token.KeyId) ?? throw new RpcException(NoKeys)) is not [_, ..] keys)
+        if (await _keys.FindAsync(token.KeyId) is not [_, ..] keys)
         {
-            return Refuse(user, "is signed with an unknown key");
+            Refuse(user, $"is not signed with a key that was loaded from {_options.KubernetesApi}");
+            throw new RpcException(NoKey);
         }
 
         // The keys identify the cluster. Its issuer's name can change, and other clusters can have the same one.
-        var result = await token.ValidateAsync(token.Issuer, keys, [audience], options.TimeProvider.GetUtcNow().UtcDateTime);
+        var result = await token.ValidateAsync(token.Issuer, keys, [audience], _options.TimeProvider.GetUtcNow().UtcDateTime);
         return !result.IsValid ? Refuse(user, SignedToken.Describe(result.Exception))
             : token.Content.Subject.Split(':') is ["system", "serviceaccount", var space, var name] ? $"{space}/{name}"
-            : Refuse(user, "is not that of a service account");
+            : Refuse(user, "does not belong to a service account");
     }
 
     /// <inheritdoc/>
     public void OnNotGranted(string user, string account) => Refuse(user, $"needs the grant 'account {account}' of that application");
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _refreshing?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    /// <summary>A member without sign-ins needs the keys, too: clients can fail over to it while the API server is down.</summary>
+    private async Task RefreshAsync(CancellationToken stopping)
+    {
+        await _keys.FindAsync(string.Empty);
+        await Task.Delay(RefreshInterval, _options.TimeProvider, stopping);
+    }
 
     private string? Refuse(string user, string problem)
     {
