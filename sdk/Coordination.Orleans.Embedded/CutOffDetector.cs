@@ -19,15 +19,16 @@ internal sealed class CutOffDetector(IServiceProvider services)
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
 
     private volatile bool _hasAccess;
+    private volatile Task _watching = Task.CompletedTask;
 
-    /// <summary>Gets a value that indicates whether the store has responded to the latest probe.</summary>
-    public bool HasAccess => _hasAccess;
+    /// <summary>Gets a value that indicates whether the store has responded to the latest probe. False after the probes end.</summary>
+    public bool HasAccess => _hasAccess && !_watching.IsCompleted;
 
     /// <summary>Probes the store until the silo or the application stops.</summary>
     public void Start(CancellationToken siloStopped)
     {
         var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        _ = Task.Run(() => WatchAsync(siloStopped, stopping), stopping);
+        _watching = Task.Run(() => WatchAsync(siloStopped, stopping), stopping);
     }
 
     private static async Task<bool> ProbeAsync(CoordinationClient client)

@@ -82,7 +82,9 @@ internal sealed class RemoteMembers : IDisposable
     public async Task<bool> SearchAsync(CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Timeout);
+
+        // The first search decides whether a cluster exists, so the lookup must not shorten the time for responses.
+        limit.CancelAfter(ClusterId == 0 ? Timeout + SeedLookup.Patience : Timeout);
         var all = await AskAllAsync((server, host) => AskAsync(server, host, limit), limit.Token);
         cancellationToken.ThrowIfCancellationRequested();
 
@@ -188,7 +190,7 @@ internal sealed class RemoteMembers : IDisposable
     {
         var seeds = await _seeds.FindAsync(limit);
         Problem = seeds.Problem ?? Problem;
-        return seeds.IsComplete ? Join(await Task.WhenAll(seeds.Servers.Select(server => ask(server.Url, server.Host)))) : [];
+        return Join(await Task.WhenAll(seeds.Servers.Select(server => ask(server.Url, server.Host)))) ?? (seeds.IsComplete ? null : []);
     }
 
     /// <returns>The peer URLs of the members; none if the server has no list of this cluster; null if it does not answer.</returns>

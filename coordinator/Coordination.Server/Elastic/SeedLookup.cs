@@ -43,7 +43,9 @@ internal sealed class SeedLookup(Func<CancellationToken, Task<IEnumerable<Uri>>>
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException or OperationCanceledException)
         {
-            return new([], IsComplete: true, $"{seed.Host} has no address ({failure.Message.TrimEnd('.')})");
+            // A name server that does not respond has not said that there is no cluster.
+            var isUnknown = failure is OperationCanceledException or SocketException { SocketErrorCode: SocketError.TryAgain };
+            return new([], IsComplete: !isUnknown, $"{seed.Host} has no address ({failure.Message.TrimEnd('.')})");
         }
     }
 
@@ -55,7 +57,7 @@ internal sealed class SeedLookup(Func<CancellationToken, Task<IEnumerable<Uri>>>
             var seeds = await findSeeds(limit.Token).WaitAsync(limit.Token);
             var found = await Task.WhenAll(seeds.Select(seed => ResolveAsync(seed, limit.Token)));
             var problem = found.Select(static seed => seed.Problem).OfType<string>().FirstOrDefault();
-            _latest = new([.. found.SelectMany(static seed => seed.Servers)], IsComplete: true, problem);
+            _latest = new([.. found.SelectMany(static seed => seed.Servers)], found.All(static seed => seed.IsComplete), problem);
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
