@@ -58,7 +58,7 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
     /// <exception cref="Grpc.Core.RpcException">The caller may not.</exception>
     public async ValueTask CheckRenewalAsync(long id, Caller caller)
     {
-        // An owner needs no look at the keys, which would wait for the writes that are being applied.
+        // Skip the check of the keys for the lease's owner, because it waits for pending writes.
         if (caller.User is { } user && !caller.CanWrite(All) && !IsOwner(id, user))
         {
             Require(await holders.CanRenewAsync(id, user).ConfigureAwait(false));

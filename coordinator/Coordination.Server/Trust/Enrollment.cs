@@ -77,10 +77,10 @@ internal static class Enrollment
         }
     }
 
-    /// <summary>A join removes the member that had this address, so the start must not be refused for this reason afterwards.</summary>
+    /// <summary>Checks --wal-dir before the join, because the join removes the previous member at this address.</summary>
     private static void CheckLogFolder(NodeOptions options, string path)
     {
-        if (options.LogDirectory is { } log && Directory.Exists(log) && Directory.EnumerateFiles(log).Any())
+        if (options.LogDirectory is { } log && Directory.Exists(log) && Directory.EnumerateFileSystemEntries(log).Any())
         {
             throw new NodeStartException(
                 $"The folder {log} of --wal-dir has files, but {path} has no data. Check that the data directory is mounted. If it is "
