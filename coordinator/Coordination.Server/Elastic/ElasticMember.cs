@@ -122,6 +122,7 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         _cluster.Members.KeepTo(owner.ClusterId);
         _cluster.Members.KeepTo(owner.Incarnation);
         _cluster.Members.Known = [.. owner.Members.SelectMany(static member => member.PeerUrls.Take(1)).Append(_address).Distinct()];
+        await _locator.CheckNotRunningAsync(_cluster.Members, owner, _leaving.Token);
         CoordinatorNode? node = null;
         try
         {

@@ -15,6 +15,9 @@ internal sealed class MemberLocator(string address, TimeProvider time)
     /// <summary>The path on the peer port. The request and the response are each a <see cref="MemberLocation"/>.</summary>
     private const string Path = "/processes/locations";
 
+    /// <summary>The path on the peer port that only returns the <see cref="MemberLocation"/> of the process.</summary>
+    private const string OwnerPath = "/processes/owner";
+
     public string Address => address;
 
     public MemberLocations Locations { get; } = new(time);
@@ -22,7 +25,27 @@ internal sealed class MemberLocator(string address, TimeProvider time)
     /// <summary>Gets or sets the member that owns the data directory; null for a directory without data.</summary>
     public StoredIdentity? Owner { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    public void Map(IEndpointRouteBuilder endpoints) => endpoints.MapPost(Path, RespondAsync);
+    public void Map(IEndpointRouteBuilder endpoints)
+    {
+        endpoints.MapPost(Path, RespondAsync);
+        endpoints.MapPost(OwnerPath, RespondAsync);
+    }
+
+    /// <summary>Called before a member starts at a new address. A copy of a running member would vote in its name.</summary>
+    /// <exception cref="NodeStartException">The member still runs at another address.</exception>
+    public async Task CheckNotRunningAsync(RemoteMembers members, StoredIdentity owner, CancellationToken cancellationToken)
+    {
+        if (!owner.Self.PeerUrls.Contains(address)
+            && await members.PostToAllAsync(OwnerPath, [], FindOriginal, cancellationToken) is [var original, ..])
+        {
+            throw new NodeStartException(
+                $"The data directory is a copy of that of the member {owner.MemberId:x}, which runs at {original}. Start this process "
+                + "with an empty directory.");
+        }
+
+        string? FindOriginal(string answer) =>
+            MemberLocation.Parse(answer) is var (member, other) && member == owner.MemberId && other != address ? other : null;
+    }
 
     /// <summary>Exchanges addresses with the members at the known addresses and at the seeds.</summary>
     /// <param name="members">The members.</param>
@@ -59,15 +82,16 @@ internal sealed class MemberLocator(string address, TimeProvider time)
         }
 
         using var body = new StreamReader(context.Request.Body);
-        if (MemberLocation.Parse(await body.ReadToEndAsync(context.RequestAborted)) is not var (member, located))
+        var caller = MemberLocation.Parse(await body.ReadToEndAsync(context.RequestAborted));
+        if (caller is null && context.Request.Path != OwnerPath)
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
             return;
         }
 
-        if (member != owner.MemberId)
+        if (caller is not null && caller.Member != owner.MemberId)
         {
-            Locations.Record(member, located);
+            Locations.Record(caller.Member, caller.Address);
         }
 
         await PlainText.WriteAsync(context, new MemberLocation(owner.MemberId, address).ToText());

@@ -109,6 +109,11 @@ internal sealed class Authenticator
             _telemetry.TokenGot(endpoint.Address);
             return headers = CallHeaders.Of(answer.Token);
         }
+        catch (OperationCanceledException late)
+        {
+            // Calls through grains end this way. As with gRPC's status, the caller retries.
+            throw new RpcException(new Status(StatusCode.Cancelled, "no response to the sign-in in time", late));
+        }
         catch (RpcException error) when (error.Status.Detail == NotEnabled)
         {
             return headers = _withoutUser;

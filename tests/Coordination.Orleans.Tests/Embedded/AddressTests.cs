@@ -60,6 +60,27 @@ public sealed class AddressTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
+    public async Task A_copy_of_a_running_member_does_not_start()
+    {
+        await using var silos = new LocalSilos();
+        var address = silos.AddSeed();
+        await StartAllAsync(silos, [address]);
+        await silos.StopAsync();
+        foreach (var file in Directory.EnumerateFiles(silos.PathOf(0), "*", SearchOption.AllDirectories))
+        {
+            var copy = new FileInfo(Path.Combine(silos.PathOf(1), Path.GetRelativePath(silos.PathOf(0), file)));
+            copy.Directory!.Create();
+            File.Copy(file, copy.FullName);
+        }
+
+        await StartAllAsync(silos, [address]);
+
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => LocalSilos.StartAsync(silos.BuildMember(1, silos.AddSeed())));
+        Assert.Contains($"which runs at {address.OriginalString}", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_new_silo_does_not_declare_a_silo_dead_whose_port_a_firewall_rejects()
     {
         await using var silos = new LocalSilos();
