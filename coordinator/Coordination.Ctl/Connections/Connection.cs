@@ -76,6 +76,12 @@ internal sealed class Connection : IDisposable
     /// <exception cref="RpcException">The server refused the call, or no server responded in time.</exception>
     public async Task<T> CallAsync<T>(Func<Endpoint, CallOptions, AsyncUnaryCall<T>> call, TimeSpan? timeout = null)
     {
+        if (timeout == System.Threading.Timeout.InfiniteTimeSpan)
+        {
+            // The work has no time limit, but finding a server must have one.
+            await CallAsync(static (server, options) => server.Cluster.MemberListAsync(new(), options));
+        }
+
         using var limit = new CancellationTokenSource(timeout ?? Timeout);
         var attempts = 0;
 

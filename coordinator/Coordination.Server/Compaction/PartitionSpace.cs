@@ -29,9 +29,15 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>Otherwise, it is rewritten after a pause: the duration of the last rewrite times this factor.</summary>
     private const int PauseFactor = 30;
 
-    private static readonly TimeSpan StartingMax = TimeSpan.FromSeconds(15);
+    /// <summary>The time after its start in which a member disarms no alarm.</summary>
+    public static readonly TimeSpan StartingMax = TimeSpan.FromSeconds(15);
 
-    private readonly SpaceAlarms _alarms = new(replica, options.AutoCompaction.KeptWhenFull, time, logger);
+    /// <summary>The time for which the alarm of a member that is down stops the writes of the others. It covers a restart.</summary>
+    private static readonly TimeSpan AbsenceMax = TimeSpan.FromMinutes(1);
+
+    private readonly SpaceAlarms _alarms = new(
+        replica, options.AutoCompaction.KeptWhenFull > AbsenceMax ? AbsenceMax : options.AutoCompaction.KeptWhenFull, time, logger);
+
     private readonly RecentRevisions? _recent = options.AutoCompaction.KeptWhenFull is { } kept ? new RecentRevisions(kept, time) : null;
 
     /// <summary>The reference is weak, because a view keeps the keys in memory while a snapshot replaces them.</summary>

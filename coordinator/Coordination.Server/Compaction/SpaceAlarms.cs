@@ -6,7 +6,8 @@ namespace Coordination.Server.Compaction;
 
 /// <summary>
 /// Disarms the alarms NOSPACE of a partition that have no cause any more: this member's when it has space, and those of members that have
-/// left the partition or are down. An alarm that an operator activates on a running member that has never been full stays. Not thread-safe.
+/// left the partition, are down or keep crashing. An alarm that an operator activates on a running member that has never been full stays.
+/// Not thread-safe.
 /// </summary>
 /// <param name="replica">The replica.</param>
 /// <param name="absenceMax">The time for which the alarm of a member that is down protects it; null for no limit.</param>
@@ -14,8 +15,11 @@ namespace Coordination.Server.Compaction;
 /// <param name="logger">The logger.</param>
 internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? absenceMax, TimeProvider time, ILogger logger)
 {
-    /// <summary>The time since which this leader has not heard from the member of each alarm, or its disk has failed it.</summary>
-    private Dictionary<ulong, long> _absentSince = [];
+    /// <summary>A member with space disarms its alarm after this time of running. One that keeps crashing never does.</summary>
+    private static readonly TimeSpan SteadyAfter = 2 * PartitionSpace.StartingMax;
+
+    /// <summary>When this leader has first and last missed the member of each alarm. A member whose disk fails counts as missing.</summary>
+    private Dictionary<ulong, (long First, long Last)> _absences = [];
 
     /// <summary>The active alarms that a shortage may have caused.</summary>
     private readonly HashSet<Alarm> _automatic = [];
@@ -40,7 +44,7 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
             // A member that returns without space raises its alarm again.
             var isOwn = alarm.Member == replica.Id;
             var hasLeft = replica.GetMembers().HasLeft(alarm.Member)
-                || (_absentSince.TryGetValue(alarm.Member, out var since) && time.GetElapsedTime(since) >= absenceMax);
+                || (_absences.TryGetValue(alarm.Member, out var absence) && time.GetElapsedTime(absence.First, absence.Last) >= absenceMax);
             if (isStarting || (isOwn ? replica.HasRaisedNoSpace : !hasLeft))
             {
                 _automatic.Add(alarm);
@@ -57,10 +61,24 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
         }
     }
 
-    private void NoteAbsences(IReadOnlyList<Alarm> alarms) => _absentSince = alarms.Count == 0 ? [] : replica.GetMembers().Progress
-        .Where(member => (!member.IsRecentlyActive || !replica.CanStore(member.Member))
-            && alarms.Any(alarm => alarm.Member == member.Member))
-        .ToDictionary(static member => member.Member, member => _absentSince.GetValueOrDefault(member.Member, time.GetTimestamp()));
+    private void NoteAbsences(IReadOnlyList<Alarm> alarms)
+    {
+        var (now, before) = (time.GetTimestamp(), _absences);
+        _absences = [];
+        var followed = alarms.Count == 0 ? [] : replica.GetMembers().Progress;
+        foreach (var member in followed.Where(member => alarms.Any(alarm => alarm.Member == member.Member)))
+        {
+            var wasAbsent = before.TryGetValue(member.Member, out var absence);
+            if (!member.IsRecentlyActive || !replica.CanStore(member.Member))
+            {
+                _absences[member.Member] = (wasAbsent ? absence.First : now, now);
+            }
+            else if (wasAbsent && time.GetElapsedTime(absence.Last, now) < SteadyAfter)
+            {
+                _absences[member.Member] = absence;
+            }
+        }
+    }
 
     [LoggerMessage(5204, LogLevel.Information, "partition {Partition} has space again: disarmed the alarm NOSPACE of {Member}")]
     private static partial void LogDisarmed(ILogger logger, uint partition, string member);

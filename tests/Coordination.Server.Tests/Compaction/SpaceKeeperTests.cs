@@ -182,7 +182,7 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
         await leader.ProposeAsync(new AlarmCommand(AlarmAction.Activate, down, AlarmKind.NoSpace));
         Assert.False(await TryPutAsync(cluster.Channel("n1"), "key"));
 
-        // The cluster's own keepers would wait five real minutes.
+        // The cluster's own keepers would wait a real minute.
         var keepers = cluster.Nodes.Select(node => new PartitionSpace(node.Foundation.Store.Default, NodeOptions.Default, _time, _logs))
             .ToList();
         await Eventually.Holds(async () =>
@@ -190,6 +190,30 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
             await Task.WhenAll(keepers.Select(PassAMinuteAsync));
             return await TryPutAsync(cluster.Channel("n1"), "key");
         });
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task The_alarm_of_a_member_that_keeps_crashing_ends_when_the_others_have_space()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var crashing = cluster["n3"].Foundation.Store.MemberId;
+        await cluster.StopAsync("n3");
+        await cluster.UntilLeaderAsync();
+        var leader = cluster.Nodes.Select(static node => node.Foundation.Store.Default).Single(static replica => replica.IsLeader);
+        await leader.ProposeAsync(new AlarmCommand(AlarmAction.Activate, crashing, AlarmKind.NoSpace));
+        var space = new PartitionSpace(leader, NodeOptions.Default, _time, _logs);
+
+        for (var round = 0; round < 7; round++)
+        {
+            var isUp = round % 2 == 1;
+            await (isUp ? cluster.StartAsync("n3") : round > 0 ? cluster.StopAsync("n3") : Task.CompletedTask);
+            await Eventually.Holds(() => leader.GetMembers().Progress.Any(one => (one.Member, one.IsRecentlyActive) == (crashing, isUp)));
+            await space.KeepAsync(0, static () => 0, Token);
+            _time.Advance(TimeSpan.FromSeconds(10));
+        }
+
+        Assert.Empty(leader.GetStatus().Alarms);
     }
 
     [Theory]
