@@ -21,6 +21,9 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
     /// <summary>A new password can make a row this much longer, because its counter has a variable length.</summary>
     private const int FreeGrowthBytes = 2;
 
+    /// <summary>The most that a budget or an eviction adds to a role.</summary>
+    private const int RecordBytesMax = 128;
+
     private static readonly Grpc.Core.Status UsersAreRequired = new(
         Grpc.Core.StatusCode.FailedPrecondition,
         "coordination: users cannot be disabled in a cluster with a built-in CA, because every client could then create a join token");
@@ -58,6 +61,10 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
     public Task ChangeAsync(Caller caller, Func<MetadataSnapshot, IReadOnlyList<MetadataWrite>> change) => ChangeAsync(
         caller, change, static status => status with { Revision = status.Revision + 1 });
 
+    /// <summary>Like <see cref="ChangeAsync(Caller, Func{MetadataSnapshot, IReadOnlyList{MetadataWrite}})"/>, also when full.</summary>
+    public Task RestrictAsync(Caller caller, Func<MetadataSnapshot, IReadOnlyList<MetadataWrite>> change) => ChangeAsync(
+        caller, change, static status => status with { Revision = status.Revision + 1 }, RecordBytesMax);
+
     /// <summary>Enables access control, if it is disabled.</summary>
     /// <exception cref="Grpc.Core.RpcException">
     /// The caller is no administrator, no user root with the role root exists, or a member runs a release without access control.
@@ -79,7 +86,8 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
         static status => status.IsEnabled ? status with { IsEnabled = false, Revision = status.Revision + 1 } : status);
 
     private async Task ChangeAsync(
-        Caller caller, Func<MetadataSnapshot, IReadOnlyList<MetadataWrite>> change, Func<AccessStatus, AccessStatus> next)
+        Caller caller, Func<MetadataSnapshot, IReadOnlyList<MetadataWrite>> change, Func<AccessStatus, AccessStatus> next,
+        int freeBytes = FreeGrowthBytes)
     {
         while (true)
         {
@@ -101,7 +109,7 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
             }
 
             // A full cluster can still withdraw permissions and replace passwords.
-            if (SpaceCost.Of(writes, current) is > FreeGrowthBytes and var bytes)
+            if (SpaceCost.Of(writes, current) is var bytes && bytes > freeBytes)
             {
                 await space.UseAsync(bytes).ConfigureAwait(false);
             }

@@ -2,9 +2,11 @@ using Coordination.Api.Administration;
 using Coordination.Api.Requests;
 using Coordination.Applications;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.V1;
 using Coordination.Replication;
+using Coordination.Replication.Hosting;
 using Coordination.StateMachine.Applications;
 using static Coordination.Api.Applications.ApplicationAccount;
 
@@ -12,7 +14,8 @@ namespace Coordination.Api.Applications;
 
 /// <summary>The service <c>coordination.v1.Budgets</c>. Thread-safe.</summary>
 internal sealed class UsageService(
-    LocalPartition home, PartitionMaps maps, PartitionStores stores, ApplicationAccounts accounts, RecentWrites recent, OtherMembers others)
+    LocalPartition home, PartitionMaps maps, PartitionStores stores, ApplicationAccounts accounts, RecentWrites recent, OtherMembers others,
+    PartitionHost host, EtcdServiceOptions options)
 {
     /// <summary>The budgets that members enforce. Proxies enforce that for routes.</summary>
     public static readonly BudgetKind[] Kinds =
@@ -35,6 +38,7 @@ internal sealed class UsageService(
                 continue;
             }
 
+            response.CapacityBytes = Math.Min(response.CapacityBytes, answer.CapacityBytes);
             foreach (var other in answer.Applications.Where(other => byName.ContainsKey(other.Name)))
             {
                 Merge(byName[other.Name], other);
@@ -47,6 +51,7 @@ internal sealed class UsageService(
     /// <summary>Returns the usage on this member. It visits all keys of the applications.</summary>
     public ListUsageResponse ListOwn(ListUsageRequest request) => new()
     {
+        CapacityBytes = Math.Min(host.StateMemoryBytesMax, options.QuotaBytes ?? long.MaxValue),
         Applications =
         {
             accounts.Applications.Values.Where(application => request.Application.Length == 0 || application.Name == request.Application)

@@ -1,5 +1,6 @@
 using Coordination.Api.Access;
 using Coordination.Api.Requests;
+using Coordination.Applications;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
@@ -87,13 +88,18 @@ internal sealed class RoleService(LocalPartition partition, UserDirectory direct
             throw EtcdErrors.Refuse(EtcdErrors.InvalidAuthManagement);
         }
 
-        await directory.ChangeAsync(caller, current =>
+        // An operator must be able to stop the application that has filled the cluster.
+        var isRestriction = asked.Key.ToStringUtf8() is var key
+            && (key == ApplicationRole.EvictedKey || key.StartsWith(ApplicationRole.BudgetPrefix, StringComparison.Ordinal));
+        await (isRestriction ? directory.RestrictAsync(caller, Grant) : directory.ChangeAsync(caller, Grant)).ConfigureAwait(false);
+        return new AuthRoleGrantPermissionResponse { Header = Header() };
+
+        IReadOnlyList<MetadataWrite> Grant(MetadataSnapshot current)
         {
             var role = Get(current, request.Name);
             var others = role.Permissions.Where(other => !other.IsFor(permission.Key, permission.RangeEnd));
             return [AccessRows.Write(role with { Permissions = [.. others.Append(permission).OrderBy(static one => one.Key, KeyOrder)] })];
-        }).ConfigureAwait(false);
-        return new AuthRoleGrantPermissionResponse { Header = Header() };
+        }
     }
 
     public async ValueTask<AuthRoleRevokePermissionResponse> RevokePermissionAsync(AuthRoleRevokePermissionRequest request, Caller caller)

@@ -106,12 +106,13 @@ internal static class AppCommands
         await store.GrantAsync(application, grants);
 
         // A running user keeps its capacity, and all applications depend on proxies and backups.
-        var hasBudgets = !parsed.Is("adopt") && !grants.Any(static grant => grant.Verb == "role")
-            && await store.Budgets.FindUsageAsync(name) is not null;
-        if (hasBudgets)
+        var usage = parsed.Is("adopt") || grants.Any(static grant => grant.Verb == "role")
+            ? null
+            : await store.Budgets.FindUsageAsync(name);
+        if (usage is not null)
         {
-            await store.SetBudgetsAsync(
-                application, BudgetChanges.Defaults.Where(budget => application.FindLimit(budget.Key) is null).ToDictionary());
+            var missing = BudgetChanges.DefaultsFor(usage.CapacityBytes).Where(budget => application.FindLimit(budget.Key) is null);
+            await store.SetBudgetsAsync(application, missing.ToDictionary());
         }
 
         // The user comes last, so that a command that fails earlier can be repeated.
@@ -128,7 +129,7 @@ internal static class AppCommands
         var all = application.With(grants).Grants.Select(static grant => $"{grant}").ToList();
         await Console.Error.WriteLineAsync(
             $"Application {name} added: {string.Join(", ", all.DefaultIfEmpty("no grants"))}."
-            + $"\nIt has {(hasBudgets ? "the default" : "no new")} budgets; see 'coordctl app budget {name}'."
+            + $"\nIt has {(usage is not null ? "the default" : "no new")} budgets; see 'coordctl app budget {name}'."
             + (roles is [_, ..] ? $"\nIts user keeps these roles until 'coordctl user revoke-role': {string.Join(", ", roles)}." : "")
             + (hasUsers ? "" : "\nUsers are disabled, so permissions have no effect until 'coordctl auth enable'.")
             + (hasAccount ? $"\nMount the token of its service account at {TokenFile.PathDefault}." : "")

@@ -8,7 +8,7 @@ namespace Coordination.Ctl.Applications;
 /// <summary>Reads budgets as people type them. A limit of null removes its budget.</summary>
 internal static partial class BudgetChanges
 {
-    /// <summary>Gets the budgets of a new application. One that uses all of them leaves room on members with 1 GiB of memory.</summary>
+    /// <summary>Gets the budgets of a new application on members with enough memory.</summary>
     public static IReadOnlyDictionary<BudgetKind, long?> Defaults { get; } = new Dictionary<BudgetKind, long?>
     {
         [BudgetKind.Leases] = 10_000,
@@ -19,9 +19,21 @@ internal static partial class BudgetChanges
         [BudgetKind.Routes] = 100,
     };
 
+    /// <summary>Returns the defaults for members of a capacity. An application that uses them and its reserve fills 73% of it.</summary>
+    public static IReadOnlyDictionary<BudgetKind, long?> DefaultsFor(long capacityBytes)
+    {
+        return new Dictionary<BudgetKind, long?>(Defaults)
+        {
+            [BudgetKind.Bytes] = Fit(BudgetKind.Bytes, capacityBytes / 4),
+            [BudgetKind.History] = Fit(BudgetKind.History, capacityBytes / 3),
+        };
+
+        static long Fit(BudgetKind kind, long share) => Math.Min(Defaults[kind]!.Value, share >= 1 << 20 ? share >> 20 << 20 : share);
+    }
+
     /// <summary>Reads words such as <c>leases=500</c>, <c>defaults</c> and <c>unlimited</c>. Later ones take precedence.</summary>
     /// <exception cref="CommandException">A word is invalid.</exception>
-    public static IReadOnlyDictionary<BudgetKind, long?> Parse(IEnumerable<string> arguments)
+    public static IReadOnlyDictionary<BudgetKind, long?> Parse(IEnumerable<string> arguments, long capacityBytes = long.MaxValue)
     {
         Dictionary<BudgetKind, long?> changes = [];
         foreach (var word in arguments.Select(static word => word.Trim()))
@@ -29,7 +41,7 @@ internal static partial class BudgetChanges
             var parts = word.Split('=', 2, StringSplitOptions.TrimEntries);
             if (Is(word, "defaults") || Is(word, "unlimited"))
             {
-                foreach (var (each, limit) in Defaults)
+                foreach (var (each, limit) in DefaultsFor(capacityBytes))
                 {
                     changes[each] = Is(word, "defaults") ? limit : null;
                 }

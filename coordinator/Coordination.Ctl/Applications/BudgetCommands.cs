@@ -44,7 +44,8 @@ internal static class BudgetCommands
         if (changes.Count > 0)
         {
             Require(report);
-            await store.SetBudgetsAsync(application, changes);
+            var capacity = (await store.Budgets.FindUsageAsync(name))?.CapacityBytes ?? long.MaxValue;
+            await store.SetBudgetsAsync(application, BudgetChanges.Parse(invocation.Parsed.Arguments.Skip(1), capacity));
             await store.SyncAsync(name, leaving: []);
             application = await store.GetAsync(name);
             if (!await store.Accounts.AreEnabledAsync())

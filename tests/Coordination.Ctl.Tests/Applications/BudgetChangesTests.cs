@@ -30,4 +30,10 @@ public sealed class BudgetChangesTests
     [Fact]
     public void Later_words_take_precedence() =>
         Assert.Equal([5, null, null, null, null, null], BudgetChanges.Parse(["defaults", "unlimited", "leases=5"]).Values);
+
+    [Theory]
+    [InlineData(57, 14, 19)]
+    [InlineData(2048, 64, 128)]
+    public void The_defaults_fit_into_small_members(long capacity, long bytes, long history) =>
+        Assert.Equal([10_000, bytes << 20, history << 20, 1_000, 10_000, 100], BudgetChanges.Parse(["defaults"], capacity << 20).Values);
 }
