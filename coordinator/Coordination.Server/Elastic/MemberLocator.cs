@@ -31,12 +31,11 @@ internal sealed class MemberLocator(string address, TimeProvider time)
         endpoints.MapPost(OwnerPath, RespondAsync);
     }
 
-    /// <summary>Called before a member starts at a new address. A copy of a running member would vote in its name.</summary>
+    /// <summary>Called before a member starts. A copy of a running member would vote in its name, at any address.</summary>
     /// <exception cref="NodeStartException">The member still runs at another address.</exception>
     public async Task CheckNotRunningAsync(RemoteMembers members, StoredIdentity owner, CancellationToken cancellationToken)
     {
-        if (!owner.Self.PeerUrls.Contains(address)
-            && await members.PostToAllAsync(OwnerPath, [], FindOriginal, cancellationToken) is [var original, ..])
+        if (await members.PostToAllAsync(OwnerPath, [], FindOriginal, cancellationToken) is [var original, ..])
         {
             throw new NodeStartException(
                 $"The data directory is a copy of that of the member {owner.MemberId:x}, which runs at {original}. Start this process "

@@ -56,7 +56,8 @@ internal sealed class CoordinationGrainStorage(
             grainState.ETag = written?.ToString() ?? throw Changed(stateName, grainId, grainState.ETag);
             grainState.RecordExists = true;
         }
-        catch (RequestRefusedException refusal) when (refusal.Error == CoordinationError.InvalidRequest)
+        catch (RequestRefusedException refusal) when (
+            refusal.Error == CoordinationError.InvalidRequest && !refusal.Message.Contains("disk is full", StringComparison.Ordinal))
         {
             throw new OrleansException(
                 $"The state '{stateName}' of grain {grainId} has {value.Length} bytes, and the store refused it: {refusal.Message}. "

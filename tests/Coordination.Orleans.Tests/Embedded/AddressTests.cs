@@ -59,13 +59,15 @@ public sealed class AddressTests
             LocalSilos.StartAsync(silos.BuildMember(directory, address, store => Array.ForEach(members, store.InitialMembers.Add)));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 0)]
     [Trait("Tier", "Long")]
-    public async Task A_copy_of_a_running_member_does_not_start()
+    public async Task Of_a_member_and_its_copy_only_the_first_one_starts(int first, int second)
     {
         await using var silos = new LocalSilos();
-        var address = silos.AddSeed();
-        await StartAllAsync(silos, [address]);
+        Uri[] addresses = [silos.AddSeed(), silos.AddSeed()];
+        await StartAllAsync(silos, addresses[..1]);
         await silos.StopAsync();
         foreach (var file in Directory.EnumerateFiles(silos.PathOf(0), "*", SearchOption.AllDirectories))
         {
@@ -74,10 +76,11 @@ public sealed class AddressTests
             File.Copy(file, copy.FullName);
         }
 
-        await StartAllAsync(silos, [address]);
+        await LocalSilos.StartAsync(silos.BuildMember(first, addresses[first]));
 
-        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => LocalSilos.StartAsync(silos.BuildMember(1, silos.AddSeed())));
-        Assert.Contains($"which runs at {address.OriginalString}", refusal.Message, StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(
+            () => LocalSilos.StartAsync(silos.BuildMember(second, addresses[second])));
+        Assert.Contains($"which runs at {addresses[first].OriginalString}", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
