@@ -79,7 +79,7 @@ internal sealed record HealthView(
 
     /// <summary>Returns whether a group has a majority on the side of partition 0's leader.</summary>
     public bool CanDoWithoutDetached(ReplicaMembers group) =>
-        FindLeaders(group, static (_, report) => report is { HasLeader: true, WasBypassed: false }).Length > 0;
+        FindLeaders(group, (member, report) => report.HasLeader && !HasStalledDisk(member)).Length > 0;
 
     /// <summary>Returns false if a member is known to be a worse leader for a group than this one.</summary>
     public bool IsFitToLead(ReplicaMembers group, ulong leader) =>

@@ -56,6 +56,15 @@ public sealed class HealthViewTests
     }
 
     [Fact]
+    public void A_member_counts_for_a_side_again_when_its_stall_has_ended()
+    {
+        var (recovered, detached) = (Healthy with { WasBypassed = true }, Healthy with { HasLeader = false });
+
+        Assert.True(ViewOf(Healthy, recovered, detached).CanDoWithoutDetached(Group));
+        Assert.False(ViewOf(Healthy, recovered with { DiskLatency = TimeSpan.FromSeconds(2) }, detached).CanDoWithoutDetached(Group));
+    }
+
+    [Fact]
     public void A_leader_that_receives_slowly_hands_over_unless_the_sender_is_the_cause()
     {
         var (view, limit) = (ViewOf(Healthy, Healthy, Healthy), TimeSpan.FromSeconds(1));
