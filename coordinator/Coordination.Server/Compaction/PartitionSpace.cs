@@ -29,8 +29,11 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>Otherwise, it is rewritten after a pause: the duration of the last rewrite times this factor.</summary>
     private const int PauseFactor = 30;
 
-    /// <summary>The time after its start in which a member disarms no alarm.</summary>
+    /// <summary>The time after its start in which a member takes all alarms for those of an earlier process.</summary>
     public static readonly TimeSpan StartingMax = TimeSpan.FromSeconds(15);
+
+    /// <summary>The time after which it disarms them if a compaction can have ended the shortage. It is short for crash loops.</summary>
+    private static readonly TimeSpan CompactedWait = TimeSpan.FromSeconds(1);
 
     /// <summary>The time for which the alarm of a member that is down stops the writes of the others. It covers a restart.</summary>
     private static readonly TimeSpan AbsenceMax = TimeSpan.FromMinutes(1);
@@ -94,8 +97,10 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
 
         // A full disk raises no alarm.
         _startedAt ??= time.GetTimestamp();
-        var isStarting = _recent is null || (_recent.Aged is null && time.GetElapsedTime(_startedAt.Value) < StartingMax);
-        await _alarms.DisarmAsync(Math.Max(memoryShare, QuotaShare) < WritableShare, isStarting, stopping);
+        var running = time.GetElapsedTime(_startedAt.Value);
+        var isStarting = _recent is null || (_recent.Aged is null && running < StartingMax);
+        var isDue = !isStarting || (_recent is not null && replica.View.CompactRevision > 0 && running >= CompactedWait);
+        await _alarms.DisarmAsync(isDue && Math.Max(memoryShare, QuotaShare) < WritableShare, isStarting, stopping);
         _hasHalved &= Math.Max(memoryShare, StoreShare) >= RelievedShare;
         _isUnfinished = false;
         return isShort;

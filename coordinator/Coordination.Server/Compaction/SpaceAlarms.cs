@@ -31,10 +31,10 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
     public bool IsAnyActive => replica.GetStatus().Alarms.Any(static alarm => alarm.Kind == AlarmKind.NoSpace);
 
     /// <summary>Called in each round.</summary>
-    /// <param name="hasSpace">Whether this member can accept writes.</param>
+    /// <param name="mayDisarm">Whether this member can accept writes, and has run long enough.</param>
     /// <param name="isStarting">Whether the replica has started recently. Its alarms can then be those of an earlier process.</param>
     /// <param name="stopping">Ends the waits.</param>
-    public async Task DisarmAsync(bool hasSpace, bool isStarting, CancellationToken stopping)
+    public async Task DisarmAsync(bool mayDisarm, bool isStarting, CancellationToken stopping)
     {
         var status = replica.GetStatus();
         _automatic.IntersectWith(status.Alarms);
@@ -50,7 +50,7 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
                 _automatic.Add(alarm);
             }
 
-            if (hasSpace && !isStarting && status.Leader != 0 && _automatic.Contains(alarm) && (isOwn || (hasLeft && replica.IsLeader)))
+            if (mayDisarm && status.Leader != 0 && _automatic.Contains(alarm) && (isOwn || (hasLeft && replica.IsLeader)))
             {
                 var command = new AlarmCommand(AlarmAction.Deactivate, alarm.Member, alarm.Kind);
                 if ((await replica.ProposeAsync(command).WaitAsync(stopping)).End == ProposalEnd.Applied)

@@ -157,15 +157,18 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
         Assert.Equal(alarmsLeft, Host.Default.GetStatus().Alarms.Count);
     }
 
-    [Fact]
-    public async Task A_member_that_runs_for_less_than_a_minute_disarms_its_earlier_alarm()
+    [Theory]
+    [InlineData(false, 15)]
+    [InlineData(true, 1)]
+    public async Task A_member_that_runs_only_briefly_disarms_its_earlier_alarm(bool isCompacted, int seconds)
     {
+        await (isCompacted ? Host.Default.ProposeAsync(new CompactCommand(Host.Default.View.Revision)) : Task.CompletedTask);
         await Host.Default.ProposeAsync(new AlarmCommand(AlarmAction.Activate, Host.MemberId, AlarmKind.NoSpace));
         var space = Keep(NodeOptions.Default);
         await space.KeepAsync(MeasureMemory(), MeasureMemory, Token);
         Assert.Single(Host.Default.GetStatus().Alarms);
 
-        _time.Advance(TimeSpan.FromSeconds(15));
+        _time.Advance(TimeSpan.FromSeconds(seconds));
         await space.KeepAsync(MeasureMemory(), MeasureMemory, Token);
 
         Assert.Empty(Host.Default.GetStatus().Alarms);
