@@ -56,15 +56,23 @@ internal sealed class CutOffDetector(IServiceProvider services)
         while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
         {
             _hasAccess = await ProbeAsync(node.Client).ConfigureAwait(false);
-            var other = _hasAccess ? null : await FindSiloWithAccessAsync().ConfigureAwait(false);
-            failures = other is null ? 0 : failures + 1;
+            var reason = _hasAccess ? null : await FindReasonAsync(node).ConfigureAwait(false);
+            failures = reason is null ? 0 : failures + 1;
             if (failures == FailuresMax)
             {
-                node.Stop($"it cannot reach a majority of the members, but the silo {other} can. Check the firewall and the certificates");
+                node.Stop($"it cannot reach a majority of the members, {reason}");
                 return;
             }
         }
     }
+
+    /// <summary>Returns what shows that the outage concerns only this silo; null if nothing does.</summary>
+    private async Task<string?> FindReasonAsync(EmbeddedNode node) =>
+        await FindSiloWithAccessAsync().ConfigureAwait(false) is { } other
+            ? $"but the silo {other} can. Check the firewall and the certificates"
+            : node.SeedsHaveOtherCluster && node.Hosting is null
+                ? "and the seeds now lead to another cluster, as after a restore. Start this process again"
+                : null;
 
     private async Task<SiloAddress?> FindSiloWithAccessAsync()
     {

@@ -44,6 +44,9 @@ internal sealed partial class ElasticStore : IAsyncDisposable
     /// <summary>Gets the calls to the members' peer ports, which do not depend on the application's Orleans configuration.</summary>
     public CallInvoker Calls => _cluster.Calls;
 
+    /// <inheritdoc cref="RemoteMembers.SeedsHaveOtherCluster"/>
+    public bool SeedsHaveOtherCluster => _cluster.Members.SeedsHaveOtherCluster;
+
     /// <summary>Gets a task that fails if the node of this process cannot continue.</summary>
     public Task Ended => _member?.Ended ?? Task.CompletedTask;
 

@@ -65,6 +65,9 @@ internal sealed partial class EmbeddedNode : IHostedLifecycleService, IAsyncDisp
     /// <summary>Gets the name that this process has as a member.</summary>
     public string MemberName => _nodeOptions.Name;
 
+    /// <inheritdoc cref="RemoteMembers.SeedsHaveOtherCluster"/>
+    public bool SeedsHaveOtherCluster => _elastic?.SeedsHaveOtherCluster == true;
+
     /// <summary>Gets the replicas of the node, for the grains; null while this process runs no node.</summary>
     public IPartitionHosting? Hosting => _node?.Foundation.Silo.Hosting;
 

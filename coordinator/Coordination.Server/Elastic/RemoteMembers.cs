@@ -62,6 +62,9 @@ internal sealed class RemoteMembers : IDisposable
     /// <summary>Gets the reason why the last search found no member, for messages.</summary>
     public string Problem { get; private set; } = "no member has answered yet";
 
+    /// <summary>Gets a value that indicates whether a seed has named another cluster since a member of this one last responded.</summary>
+    public bool SeedsHaveOtherCluster { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Returns whether an exception of a request means that there is no response.</summary>
     /// <remarks>HttpClient does not wrap the error of a connection that is reset just after it was accepted.</remarks>
     public static bool IsUnanswered(Exception failure) =>
@@ -205,9 +208,11 @@ internal sealed class RemoteMembers : IDisposable
                 || (Interlocked.CompareExchange(ref _clusterId, cluster, 0) is not 0 and var own && own != cluster))
             {
                 Problem = $"{server.Authority} is starting, or is not a member of this cluster";
+                SeedsHaveOtherCluster |= host is not null && ids is not null;
                 return [];
             }
 
+            SeedsHaveOtherCluster = false;
             using var json = JsonDocument.Parse(await response.Content.ReadAsByteArrayAsync(limit.Token));
             limit.CancelAfter(LateAnswers);
             return [.. json.RootElement.EnumerateArray().Select(static member => member.GetProperty("peerURLs")[0].GetString()!)];

@@ -22,5 +22,21 @@ public sealed class CutOffTests
         Assert.False(IsStopping(member));
     }
 
+    [Fact]
+    public async Task A_silo_without_data_stops_if_its_seeds_lead_to_another_cluster()
+    {
+        await using var silos = new LocalSilos();
+        await using var restored = new LocalSilos();
+        var address = silos.AddSeed();
+        var member = await LocalSilos.StartAsync(silos.BuildMember(0, address));
+        var survivor = await LocalSilos.StartAsync(silos.BuildWithoutData());
+        await member.StopAsync(Stores.Token);
+        restored.Seeds.Add(address);
+
+        await LocalSilos.StartAsync(restored.BuildMember(0, address));
+
+        await Eventually.Holds(() => IsStopping(survivor));
+    }
+
     private static bool IsStopping(IHost silo) => silo.Get<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
 }
