@@ -9,7 +9,7 @@ using Orleans.Runtime;
 namespace Coordination.Orleans.Tests;
 
 /// <summary>Real silos, as processes, whose cluster is in the coordinator.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class SiloTests(Stores stores)
 {
     [Fact]

@@ -4,7 +4,7 @@ using Google.Protobuf;
 namespace Coordination.Server.Tests.Documents;
 
 /// <summary>Compares docs/internals/life-of-a-watch-event.md with the methods that run from a put to the response of a watch.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "Long")]
 public sealed class LifeOfAWatchEventTests
 {
     [Fact]
