@@ -99,7 +99,8 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
         _startedAt ??= time.GetTimestamp();
         var running = time.GetElapsedTime(_startedAt.Value);
         var isStarting = _recent is null || (_recent.Aged is null && running < StartingMax);
-        var isDue = !isStarting || (_recent is not null && replica.View.CompactRevision > 0 && running >= CompactedWait);
+        var isDue = !isStarting
+            || (_recent is not null && !replica.HasRaisedNoSpace && replica.View.CompactRevision > 0 && running >= CompactedWait);
         await _alarms.DisarmAsync(isDue && Math.Max(memoryShare, QuotaShare) < WritableShare, isStarting, stopping);
         _hasHalved &= Math.Max(memoryShare, StoreShare) >= RelievedShare;
         _isUnfinished = false;
