@@ -38,8 +38,8 @@ internal sealed class SettingTable
 
     /// <summary>
     /// Reads the settings in the environment. Unknown variables with the prefix cause only a notice, since Kubernetes sets
-    /// <c>ETCD_PORT</c> and others in all pods if a service is called etcd. As in etcd, empty variables are ignored. An empty join
-    /// token is kept, because the member would otherwise start a cluster of its own.
+    /// <c>ETCD_PORT</c> and others in all pods if a service is called etcd. As in etcd, empty variables are ignored. The exception is the
+    /// join token: ignoring an empty one would start a separate cluster.
     /// </summary>
     public IReadOnlyList<GivenSetting> ReadEnvironment(IReadOnlyDictionary<string, string> environment, ConfigurationReport report)
     {

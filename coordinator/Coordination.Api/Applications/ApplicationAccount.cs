@@ -41,7 +41,7 @@ internal sealed partial class ApplicationAccount(string name, ILogger logger)
     public void OnRequest() => Interlocked.Increment(ref _requests);
 
     /// <summary>Counts something until <see cref="Close"/> is called. Returns the refusal if the budget is used up.</summary>
-    /// <param name="pool">What is opened.</param>
+    /// <param name="pool">The counter to increment.</param>
     /// <param name="application">The current budgets; null if the application was removed.</param>
     public Refusal? Open(Pool pool, StoredApplication? application)
     {

@@ -5,12 +5,12 @@ using Coordination.StateMachine.Applications;
 namespace Coordination.Api.Applications;
 
 /// <summary>
-/// Knows the size of one application's keys in one replica. Measuring them visits each key, so between measurements it adds all that the
-/// application has written since. That is too much after overwrites and deletions, so measure again before a refusal. Thread-safe.
+/// Estimates the size of one application's keys in one replica: the last full scan, plus the bytes written since. Overwrites and deletions
+/// make the estimate too high, so scan again before refusing a write. Thread-safe.
 /// </summary>
 internal sealed class StoredBytesMeter(PartitionReplica replica, ApplicationAccounts accounts, string name)
 {
-    /// <summary>The pause after a measurement is this many times as long as it took. So a flood of refusals costs little CPU.</summary>
+    /// <summary>The ratio of the pause between scans to the duration of a scan. It limits the CPU cost of many refusals.</summary>
     private const int PauseFactor = 20;
 
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(20);
@@ -24,7 +24,7 @@ internal sealed class StoredBytesMeter(PartitionReplica replica, ApplicationAcco
     /// <summary>Returns an upper bound of the size; null after a compaction, a snapshot, or a change of users or roles.</summary>
     /// <param name="application">The application as it is now.</param>
     /// <param name="withShared">Whether to include the keys that another application may write, too.</param>
-    /// <param name="isFresh">Whether the caller has just waited for <see cref="MeasureAsync"/>. Then there is a result.</param>
+    /// <param name="isFresh">True right after <see cref="MeasureAsync"/>, which guarantees a non-null result.</param>
     public long? Estimate(StoredApplication application, bool withShared, bool isFresh)
     {
         // A join of partitions brings keys, and compacts. A snapshot brings a new ledger.

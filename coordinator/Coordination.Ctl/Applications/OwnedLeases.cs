@@ -5,8 +5,8 @@ using Coordination.Recipes;
 namespace Coordination.Ctl.Applications;
 
 /// <summary>
-/// Revokes the leases of an application, except for timers that others rely on. Without them, a lock delay would end early, and the delayed
-/// messages of a queue would be due at once.
+/// Revokes the leases of an application. It keeps those that act as timers for other applications, because revoking them would end a lock
+/// delay early, or deliver delayed messages early.
 /// </summary>
 internal static class OwnedLeases
 {

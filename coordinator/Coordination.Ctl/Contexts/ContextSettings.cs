@@ -16,7 +16,7 @@ internal static class ContextSettings
         "command-timeout",
     ];
 
-    /// <exception cref="CommandException">There is no such context.</exception>
+    /// <exception cref="CommandException">The context does not exist.</exception>
     public static Dictionary<string, string> Get(this ContextFile file, string name) => file.Contexts.GetValueOrDefault(name)
         ?? throw new CommandException(ExitCode.Error, $"There is no context '{name}'. 'coordctl context list' shows all.");
 

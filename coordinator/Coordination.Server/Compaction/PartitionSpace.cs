@@ -35,7 +35,7 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>The time after which it disarms them if a compaction can have ended the shortage. It is short for crash loops.</summary>
     private static readonly TimeSpan CompactedWait = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time for which the alarm of a member that is down stops the writes of the others. It covers a restart.</summary>
+    /// <summary>How long an absent member's alarm keeps blocking writes. This is long enough for a restart.</summary>
     private static readonly TimeSpan AbsenceMax = TimeSpan.FromMinutes(1);
 
     private readonly SpaceAlarms _alarms = new(
