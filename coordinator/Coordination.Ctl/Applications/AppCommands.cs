@@ -42,6 +42,7 @@ internal static class AppCommands
                     Force,
                     Flag.Switch("no-defaults", "give it only the named grants"),
                     Flag.Switch("no-password", "let it sign in only with a client certificate for its name"),
+                    Flag.Switch("update", "if the application exists, add the grants, and keep its password and budgets"),
                 ],
             },
             BudgetCommands.Admit,
@@ -94,7 +95,12 @@ internal static class AppCommands
         var store = new ApplicationStore(invocation);
         var application = await store.FindAsync(name) ?? new Application(name, []);
         var roles = await store.Accounts.FindRolesAsync(name);
-        CheckUser(application, roles, parsed.Is("adopt"));
+        var updates = parsed.Is("update") && roles?.Contains(application.Role) == true;
+        if (!updates)
+        {
+            CheckUser(application, roles, parsed.Is("adopt"));
+        }
+
         if (!parsed.Is("force"))
         {
             await GrantConflicts.CheckAsync(invocation, store, application, grants);
@@ -106,7 +112,7 @@ internal static class AppCommands
         await store.GrantAsync(application, grants);
 
         // A running user keeps its capacity, and all applications depend on proxies and backups.
-        var usage = parsed.Is("adopt") || grants.Any(static grant => grant.Verb == "role")
+        var usage = updates || parsed.Is("adopt") || grants.Any(static grant => grant.Verb == "role")
             ? null
             : await store.Budgets.FindUsageAsync(name);
         if (usage is not null)
@@ -128,9 +134,9 @@ internal static class AppCommands
         var setting = string.Join(',', urls.Select(url => url.Replace("://", $"://{credentials}", StringComparison.Ordinal))) + authority;
         var all = application.With(grants).Grants.Select(static grant => $"{grant}").ToList();
         await Console.Error.WriteLineAsync(
-            $"Application {name} added: {string.Join(", ", all.DefaultIfEmpty("no grants"))}."
+            $"Application {name} {(updates ? "updated" : "added")}: {string.Join(", ", all.DefaultIfEmpty("no grants"))}."
             + $"\nIt has {(usage is not null ? "the default" : "no new")} budgets; see 'coordctl app budget {name}'."
-            + (roles is [_, ..] ? $"\nIts user keeps these roles until 'coordctl user revoke-role': {string.Join(", ", roles)}." : "")
+            + (roles is [_, ..] && !updates ? $"\nIts user keeps these roles until 'coordctl user revoke-role': {string.Join(", ", roles)}." : "")
             + (hasUsers ? "" : "\nUsers are disabled, so permissions have no effect until 'coordctl auth enable'.")
             + (hasAccount ? $"\nMount the token of its service account at {TokenFile.PathDefault}." : "")
             + (password is null ? "" : "\nUse this as the endpoints of its client. The password is not shown again:"));

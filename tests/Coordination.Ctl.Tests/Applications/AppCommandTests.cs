@@ -15,6 +15,19 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task An_addition_can_be_repeated_as_an_update_that_keeps_the_password_and_budgets()
+    {
+        await using var client = Connect(await cluster.Run("app add repeated --update"));
+        await cluster.Run("app budget repeated leases=unlimited");
+        var budgets = await cluster.Run("app budget repeated");
+
+        await cluster.Run("app add repeated write added --update");
+
+        Assert.Equal(budgets, await cluster.Run("app budget repeated"));
+        await client.KeyValues.PutAsync("added", "1", cancellationToken: Token);
+    }
+
+    [Fact]
     public async Task An_application_has_the_four_uses_under_its_name_and_learns_which_grant_it_lacks()
     {
         var setting = await cluster.Run("app add tickets");
