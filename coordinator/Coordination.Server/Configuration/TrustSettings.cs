@@ -1,10 +1,11 @@
 using System.Net;
+using Coordination.Server.Kubernetes;
 using Coordination.Server.Trust;
 using Coordination.Transport.Links;
 
 namespace Coordination.Server.Configuration;
 
-/// <summary>Declares <c>--init</c> and <c>--join</c>, and derives the other settings of such a member.</summary>
+/// <summary>Declares <c>--init</c>, <c>--join</c> and <c>--kubernetes-secret</c>, and derives the other settings of such a member.</summary>
 internal static class TrustSettings
 {
     private static readonly SettingSection Section = new(SettingGroup.Security);
@@ -25,8 +26,17 @@ internal static class TrustSettings
         "certificate-lifetime", SettingForms.Duration(TimeSpan.FromSeconds(5)), TimeSpan.FromDays(30),
         "With --init or --join: time for which this member's certificate is valid. It is renewed after a third.");
 
+    private static readonly Setting<string?> Secret = Section.Part(
+        "kubernetes-secret", SettingForms.OptionalText, null,
+        "In a StatefulSet, instead of --init and --join: NAMESPACE/NAME of an empty Secret. The first pod creates the cluster, and saves "
+            + "a join token there.");
+
+    private static readonly Setting<string?> Service = Section.Part(
+        "kubernetes-service", SettingForms.OptionalText, null,
+        "With --kubernetes-secret: https URL of the Service for clients. Pods join through it, and their certificates include its host.");
+
     /// <summary>Gets all settings in the order of the help text.</summary>
-    public static IReadOnlyList<IDescribedSetting> All { get; } = [Init, Join, Address, Lifetime];
+    public static IReadOnlyList<IDescribedSetting> All { get; } = [Init, Join, Address, Lifetime, Secret, Service];
 
     /// <summary>Sets the values that follow from these settings, unless they are given.</summary>
     public static void Imply(SettingValues values, ConfigurationReport report)
@@ -80,7 +90,7 @@ internal static class TrustSettings
         var folder = new TrustFolder(options.DataDirectory);
         return options with
         {
-            Trust = new TrustOptions(values.Get(Join)?.Trim(), values.Get(Lifetime)),
+            Trust = new TrustOptions(values.Get(Join)?.Trim(), values.Get(Lifetime), FindPod(values)),
             ClientTls = options.ClientTls with { CertificateFile = folder.MemberFile, KeyFile = folder.MemberFile },
             PeerTls = options.PeerTls with
             {
@@ -97,7 +107,17 @@ internal static class TrustSettings
 
     /// <summary>An empty token beside an address is a mistake, such as an unset variable. It must not start an open cluster.</summary>
     private static Setting? FindMode(SettingValues values) =>
-        values.Get(Init) ? Init : values.IsGiven(Join) && (values.Get(Join) ?? values.Get(Address)) is not null ? Join : null;
+        values.Get(Init) ? Init
+        : values.IsGiven(Join) && (values.Get(Join) ?? values.Get(Address)) is not null ? Join
+        : (values.Get(Secret) ?? values.Get(Service)) is not null ? Secret
+        : null;
+
+    private static PodOptions? FindPod(SettingValues values) =>
+        values.Get(Secret)?.Trim() is { } secret && secret.Split('/') is [[_, ..], [_, ..]]
+        && secret.All(static letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter is '-' or '.' or '/')
+        && Uri.TryCreate(values.Get(Service)?.Trim(), UriKind.Absolute, out var service) && IsHttps(service)
+            ? new PodOptions(secret, service)
+            : null;
 
     private static void Imply<T>(SettingValues values, Setting<T> setting, T value, GivenSetting source)
     {
@@ -112,6 +132,8 @@ internal static class TrustSettings
         (bool IsBroken, string Rule)[] rules =
         [
             (mode == Init && values.Get(Join) is not null, "and --join exclude each other; use --init only for the first member"),
+            (mode != Secret && values.Get(Secret) is not null, "and --kubernetes-secret exclude each other"),
+            (mode == Secret && FindPod(values) is null, "must be NAMESPACE/NAME, and needs an https URL in --kubernetes-service"),
             (mode == Join && string.IsNullOrWhiteSpace(values.Get(Join)), "is empty; give the output of 'coordctl token create'"),
             (
                 !options.ListenPeerUrls.Concat(options.InitialAdvertisePeerUrls).Concat(options.AdvertiseClientUrls).All(IsHttps),

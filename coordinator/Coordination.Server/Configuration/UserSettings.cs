@@ -28,11 +28,11 @@ internal static class UserSettings
             "Let pods sign in with service account tokens for this audience, such as coordination."),
         Section.Option(
             "kubernetes-api", ApiForm, static node => node.KubernetesApi, static (node, value) => node with { KubernetesApi = value },
-            "With --kubernetes-audience: URL of the API server."),
+            "With --kubernetes-audience or --kubernetes-secret: URL of the API server."),
         Section.Option(
             "kubernetes-account-dir", SettingForms.Text, static node => node.KubernetesAccountDirectory,
             static (node, value) => node with { KubernetesAccountDirectory = value },
-            "With --kubernetes-audience: folder with the files token and ca.crt for the API server."),
+            "With --kubernetes-audience or --kubernetes-secret: folder with the files token and ca.crt for the API server."),
         Section.Option(
             "user-requests-per-second", SettingForms.Int32(0, int.MaxValue), static node => node.UserLimits.RequestsPerSecond,
             static (node, value) => node with { UserLimits = node.UserLimits with { RequestsPerSecond = value } },

@@ -80,6 +80,7 @@ internal static class NodeServices
         StartPartitions(services, foundation);
         services.GetService<AuthorityKeeper>();
         services.GetService<LearnerKeeper>();
+        services.GetService<SecretPublisher>();
         services.GetRequiredService<IServiceAccounts>();
         foundation.Metrics.Observe(foundation.Store, foundation.Members, options, services.GetRequiredService<CallMetrics>());
         foundation.Metrics.Observe(foundation.Silo);
@@ -300,6 +301,11 @@ internal static class NodeServices
             services.AddSingleton<FirstStart>();
             services.AddSingleton<AuthorityKeeper>();
             services.AddSingleton<LearnerKeeper>();
+        }
+
+        if (options.Trust?.Pod is not null)
+        {
+            services.AddSingleton<SecretPublisher>();
         }
 
         services.AddDiscovery(options);

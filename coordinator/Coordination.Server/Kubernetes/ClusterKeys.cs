@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Coordination.Tokens;
 using Microsoft.IdentityModel.Tokens;
@@ -11,12 +10,10 @@ namespace Coordination.Server.Kubernetes;
 /// </summary>
 internal sealed class ClusterKeys(NodeOptions options)
 {
-    private const int BytesMax = 1024 * 1024;
-
     /// <summary>Shorter than a sign-in's wait, so the first sign-in can fall back to the saved keys.</summary>
     private static readonly TimeSpan FirstDownloadMax = IssuerKeys.WaitMax * 0.75;
 
-    private readonly Uri _url = new($"{options.KubernetesApi.TrimEnd('/')}/openid/v1/jwks");
+    private readonly ApiServer _api = new(options);
     private readonly string _copy = Path.Combine(options.DataDirectory, "kubernetes-keys.json");
     private bool _hasStarted;
 
@@ -25,36 +22,21 @@ internal sealed class ClusterKeys(NodeOptions options)
     {
         var mayUseCopy = !_hasStarted && options.TimeProvider.GetUtcNow() - File.GetLastWriteTimeUtc(_copy) < IssuerKeys.AgeMax;
         _hasStarted = true;
+        var url = _api.UrlOf("/openid/v1/jwks");
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(mayUseCopy ? FirstDownloadMax : Timeout.InfiniteTimeSpan);
         try
         {
-            var json = await DownloadAsync(limit.Token);
-            var keys = IssuerKeys.Parse(json, _url);
+            var json = await _api.SendAsync(HttpMethod.Get, url, content: null, limit.Token);
+            var keys = IssuerKeys.Parse(json, url);
             Save(json);
             return keys;
         }
         catch (Exception failure) when (
             mayUseCopy && failure is HttpRequestException or IOException or SocketException or OperationCanceledException)
         {
-            return IssuerKeys.Parse(await File.ReadAllTextAsync(_copy, cancellationToken), _url);
+            return IssuerKeys.Parse(await File.ReadAllTextAsync(_copy, cancellationToken), url);
         }
-    }
-
-    private async Task<string> DownloadAsync(CancellationToken cancellationToken)
-    {
-        // The kubelet replaces both files, so each download reads them.
-        var folder = options.KubernetesAccountDirectory;
-        var token = await File.ReadAllTextAsync(Path.Combine(folder, "token"), cancellationToken);
-        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false };
-        if (_url.Scheme == Uri.UriSchemeHttps)
-        {
-            handler.SslOptions = ClientHandshake.CreateOptions(PemFiles.ReadAuthorities(Path.Combine(folder, "ca.crt")), own: null);
-        }
-
-        using var client = new HttpClient(handler) { MaxResponseContentBufferSize = BytesMax };
-        client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token.Trim());
-        return await client.GetStringAsync(_url, cancellationToken);
     }
 
     private void Save(string json)

@@ -1,5 +1,6 @@
 using Coordination.Replication.Directories;
 using Coordination.Server.Identity;
+using Coordination.Server.Kubernetes;
 using Coordination.Storage.Files;
 
 namespace Coordination.Server.Trust;
@@ -37,9 +38,10 @@ internal static class Enrollment
             }
 
             CheckLogFolder(options, path);
-            var client = trust.Join is null
-                ? null
-                : new JoinClient(options, JoinToken.Read(trust.Join), loggers.CreateLogger<JoinClient>());
+            var token = trust.Pod is { } pod
+                ? await new PodEnrollment(options, pod, loggers.CreateLogger<PodEnrollment>()).FindTokenAsync(cancellationToken)
+                : trust.Join is null ? null : JoinToken.Read(trust.Join);
+            var client = token is null ? null : new JoinClient(options, token, loggers.CreateLogger<JoinClient>());
             await using var probe = new PeerProbe(options.ListenPeerUrls);
             return client is null
                 ? await CreateAsync(options, path, probe, cancellationToken)
@@ -98,7 +100,7 @@ internal static class Enrollment
         NodeOptions options, string path, PeerProbe probe, CancellationToken cancellationToken)
     {
         const string Advice = "If this member has lost its data, start it with --join and a token from 'coordctl token create'.";
-        if (OperatorContext.FindExisting(options) is { } context)
+        if (options.Trust?.Pod is null && OperatorContext.FindExisting(options) is { } context)
         {
             throw new NodeStartException(
                 $"--init has already created a cluster at this address, and {path} has no data. Check --data-dir. {Advice} To create "

@@ -18,6 +18,9 @@ internal sealed class FirstStart(NodeOptions options, MemberCertificate certific
     private const int PasswordDigits = 40;
     private static readonly TimeSpan TokenLifetime = TimeSpan.FromDays(1);
 
+    /// <summary>A pod whose volume is lost must be able to join at any time.</summary>
+    private static readonly TimeSpan PodTokenLifetime = TimeSpan.FromDays(36_525);
+
     /// <summary>Does nothing in a cluster that has its CA. The store must have answered a linearizable read.</summary>
     /// <exception cref="NodeStartException">The store or the data directory cannot be written.</exception>
     public async Task RunAsync()
@@ -30,13 +33,21 @@ internal sealed class FirstStart(NodeOptions options, MemberCertificate certific
 
         var folder = new TrustFolder(Path.GetFullPath(options.DataDirectory));
         var password = RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true);
-        var token = JoinToken.Create(options.AdvertiseClientUrls.Select(static url => url.OriginalString), certificate.Authority);
-        var context = Save(folder, token, password);
+        var pod = options.Trust?.Pod;
+        var urls = pod is null ? options.AdvertiseClientUrls : [pod.Service];
+        var token = JoinToken.Create(urls.Select(static url => url.OriginalString), certificate.Authority);
+        var expires = options.TimeProvider.GetUtcNow() + (pod is null ? TokenLifetime : PodTokenLifetime);
+        Save(folder, token, password);
+        var context = pod is null ? OperatorContext.Save(options, token, password) : null;
         await WriteAsync(
         [
-            TrustRows.Write(known, certificate.Authority), TrustRows.Write(token, options.TimeProvider.GetUtcNow() + TokenLifetime),
+            TrustRows.Write(known, certificate.Authority), TrustRows.Write(token, expires),
             .. EnableUsers(known, await passwords.HashAsync(password)),
         ]);
+        if (pod is not null)
+        {
+            return;
+        }
 
         // Only a terminal gets the token. Other output is usually stored as a log.
         await Console.Out.WriteLineAsync($"""
@@ -56,14 +67,13 @@ internal sealed class FirstStart(NodeOptions options, MemberCertificate certific
         return [AccessRows.Write(known, status), AccessRows.Write(root)];
     }
 
-    private string Save(TrustFolder folder, JoinToken token, string password)
+    private void Save(TrustFolder folder, JoinToken token, string password)
     {
         try
         {
             var urls = token.ClientUrls.Select(url => url.Replace("://", $"://root:{password}@", StringComparison.Ordinal));
             folder.Write(folder.RootFile, $"{string.Join(',', urls)}{EndpointAuthority.Mark}{token.Root}\n");
             folder.Write(folder.TokenFile, $"{token.Format()}\n");
-            return OperatorContext.Save(options, token, password);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -46,7 +46,7 @@ internal sealed partial class JoinClient(NodeOptions options, JoinToken token, I
                 catch (RpcException failure)
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    failures.Add(failure.StatusCode is StatusCode.Unauthenticated or StatusCode.InvalidArgument or StatusCode.AlreadyExists
+                    failures.Add(IsFinal(failure.StatusCode)
                         ? throw new NodeStartException($"The cluster at {url} refuses this member: {failure.Status.Detail}", failure)
                         : failure);
                 }
@@ -62,6 +62,10 @@ internal sealed partial class JoinClient(NodeOptions options, JoinToken token, I
             await Task.Delay(Backoff.Spread(Pause), _time, cancellationToken);
         }
     }
+
+    /// <summary>DNS learns the address of a new pod late, so the members can reach it at a later attempt.</summary>
+    private bool IsFinal(StatusCode code) =>
+        code is StatusCode.Unauthenticated or StatusCode.AlreadyExists || (code == StatusCode.InvalidArgument && options.Trust?.Pod is null);
 
     private async Task<JoinResponse> CallAsync(string url, byte[] proof, CancellationToken cancellationToken)
     {
@@ -92,7 +96,8 @@ internal sealed partial class JoinClient(NodeOptions options, JoinToken token, I
         {
             throw new NodeStartException(
                 $"The cluster has not added this member ({reasons}). Check with 'coordctl doctor' that all members run, remove those that "
-                + "are lost, and start this one again.");
+                + "are lost, and start this one again."
+                + (options.Trust?.Pod is { } pod ? $" If all volumes are lost, delete the secret {pod.Secret}, and install again." : ""));
         }
     }
 

@@ -38,8 +38,7 @@ internal sealed record JoinToken(string Id, byte[] Secret, IReadOnlyList<string>
             throw new NodeStartException($"The file of --join cannot be read: {failure.Message}", failure);
         }
 
-        // A terminal or an editor may have wrapped the line.
-        text = string.Concat(text.Where(static letter => !char.IsWhiteSpace(letter)));
+        text = text.Trim();
         return Parse(text) ?? throw new NodeStartException(
             text.Contains("://", StringComparison.Ordinal) ? $"--join needs a join token, not a client's connection setting. {Advice}"
             : text.StartsWith(Prefix, StringComparison.Ordinal) ? $"The token of --join is incomplete or damaged. {Advice}"
@@ -51,8 +50,11 @@ internal sealed record JoinToken(string Id, byte[] Secret, IReadOnlyList<string>
         '.', Prefix, Id, Base64Url.EncodeToString(Secret), Base64Url.EncodeToString(Encoding.UTF8.GetBytes(string.Join(',', ClientUrls))),
         Root);
 
-    private static JoinToken? Parse(string text)
+    /// <summary>Returns the token in a text; null if it has none.</summary>
+    public static JoinToken? Parse(string text)
     {
+        // A terminal or an editor may have wrapped the line.
+        text = string.Concat(text.Where(static letter => !char.IsWhiteSpace(letter)));
         if (text.Split('.') is not [Prefix, var id, var secret, var members, var root]
             || !Base64Url.IsValid(secret) || !Base64Url.IsValid(members) || EndpointAuthority.Decode(root) is null)
         {

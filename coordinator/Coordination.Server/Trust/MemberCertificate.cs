@@ -25,7 +25,7 @@ internal sealed partial class MemberCertificate : IAsyncDisposable
     public MemberCertificate(NodeOptions options, TrustOptions trust, ILogger<MemberCertificate> logger)
     {
         (_folder, _lifetime, _time, _logger) = (new(options.DataDirectory), trust.CertificateLifetime, options.TimeProvider, logger);
-        var urls = options.AdvertiseClientUrls.Concat(options.InitialAdvertisePeerUrls);
+        var urls = options.AdvertiseClientUrls.Concat(options.InitialAdvertisePeerUrls).Concat(trust.Pod is { } pod ? [pod.Service] : []);
         _hosts = [.. urls.Select(static url => url.IdnHost).Union(["localhost", "127.0.0.1"])];
         _authority = _folder.ReadAuthority();
         TryRenew();

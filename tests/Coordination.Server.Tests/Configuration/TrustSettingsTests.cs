@@ -20,23 +20,28 @@ public sealed class TrustSettingsTests
     }
 
     [Theory]
-    [InlineData("needs --address", "--join=secret")]
+    [InlineData("needs --address", "--join=hunter2")]
     [InlineData("without a scheme or port", "--init --address=10.0.0.1:2379")]
     [InlineData("without a scheme or port", "--init --address=[fd00::1]:2379")]
     [InlineData("without a scheme or port", "--init --address=https://a")]
     [InlineData("without a scheme or port", "--init --address=0.0.0.0")]
-    [InlineData("exclude each other", "--init --join=secret --address=a")]
+    [InlineData("exclude each other", "--init --join=hunter2 --address=a")]
     [InlineData("--join is empty", "--join= --address=a")]
     [InlineData("must begin with https://", "--init --address=a --listen-peer-urls=http://127.0.0.1:2380")]
     [InlineData("only for loopback", "--init --address=a --listen-client-urls=http://0.0.0.0:2379")]
-    [InlineData("uses the built-in CA", "--join=secret --address=a --peer-trusted-ca-file=ca.pem")]
-    [InlineData("finds the members itself", "--join=secret --address=a --initial-cluster-state=existing")]
+    [InlineData("uses the built-in CA", "--join=hunter2 --address=a --peer-trusted-ca-file=ca.pem")]
+    [InlineData("finds the members itself", "--join=hunter2 --address=a --initial-cluster-state=existing")]
+    [InlineData("must be NAMESPACE/NAME", "--kubernetes-secret=store --kubernetes-service=https://a --address=a")]
+    [InlineData("must be NAMESPACE/NAME", "--kubernetes-secret=a/b?c --kubernetes-service=https://a --address=a")]
+    [InlineData("must be NAMESPACE/NAME", "--kubernetes-secret= --kubernetes-service=https://a --address=a")]
+    [InlineData("needs an https URL", "--kubernetes-secret=a/b --kubernetes-service=http://a --address=a")]
+    [InlineData("exclude each other", "--kubernetes-secret=a/b --init --address=a")]
     public void Settings_that_would_weaken_or_contradict_the_built_in_CA_are_refused(string reason, string arguments)
     {
         var refusal = Configurations.Refuse(arguments.Split(' '));
 
         Assert.Contains(reason, refusal, StringComparison.Ordinal);
-        Assert.DoesNotContain("secret", refusal, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", refusal, StringComparison.Ordinal);
     }
 
     [Fact]
