@@ -22,7 +22,9 @@ public sealed class LongRunTests
         Assert.All(steps, static step => Assert.Contains(step, StepCatalog.All.Keys));
         TestContext.Current.TestOutputHelper!.WriteLine($"SITE_SEED={seed} SITE_PLAN={string.Join(',', steps)}");
 
-        await using var site = new TestSite(seed, Build.EarlierServer ?? (seed % 10 == 0 ? Build.Ordinary : Build.Named).Server)
+        var server = Build.EarlierServer ?? (seed % 10 == 0 ? Build.Ordinary : Build.Named).Server;
+        var needsOwnCa = Build.EarlierServer is not null || TestSetting.Number("SITE_MIXED_CLIENTS") == 1;
+        await using var site = new TestSite(seed, server, hasBuiltInCa: seed % 2 == 1 && !needsOwnCa)
         {
             HasRelays = steps.Any(StepCatalog.NeedsRelays),
         };

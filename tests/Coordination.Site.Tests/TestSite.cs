@@ -20,13 +20,14 @@ internal sealed class TestSite : IAsyncDisposable
     /// <summary>Prepares a site. It starts with its first step.</summary>
     /// <param name="seed">Chooses the members and the variants of steps.</param>
     /// <param name="server">The server program that is installed first.</param>
-    public TestSite(int seed, string server)
+    /// <param name="hasBuiltInCa">Whether the cluster is created with <c>--init</c>, and has applications from the start.</param>
+    public TestSite(int seed, string server, bool hasBuiltInCa = false)
     {
         Random = new Random(seed);
         FirstServer = server;
         Folder = Directory.CreateDirectory(RepositoryFile.Find($"artifacts/sites/{seed}-{DateTime.UtcNow:MMdd-HHmmss.fff}"));
         Journal = new Journal(Path.Combine(Folder.FullName, "journal.log"));
-        Certificates = new Certificates(Folder.CreateSubdirectory("certificates"));
+        Certificates = new Certificates(Folder.CreateSubdirectory("certificates"), hasBuiltInCa);
         Resolver = new Resolver(Folder);
         Cluster = new Cluster(Certificates);
         Operator = new Operator(Cluster, Certificates, Journal);
@@ -141,20 +142,33 @@ internal sealed class TestSite : IAsyncDisposable
         }
 
         _links = HasRelays ? new PeerLinks(Machines) : null;
-        Cluster.Configure();
-        Machines.ForEach(static machine => machine.Start());
+        if (Certificates.IsBuiltIn)
+        {
+            await JoinProcedures.Create(this);
+        }
+        else
+        {
+            Cluster.Configure();
+            Machines.ForEach(static machine => machine.Start());
+        }
+
         await Cluster.IsWhole();
         await Accounts.Create(Cluster);
         await CreatePartitions();
-        await Workload.Register();
+        string[] store =
+        [
+            $"--coordinators={Cluster.Endpoints}", $"--coordinator-ca={Certificates.AuthorityFile}",
+            $"--coordinator-cert={Certificates.CertificateFile("registry")}", $"--coordinator-key={Certificates.KeyFile("registry")}",
+        ];
+        if (Certificates.IsBuiltIn)
+        {
+            await Adoption.Run(this);
+            store = [$"--coordinators={(await Operator.Run("app", "add", "edge", "role", "proxy")).Trim()}"];
+            Backups.Setting = (await Operator.Run("app", "add", "backups", "role", "backup")).Trim();
+        }
 
-        _proxy.Start(
-            new ServerCommand(Build.Named.Proxy),
-            [
-                $"--coordinators={Cluster.Endpoints}", .. await _acme.Start(), "--admin=", "--startup-wait=60s",
-                $"--coordinator-ca={Certificates.AuthorityFile}", $"--coordinator-cert={Certificates.CertificateFile("registry")}",
-                $"--coordinator-key={Certificates.KeyFile("registry")}",
-            ]);
+        await Workload.Register();
+        _proxy.Start(new ServerCommand(Build.Named.Proxy), [.. store, .. await _acme.Start(), "--admin=", "--startup-wait=60s"]);
         Backups.StartWorker();
         await Workload.Start(_acme.Http);
         await Backups.Saved();

@@ -11,5 +11,6 @@ public sealed class UpgradeTests
     {
         await using var site = new TestSite(seed: 2, await Build.FindPreviousServer());
         await site.Run("upgrade");
+        await site.Run("adopt-applications");
     }
 }

@@ -6,6 +6,7 @@ namespace Coordination.Site.Tests.Applications;
 /// <summary>
 /// An Orleans client with TLS and a user, which writes keys and competes with <see cref="Billing"/> through grains. It runs through all
 /// steps, except while the members are native programs, which have no silos. After a restore it gets the id of the new cluster.
+/// A site with the built-in CA has no gateway for it.
 /// </summary>
 internal sealed class OrleansApplication(Cluster cluster, Certificates certificates, Billing billing, Journal journal) : IAsyncDisposable
 {
@@ -16,7 +17,7 @@ internal sealed class OrleansApplication(Cluster cluster, Certificates certifica
     /// <summary>Starts or stops the client as the members allow, and checks its writes.</summary>
     public async Task Check(Client.CoordinationClient root)
     {
-        var hasSilos = cluster.Machines.TrueForAll(static machine => machine.Program == Build.Ordinary.Server);
+        var hasSilos = !certificates.IsBuiltIn && cluster.Machines.TrueForAll(static machine => machine.Program == Build.Ordinary.Server);
         var members = await Wait.For(() => cluster.Call(cluster.Running, static (channel, options) =>
             new Protocol.Etcd.Cluster.ClusterClient(channel).MemberListAsync(new Protocol.Etcd.MemberListRequest(), options)));
         if (!hasSilos || _running?.Orleans.ClusterId != members.Header.ClusterId)

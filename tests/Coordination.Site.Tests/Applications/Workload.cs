@@ -144,10 +144,14 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
             // Clients begin at different members.
             var machines = cluster.Machines.Concat(cluster.Machines).Skip(_hosts.Count % 3).Take(3).ToList();
             machines.ForEach(machine => settings.Endpoints.Add(machine.Ports.ClientUrl));
-            (settings.UserName, settings.Password) = (user, user is null ? null : Accounts.Password);
+            settings.UserName = user ?? (certificates.IsBuiltIn ? Accounts.Administrator : null);
+            settings.Password = settings.UserName is null ? null : Accounts.Password;
             settings.Tls.TrustedAuthorityFile = certificates.AuthorityFile;
-            settings.Tls.CertificateFile = certificates.CertificateFile(user is null ? "root" : "application");
-            settings.Tls.KeyFile = certificates.KeyFile(user is null ? "root" : "application");
+            if (!certificates.IsBuiltIn)
+            {
+                settings.Tls.CertificateFile = certificates.CertificateFile(user is null ? "root" : "application");
+                settings.Tls.KeyFile = certificates.KeyFile(user is null ? "root" : "application");
+            }
         });
         _hosts.Add(services.BuildServiceProvider());
         return _hosts[^1].GetRequiredService<CoordinationClient>();

@@ -8,6 +8,9 @@ internal static class Accounts
 {
     public const string Password = "a long secret";
 
+    /// <summary>The user with the role root on a site with the built-in CA. Unlike root, it keeps its password in a restore.</summary>
+    public const string Administrator = "admin";
+
     /// <summary>Users without a password sign in with their certificate, or are used by the members.</summary>
     private static readonly (string User, bool HasPassword, string[] Reads, string[] Writes)[] All =
     [

@@ -33,8 +33,15 @@ internal sealed partial class Backups
             .Order(),
     ];
 
-    public void StartWorker() =>
-        Worker.Start(Operator.Program, [.. _operator.Connection, "backup", "save", .. Place, "--every=1m", "--changes-every=1s"]);
+    /// <summary>Gets or sets the connection setting of the worker; null if it runs as the operator.</summary>
+    public string? Setting { get; set; }
+
+    public void StartWorker() => Worker.Start(
+        Operator.Program,
+        [
+            .. Setting is null ? _operator.Connection : [$"--endpoints={Setting}", .. Operator.Timeouts], "backup", "save", .. Place,
+            "--every=1m", "--changes-every=1s",
+        ]);
 
     /// <summary>Returns the arguments that select a state.</summary>
     public string[] At(DateTime time) => [.. Place, $"--at={time.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture)}"];

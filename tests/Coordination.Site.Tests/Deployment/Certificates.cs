@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Coordination.Site.Tests.Deployment;
 
@@ -12,17 +13,31 @@ internal sealed class Certificates : IDisposable
     private TestCertificateAuthority _authority = new();
     private int _generation;
 
-    public Certificates(DirectoryInfo folder)
+    public Certificates(DirectoryInfo folder, bool isBuiltIn)
     {
-        _folder = folder.FullName;
+        (_folder, IsBuiltIn) = (folder.FullName, isBuiltIn);
         Trust(_authority);
         Renew();
     }
 
+    /// <summary>Gets a value that indicates whether the members use the built-in CA. Clients then have no certificates.</summary>
+    public bool IsBuiltIn { get; }
+
     public string AuthorityFile => Path.Combine(_folder, "ca.pem");
 
-    /// <summary>Gets the TLS options of the user root.</summary>
-    public SslClientAuthenticationOptions RootTls => TlsOf("root");
+    /// <summary>Gets the TLS options of the administrator.</summary>
+    public SslClientAuthenticationOptions RootTls
+    {
+        get
+        {
+            var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+            policy.CustomTrustStore.ImportFromPemFile(AuthorityFile);
+            return IsBuiltIn ? new() { CertificateChainPolicy = policy } : TlsOf("root");
+        }
+    }
+
+    /// <summary>Gives the clients a certificate of the built-in CA.</summary>
+    public void Trust(string pem) => Replace(AuthorityFile, pem);
 
     public SslClientAuthenticationOptions TlsOf(string client) =>
         _authority.ClientOptions(new TestCertificate(CertificateFile(client), KeyFile(client), ""));

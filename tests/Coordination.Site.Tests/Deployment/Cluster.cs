@@ -26,7 +26,14 @@ internal sealed class Cluster(Certificates certificates)
     public async Task<T> Call<T>(Machine machine, Func<GrpcChannel, CallOptions, AsyncUnaryCall<T>> call)
     {
         using var channel = machine.Ports.OpenChannel(certificates.RootTls);
-        return await call(channel, new CallOptions(deadline: DateTime.UtcNow + CallMax));
+        var options = new CallOptions(deadline: DateTime.UtcNow + CallMax);
+        if (certificates.IsBuiltIn)
+        {
+            var user = new AuthenticateRequest { Name = Accounts.Administrator, Password = Accounts.Password };
+            options = options.WithHeaders([new("token", (await new Auth.AuthClient(channel).AuthenticateAsync(user, options)).Token)]);
+        }
+
+        return await call(channel, options);
     }
 
     public async Task<IReadOnlyList<Partition>> Partitions(Machine? through = null) =>

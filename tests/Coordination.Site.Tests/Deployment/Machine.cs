@@ -20,7 +20,7 @@ internal sealed class Machine : IAsyncDisposable
 
     public Service Process { get; }
 
-    public LoopbackPorts Ports { get; } = LoopbackPorts.Find() with { Scheme = "https" };
+    public LoopbackPorts Ports { get; set; } = LoopbackPorts.Find() with { Scheme = "https" };
 
     public string ClientUrl => Ports.ClientUrl.GetLeftPart(UriPartial.Authority);
 
@@ -31,6 +31,9 @@ internal sealed class Machine : IAsyncDisposable
     public int? AdvertisedPeerPort { get; set; }
 
     public string DataFolder => Path.Combine(_disk.Folder.FullName, "data");
+
+    /// <summary>Gets the folder with the files of the built-in CA.</summary>
+    public string TrustFolder => Path.Combine(DataFolder, "pki");
 
     /// <summary>Gets or sets the installed server program.</summary>
     public string Program { get; set; } = "";
@@ -49,11 +52,11 @@ internal sealed class Machine : IAsyncDisposable
         new(name, folder, await MountedDisk.Small(DiskMegabytes), certificates, resolver);
 
     public void Start(params string[] flags) => Process.Start(
-        new ServerCommand(Program) { Runner = _resolver.Runner },
+        new ServerCommand(Program) { Runner = _resolver.Runner, Variables = new() { ["COORDCTL_CONTEXTS"] = $"{TrustFolder}/contexts" } },
         [
             .. Identity, $"--listen-client-urls={ClientUrl}", $"--advertise-client-urls={ClientUrl}",
             $"--listen-peer-urls={Ports.PeerUrl.GetLeftPart(UriPartial.Authority)}",
-            .. Tls("--"), .. Tls("--peer-"), $"--memory-limit-bytes={MemoryBytes}", "--registry-user=checks",
+            .. Security(), $"--memory-limit-bytes={MemoryBytes}", "--registry-user=checks",
             "--check-networks=127.0.0.0/8", .. Zone is null ? Array.Empty<string>() : [$"--zone={Zone}"], .. flags,
         ]);
 
@@ -78,6 +81,10 @@ internal sealed class Machine : IAsyncDisposable
         await Process.DisposeAsync();
         await _disk.DisposeAsync();
     }
+
+    /// <summary>The checks sign in for each call, so passwords must be cheap.</summary>
+    private string[] Security() =>
+        _certificates.IsBuiltIn ? ["--certificate-lifetime=1m", "--bcrypt-cost=4"] : [.. Tls("--"), .. Tls("--peer-")];
 
     private string[] Tls(string prefix) =>
     [

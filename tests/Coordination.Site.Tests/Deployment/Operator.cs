@@ -14,13 +14,17 @@ internal sealed class Operator(Cluster cluster, Certificates certificates, Journ
 
     public static ServerCommand Program { get; } = new(Build.Named.Ctl);
 
+    public static IEnumerable<string> Timeouts => ["--dial-timeout=5s", "--command-timeout=15s"];
+
     /// <summary>Gets the flags with which coordctl reaches the cluster.</summary>
     public IEnumerable<string> Connection => [$"--endpoints={cluster.Endpoints}", .. Credentials];
 
     private IEnumerable<string> Credentials =>
     [
-        $"--cacert={certificates.AuthorityFile}", $"--cert={certificates.CertificateFile("root")}", $"--key={certificates.KeyFile("root")}",
-        "--dial-timeout=5s", "--command-timeout=15s",
+        $"--cacert={certificates.AuthorityFile}", .. Timeouts,
+        .. certificates.IsBuiltIn
+            ? (string[])[$"--user={Accounts.Administrator}:{Accounts.Password}"]
+            : [$"--cert={certificates.CertificateFile("root")}", $"--key={certificates.KeyFile("root")}"],
     ];
 
     /// <summary>Runs a command once, at all members unless it names endpoints. It may fail.</summary>
@@ -77,9 +81,12 @@ internal sealed class Operator(Cluster cluster, Certificates certificates, Journ
     public Task DoctorFindsNothing() => Wait.While(async () =>
     {
         var (findings, causes) = await ExamineWithStatus();
-        findings.RemoveAll(static finding => Tolerated.Contains($"{finding["problem"]}"));
+
+        // Certificates that last a minute always expire soon. One that has expired breaks the other checks.
+        string[] tolerated = certificates.IsBuiltIn ? [.. Tolerated, "CoordinatorCertificateExpires"] : Tolerated;
+        findings.RemoveAll(finding => tolerated.Contains($"{finding["problem"]}"));
         return findings.Count > 0 ? $"the doctor reports: {Describe(findings)}"
-            : causes.Except(Tolerated).Concat(await FindAlerts()).FirstOrDefault() is { } cause ? $"only the doctor is quiet: {cause}"
+            : causes.Except(tolerated).Concat(await FindAlerts()).FirstOrDefault() is { } cause ? $"only the doctor is quiet: {cause}"
             : (await ReadOverview()).FirstOrDefault(static one => one.Kind == "bad") is { } shown ? $"the overview reports: {shown.Text}"
             : null;
     });

@@ -1,3 +1,4 @@
+using System.Text;
 using Coordination.WebConsole.Api;
 using Coordination.WebConsole.Cluster;
 using Coordination.WebConsole.Components;
@@ -16,6 +17,9 @@ internal static class Overview
         {
             BaseAddress = new Uri($"{machine.ClientUrl}"),
         };
+        client.DefaultRequestHeaders.Authorization = certificates.IsBuiltIn
+            ? new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{Accounts.Administrator}:{Accounts.Password}")))
+            : null;
         var http = new HttpApi(client);
         var etcd = new EtcdApi(http);
 

@@ -16,6 +16,12 @@ internal static partial class MemberProcedures
         var id = $"{(await site.Cluster.FindMember(machine, other))!.ID:x}";
         await machine.Lose();
         await site.Operator.DoctorFinds("MemberIsDown");
+        if (site.Certificates.IsBuiltIn)
+        {
+            await JoinProcedures.Join(site, [machine]);
+            return;
+        }
+
         await site.Operator.RunUntil(async () => !await site.Cluster.HasMember(other, machine), "member", "remove", id);
         await Add(site, machine, other);
     }
@@ -40,6 +46,12 @@ internal static partial class MemberProcedures
         await site.Operator.DoctorFinds("ForceNewClusterIsSet");
         await survivor.Process.Stop();
         survivor.Start();
+        if (site.Certificates.IsBuiltIn)
+        {
+            await JoinProcedures.Join(site, lost);
+            return;
+        }
+
         foreach (var machine in lost)
         {
             await Add(site, machine, survivor);

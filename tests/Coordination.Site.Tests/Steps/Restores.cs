@@ -31,6 +31,17 @@ internal static class Restores
 
         var logged = old.Process.Log.Length;
         old.Start();
+        if (site.Certificates.IsBuiltIn)
+        {
+            // The restored cluster has another id, so the old member only waits. The clients still have its address.
+            await Wait.Lasting(Applications.Workload.TimeToLive);
+            await site.Workload.Continues();
+            await old.Lose();
+            await JoinProcedures.Join(site, [old]);
+            await Resume(site);
+            return;
+        }
+
         await Wait.While(() => old.Process.HasCrashed ? null : $"{old.Name} runs with its directory from before the restore");
         Assert.Contains("is from before a restore", old.Process.Log[logged..], StringComparison.Ordinal);
 
@@ -133,14 +144,22 @@ internal static class Restores
         var term = await site.Cluster.Term(machines[0]);
         await site.Backups.Worker.Stop();
         await Task.WhenAll(site.Machines.Select(machine => machines.Contains(machine) ? machine.Lose() : machine.Process.Kill()));
-        site.Cluster.Configure();
-        foreach (var machine in machines)
+        if (site.Certificates.IsBuiltIn)
         {
-            await site.Operator.Run([.. command, .. machine.Identity]);
+            await JoinProcedures.Restore(site, machines, command, () => site.Workload.MayLose(time));
+        }
+        else
+        {
+            site.Cluster.Configure();
+            foreach (var machine in machines)
+            {
+                await site.Operator.Run([.. command, .. machine.Identity]);
+            }
+
+            site.Workload.MayLose(time);
+            machines.ForEach(static machine => machine.Start());
         }
 
-        site.Workload.MayLose(time);
-        machines.ForEach(static machine => machine.Start());
         Assert.InRange(await site.Cluster.Term(machines[0]), term, ulong.MaxValue);
     }
 
@@ -148,6 +167,11 @@ internal static class Restores
     {
         await site.Cluster.IsWhole();
         await site.CreatePartitions();
+        if (site.Certificates.IsBuiltIn)
+        {
+            await site.Operator.Repeat(["backup", "save", .. site.Backups.Place, "--accept-cluster"]);
+        }
+
         site.Backups.StartWorker();
     }
 

@@ -39,8 +39,10 @@ internal static class StepCatalog
         ["replace-member"] = MemberProcedures.Replace,
         ["upgrade"] = MemberProcedures.Upgrade,
         ["add-zones"] = MemberProcedures.AddZones,
-        ["new-certificates"] = MemberProcedures.RenewCertificates,
-        ["new-authority"] = MemberProcedures.ChangeAuthority,
+        ["new-certificates"] = static site =>
+            site.Certificates.IsBuiltIn ? JoinProcedures.AwaitRenewals(site) : MemberProcedures.RenewCertificates(site),
+        ["new-authority"] = static site => site.Certificates.IsBuiltIn ? JoinProcedures.Rotate(site) : MemberProcedures.ChangeAuthority(site),
+        ["adopt-applications"] = Adoption.Run,
         ["repair"] = PartitionProcedures.Repair,
         ["divide"] = PartitionProcedures.Divide,
         ["join"] = PartitionProcedures.Join,
