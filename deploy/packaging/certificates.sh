@@ -25,8 +25,8 @@ quietly() { local output; output=$("$@" 2>&1) || { echo "$output" >&2 && return 
 key=(-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes)
 if [ ! -e ca.pem ]; then
     # Strict clients, such as Python since 3.13, reject an authority without a key usage.
-    quietly openssl req -x509 "${key[@]}" -days 3650 -subj /CN=coordinator-authority -addext keyUsage=critical,keyCertSign,cRLSign \
-        -keyout ca.key -out ca.pem
+    quietly openssl req -x509 "${key[@]}" -days 3650 -subj "/CN=coordinator-authority-$(openssl rand -hex 4)" \
+        -addext keyUsage=critical,keyCertSign,cRLSign -keyout ca.key -out ca.pem
 fi
 
 # Members accept only each other's common name, so that a client cannot act as a member.

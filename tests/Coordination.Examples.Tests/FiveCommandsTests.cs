@@ -16,10 +16,12 @@ public sealed class FiveCommandsTests
             if [ "${1#*=}" = 10.0.0.3 ]; then expect 'cat 10.*.log | grep -c "no longer a learner"' 2; fi
         }
         coordination-proxy() { env coordination-proxy "$@" > proxy.log 2>&1 & }
+        coordctl() { if [ "$1 $2" = 'backup save' ]; then env coordctl "$@" > backup.log 2>&1 & else env coordctl "$@"; fi; }
         """;
 
     /// <summary>The application has nothing but its setting, and continues without the first member.</summary>
     private const string Application = """
+        expect 'ls backups | grep -c json' 1
         export ETCDCTL_ENDPOINTS=$tickets HOME=$PWD/application
         mkdir site && echo Hello > site/index.html
         coordctl run --service tickets --port 8000 --address 127.0.0.1 -- python3 -m http.server -b 127.0.0.1 -d site 8000 > run.log 2>&1 &
@@ -31,7 +33,7 @@ public sealed class FiveCommandsTests
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task Five_commands_give_three_members_a_proxy_and_an_application()
+    public async Task Five_commands_give_three_members_a_proxy_and_an_application_and_one_more_gives_backups()
     {
         const string Page = "docs/operations/five-commands.md";
         var commands = PageScript.BlocksOf(Page).Where(static block => block.Groups["language"].Value == "sh")
@@ -40,7 +42,7 @@ public sealed class FiveCommandsTests
 
         var run = await PageScript.Run(Page, $"build={build}\n{Machines}", Application);
 
-        Assert.Equal(5, commands.Count());
+        Assert.Equal(5 + 1, commands.Count());
         Assert.EndsWith("served\n", run.Output, StringComparison.Ordinal);
     }
 }

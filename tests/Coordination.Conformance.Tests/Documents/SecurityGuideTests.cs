@@ -21,6 +21,7 @@ public sealed partial class SecurityGuideTests : IDisposable
         await Etcdctl.Program();
         await PythonClientTests.Require("python3-etcd3", module: "etcd3");
         File.CreateSymbolicLink(Path.Combine(_folder.FullName, "coordinator"), CoordinatorExecutable.Find());
+        Directory.CreateSymbolicLink(Path.Combine(_folder.FullName, "deploy"), RepositoryFile.Find("deploy"));
         var page = WithFreePorts(RepositoryFile.Read("docs/operations/security.md"));
         string[] commands = [.. Commands().Matches(page).Select(static match => match.Groups[1].Value)];
 
