@@ -48,6 +48,8 @@
   items:
   - name: Deployment
     href: operations/deployment.md
+  - name: Kubernetes
+    href: operations/kubernetes.md
   - name: A secure cluster in five commands
     href: operations/five-commands.md
   - name: The built-in CA

@@ -68,7 +68,7 @@ roll_out() {
 
 echo "== The proxy as a deployment and as agents"
 start_instance coordctl
-follow '### The proxy in Kubernetes'
+follow '### Proxies, with your own certificates'
 roll_out deployment/coordination-proxy true
 roll_out daemonset/coordination-agent true
 eventually two_pods_serve coordination-proxy http

@@ -8,57 +8,22 @@ if [ $# -ne 1 ]; then echo "usage: kubernetes.sh FOLDER-WITH-NATIVE-PROGRAMS" >&
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$repository/tests/deployments/network.sh"
 programs=$(realpath "$1") packaging=$repository/deploy/packaging
-for program in kube-apiserver kube-controller-manager kube-scheduler kubectl jq curl openssl dig haproxy; do
-    command -v $program > /dev/null || fail "Install $program. conda-forge has Kubernetes as kubernetes-server and kubernetes-client."
-done
+source "$repository/tests/deployments/control-plane.sh"
 
 isolate "$@"
 cd $work
 cp -r "$packaging" .
 cp -rL "$programs" bin
 PATH=$work/bin:$PATH
-export KUBECONFIG=$work/kubeconfig KUBECACHEDIR=$work/cache
 for n in 0 1 2; do echo "10.77.0.$((n + 1)) coordinator-$n.coordinator-members.coordination.svc"; done > hosts
 mount --bind hosts /etc/hosts
 
-coordinator --data-dir=store &> store.log &
-openssl genrsa -out accounts.key 2048
-echo secret,admin,admin,system:masters > tokens
-kube-apiserver --etcd-servers=http://127.0.0.1:2379 --cert-dir=api --bind-address=127.0.0.1 --advertise-address=10.77.0.254 \
-    --token-auth-file=tokens --service-account-issuer=test --service-account-key-file=accounts.key \
-    --service-account-signing-key-file=accounts.key --service-cluster-ip-range=10.78.0.0/24 \
-    --feature-gates=PodTopologyLabelsAdmission=true &> api.log &
-{
-    kubectl config set-cluster test --server=https://127.0.0.1:6443 --insecure-skip-tls-verify
-    kubectl config set-credentials admin --token=secret
-    kubectl config set-context test --cluster=test --user=admin --namespace=coordination
-    kubectl config use-context test
-} > /dev/null
-eventually kubectl get --raw /readyz
-controllers=statefulset,deployment,replicaset,daemonset,serviceaccount,disruption,endpointslice,persistentvolume-binder,pvc-protection
-kube-controller-manager --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false --use-service-account-credentials \
-    --controllers=$controllers &> controllers.log &
-kube-scheduler --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false &> scheduler.log &
-
-# A small cluster: two machines for pods, and a control plane. Each has its own zone.
-for name in worker-1 worker-2 control; do
-    jq -n --arg name $name '{ apiVersion: "v1", kind: "Node", metadata: { name: $name,
-        labels: { "kubernetes.io/hostname": $name, "topology.kubernetes.io/zone": "zone-of-\($name)" } },
-        status: { capacity: { cpu: "8", memory: "16Gi", pods: "100" } } }' | kubectl create -f -
-done
-kubectl taint node control node-role.kubernetes.io/control-plane:NoSchedule
-kubectl taint nodes --all node.kubernetes.io/not-ready-
-for name in disk-{1..4}; do
-    jq -n --arg name $name '{ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: $name },
-        spec: { accessModes: ["ReadWriteOnce"], capacity: { storage: "10Gi" }, hostPath: { path: "/\($name)" } } }' | kubectl create -f -
-done
-
-# Runs the first commands below a heading of the manual.
-follow() { source <(sed -n "/^$1/,/^\`\`\`\$/p" "$repository/docs/operations/deployment.md" | sed '1,/^```sh/d; $d'); }
+start_kubernetes
+add_volumes 4
 
 echo "== The commands of the manual"
 mkdir deploy && mv packaging deploy
-follow '## Kubernetes'
+follow '## Plain manifests'
 export ETCDCTL_CACERT=certificates/ca.pem ETCDCTL_CERT=certificates/root.pem ETCDCTL_KEY=certificates/root.key
 ETCDCTL_ENDPOINTS=$(sed 's|.* \(.*\)|https://\1:2379|' hosts | paste -sd ,)
 export ETCDCTL_ENDPOINTS
@@ -101,8 +66,6 @@ await_probes() {
     kubectl patch pod "coordinator-$1" --subresource=status > /dev/null --patch "$(jq -n --arg address "10.77.0.$(($1 + 1))" '{ status: {
         phase: "Running", podIP: $address, conditions: [{ type: "Ready", status: "True", lastTransitionTime: now | todate }] } }')"
 }
-
-has() { [ "$(kubectl get "$1" -o "jsonpath=$2")" = "$3" ]; }
 
 for n in 0 1 2; do start_pod $n; done
 for n in 0 1 2; do await_probes $n; done
@@ -160,7 +123,7 @@ revision=$(kubectl get statefulset/coordinator -o 'jsonpath={.status.updateRevis
 peer=https://coordinator-0.coordinator-members.coordination.svc:2380
 eventually coordctl member remove "$(coordctl member list | grep -F $peer | cut -d , -f 1)"
 eventually coordctl member add coordinator-0 --peer-urls=$peer
-follow '### A lost volume'
+follow '### A lost volume, with your own certificates'
 replace_pod 0
 has statefulset/coordinator '{.status.updateRevision}' "$revision" || fail "These steps restart the other members."
 eventually has_zones_of_nodes

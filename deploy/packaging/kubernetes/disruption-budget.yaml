@@ -1,3 +1,4 @@
+# Generated from helm/templates/disruption-budget.yaml by manifests.sh.
 # The maintenance of machines never takes the majority away.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,4 +1,4 @@
-# A cluster of three members with TLS. This file has the settings that usually change; docs/operations/deployment.md has the steps.
+# A cluster of three members with TLS. This file has the settings that usually change; docs/operations/kubernetes.md has the steps.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

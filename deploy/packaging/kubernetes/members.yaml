@@ -1,3 +1,4 @@
+# Generated from helm/templates/members.yaml by manifests.sh.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -16,8 +17,9 @@ spec:
       labels: { app.kubernetes.io/name: coordinator }
     spec:
       automountServiceAccountToken: false
-      enableServiceLinks: false
       terminationGracePeriodSeconds: 40
+      # Kubernetes would set variables with the prefixes of the programs' settings.
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654
@@ -43,6 +45,10 @@ spec:
       containers:
         - name: coordinator
           image: coordinator
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           envFrom:
             - configMapRef: { name: coordinator }
             # Created by hand to replace a member. Its name is fixed, so that no other member restarts for it.
@@ -99,10 +105,6 @@ spec:
           lifecycle:
             preStop:
               sleep: { seconds: 5 }
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tls, mountPath: /tls, readOnly: true }

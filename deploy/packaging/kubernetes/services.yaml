@@ -1,3 +1,4 @@
+# Generated from helm/templates/services.yaml by manifests.sh.
 # The address for clients. It leads only to members that can serve.
 apiVersion: v1
 kind: Service

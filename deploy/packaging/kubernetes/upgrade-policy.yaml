@@ -1,3 +1,4 @@
+# Generated from helm/templates/upgrade-policy.yaml by manifests.sh.
 # An upgrade never takes the majority away. The controller of a StatefulSet ignores disruption budgets, and with "Parallel" it replaces a
 # member while another one is down. This policy refuses that, and the controller tries again when the member is back.
 apiVersion: admissionregistration.k8s.io/v1

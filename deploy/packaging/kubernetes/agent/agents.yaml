@@ -1,3 +1,4 @@
+# Generated from helm/templates/agents.yaml by manifests.sh.
 # Every pod reaches the agent of its own node at this address. The agents need no ports or privileges of the host.
 apiVersion: v1
 kind: Service
@@ -27,20 +28,35 @@ spec:
       labels: { app.kubernetes.io/name: coordination-agent }
     spec:
       automountServiceAccountToken: false
-      # Kubernetes would set variables with the prefix of the proxy's settings.
-      enableServiceLinks: false
       # More than the proxy's --stop-delay and --drain-time together.
       terminationGracePeriodSeconds: 40
+      # Kubernetes would set variables with the prefixes of the programs' settings.
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654
         runAsGroup: 1654
         fsGroup: 1654
         seccompProfile: { type: RuntimeDefault }
+      volumes:
+        # A container that restarts while the store is unavailable finds the last known routes here.
+        - name: data
+          emptyDir: {}
+        - name: store
+          secret: { secretName: coordination-proxy-store, defaultMode: 0440 }
       # Add tolerations for tainted nodes whose pods use the agent.
       containers:
         - name: proxy
           image: coordination-proxy
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          # This probe also makes the proxy keep its ports open for --stop-delay, until the service sends it no new connections.
+          readinessProbe:
+            httpGet: { path: /readyz, port: admin }
+            periodSeconds: 2
+            timeoutSeconds: 5
           envFrom:
             - configMapRef: { name: coordination-agent }
             # For secret settings, such as COORDINATION_PROXY_PASSWORD.
@@ -59,21 +75,6 @@ spec:
             - { name: admin, containerPort: 8081 }
             - { name: dns, containerPort: 8600, protocol: UDP }
             - { name: dns-tcp, containerPort: 8600 }
-          # This probe also makes the proxy keep its ports open for --stop-delay, until the service sends it no new connections.
-          readinessProbe:
-            httpGet: { path: /readyz, port: admin }
-            periodSeconds: 2
-            timeoutSeconds: 5
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: store, mountPath: /store, readOnly: true }
-      volumes:
-        # A container that restarts while the store is unavailable finds the last known routes here.
-        - name: data
-          emptyDir: {}
-        - name: store
-          secret: { secretName: coordination-proxy-store, defaultMode: 0440 }

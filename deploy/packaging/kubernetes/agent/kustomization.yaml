@@ -1,4 +1,4 @@
-# A proxy with DNS on each node, for the cluster of the folder above. docs/operations/deployment.md has the steps.
+# A proxy with DNS on each node, for the cluster of the folder above. docs/operations/kubernetes.md has the steps.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

@@ -1,3 +1,4 @@
+# Generated from helm/templates/workers.yaml by manifests.sh.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -18,6 +19,7 @@ spec:
     spec:
       serviceAccountName: coordinator-backup
       automountServiceAccountToken: false
+      # Kubernetes would set variables with the prefixes of the programs' settings.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -34,6 +36,10 @@ spec:
       containers:
         - name: worker
           image: coordctl
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           args: [backup, save, $(BACKUP_PLACE), --every=$(BACKUP_EVERY), --encryption-key-file=/secrets/backup.key]
           envFrom:
             - configMapRef: { name: coordinator-backup }
@@ -52,10 +58,6 @@ spec:
             - { name: ETCDCTL_CERT, value: /secrets/tls.crt }
             - { name: ETCDCTL_KEY, value: /secrets/tls.key }
             - { name: TMPDIR, value: /scratch }
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: scratch, mountPath: /scratch }
             - { name: secrets, mountPath: /secrets, readOnly: true }

@@ -1,3 +1,13 @@
+# Generated from helm/templates/proxies.yaml by manifests.sh.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: coordination-proxy
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: coordination-proxy }
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -7,15 +17,6 @@ spec:
   ports:
     - { name: http, port: 80, targetPort: http }
     - { name: https, port: 443, targetPort: https }
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: coordination-proxy
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: { app.kubernetes.io/name: coordination-proxy }
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -34,16 +35,24 @@ spec:
       labels: { app.kubernetes.io/name: coordination-proxy }
     spec:
       automountServiceAccountToken: false
-      # Kubernetes would set variables with the prefix of the proxy's settings.
-      enableServiceLinks: false
       # More than the proxy's --stop-delay and --drain-time together.
       terminationGracePeriodSeconds: 40
+      # Kubernetes would set variables with the prefixes of the programs' settings.
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654
         runAsGroup: 1654
         fsGroup: 1654
         seccompProfile: { type: RuntimeDefault }
+      volumes:
+        # A container that restarts while the store is unavailable finds the last known routes here.
+        - name: data
+          emptyDir: {}
+        - name: store
+          secret: { secretName: coordination-proxy-store, defaultMode: 0440 }
+        - name: tls
+          secret: { secretName: coordination-proxy-tls, defaultMode: 0440, optional: true }
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -58,6 +67,15 @@ spec:
       containers:
         - name: proxy
           image: coordination-proxy
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          # This probe also makes the proxy keep its ports open for --stop-delay, until the service sends it no new connections.
+          readinessProbe:
+            httpGet: { path: /readyz, port: admin }
+            periodSeconds: 2
+            timeoutSeconds: 5
           envFrom:
             - configMapRef: { name: coordination-proxy }
             # For secret settings, such as COORDINATION_PROXY_PASSWORD.
@@ -75,24 +93,7 @@ spec:
             - { name: http, containerPort: 8080 }
             - { name: admin, containerPort: 8081 }
             - { name: https, containerPort: 8443 }
-          # This probe also makes the proxy keep its ports open for --stop-delay, until the service sends it no new connections.
-          readinessProbe:
-            httpGet: { path: /readyz, port: admin }
-            periodSeconds: 2
-            timeoutSeconds: 5
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: store, mountPath: /store, readOnly: true }
             - { name: tls, mountPath: /tls, readOnly: true }
-      volumes:
-        # A container that restarts while the store is unavailable finds the last known routes here.
-        - name: data
-          emptyDir: {}
-        - name: store
-          secret: { secretName: coordination-proxy-store, defaultMode: 0440 }
-        - name: tls
-          secret: { secretName: coordination-proxy-tls, defaultMode: 0440, optional: true }

@@ -1,0 +1,82 @@
+{{/* An image. The argument is a list of the root and the image's name. */}}
+{{- define "coordination.image" -}}
+{{- $root := index . 0 -}}
+{{- if $root.Values.kustomize -}}
+{{ index . 1 }}
+{{- else -}}
+{{- $registry := required "Set images.registry to the registry with your images." $root.Values.images.registry | trimSuffix "/" -}}
+{{ printf "%s/%s:%v" $registry (index . 1) ($root.Values.images.tag | default $root.Chart.AppVersion) | quote }}
+{{- end -}}
+{{- end }}
+
+{{/* The settings that all pods have. The argument is a list of the root and the values of the pod's section. */}}
+{{- define "coordination.pod" -}}
+{{- $part := index . 1 -}}
+# Kubernetes would set variables with the prefixes of the programs' settings.
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 1654
+  runAsGroup: 1654
+  fsGroup: 1654
+  {{- if hasKey $part "storage" }}
+  fsGroupChangePolicy: OnRootMismatch
+  {{- end }}
+  seccompProfile: { type: RuntimeDefault }
+{{- with (index . 0).Values.images.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with $part.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with $part.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* The settings that all containers have, with the same argument. */}}
+{{- define "coordination.container" -}}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+{{- if not (index . 0).Values.kustomize }}
+resources: {{ toJson (index . 1).resources }}
+{{- end }}
+{{- end }}
+
+{{/* The variables of a section's settings, with the same argument. Helm reads numbers as floats, and "$" would begin a reference. */}}
+{{- define "coordination.settings" -}}
+{{- if not (index . 0).Values.kustomize }}
+{{- range $name, $value := (index . 1).settings }}
+{{- $text := kindIs "string" $value | ternary $value (toJson $value) }}
+- { name: {{ quote $name }}, value: {{ replace "$" "$$" $text | toJson }} }
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The variable CA, for connection settings. The pod starts when the first member has saved it. */}}
+{{- define "coordination.ca" -}}
+- name: CA
+  valueFrom: { secretKeyRef: { name: coordinator, key: ca } }
+{{- end }}
+
+{{/* A volume with the token with which a pod signs in. It outlasts an outage of the API server of four hours. */}}
+{{- define "coordination.token" -}}
+- name: token
+  projected:
+    sources:
+      - serviceAccountToken: { audience: coordination, path: token, expirationSeconds: 86400 }
+{{- end }}
+
+{{/* The specification of a member's claim. The argument is the root. */}}
+{{- define "coordination.claim" -}}
+accessModes: [ReadWriteOnce]
+resources: { requests: { storage: {{ quote .Values.members.storage }} } }
+{{- with .Values.members.storageClass }}
+storageClassName: {{ quote . }}
+{{- end }}
+{{- end }}

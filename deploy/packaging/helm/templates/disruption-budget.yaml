@@ -1,0 +1,9 @@
+# The maintenance of machines never takes the majority away.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: coordinator
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app.kubernetes.io/name: coordinator }

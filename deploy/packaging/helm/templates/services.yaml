@@ -1,0 +1,23 @@
+# The address for clients. It leads only to members that can serve.
+apiVersion: v1
+kind: Service
+metadata:
+  name: coordinator
+spec:
+  selector: { app.kubernetes.io/name: coordinator }
+  ports:
+    - { name: client, port: 2379, targetPort: client }
+---
+# The names of the members. They need each other to become ready, so these exist before.
+apiVersion: v1
+kind: Service
+metadata:
+  name: coordinator-members
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: { app.kubernetes.io/name: coordinator }
+  ports:
+    - { name: client, port: 2379, targetPort: client }
+    - { name: peer, port: 2380, targetPort: peer }
+    - { name: metrics, port: 2381, targetPort: metrics }

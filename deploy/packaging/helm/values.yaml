@@ -1,0 +1,85 @@
+# docs/operations/kubernetes.md explains the steps. Install one release in each namespace.
+
+images:
+  # Required: where you have pushed the images coordinator, coordination-proxy and coordctl.
+  registry: ""
+  # The default is the chart's version.
+  tag: ""
+  pullSecrets: []
+
+members:
+  # To shrink a cluster, first run "coordctl member remove" for the last pods.
+  replicas: 3
+  # "coordinator --help" lists all settings. A change restarts the members, one at a time.
+  settings:
+    ETCD_QUOTA_BACKEND_BYTES: "2147483648"
+  # A member derives its limits from the memory limit. A CPU limit would delay its heartbeats.
+  resources:
+    requests: { cpu: 500m, memory: 1Gi }
+    limits: { memory: 1Gi }
+  # Choose a class with SSDs. Kubernetes does not let you change these two later.
+  storage: 10Gi
+  storageClass: ""
+  nodeSelector: {}
+  tolerations: []
+  # Makes upgrades wait while a member is down. It needs the permission to create a ValidatingAdmissionPolicy.
+  upgradePolicy: true
+
+proxy:
+  # 0 installs no proxy.
+  replicas: 2
+  # "coordination-proxy --help" lists all settings. Put secret ones into the secret coordination-proxy-variables.
+  settings: {}
+  # LoadBalancer makes all services that have a route reachable from outside.
+  serviceType: ClusterIP
+  # The name of a secret with tls.crt and tls.key. It turns on HTTPS.
+  tlsSecret: ""
+  resources:
+    requests: { cpu: 500m, memory: 256Mi }
+    limits: { memory: 1Gi }
+  nodeSelector: {}
+  tolerations: []
+
+# A proxy with DNS on each node.
+agent:
+  enabled: false
+  settings: {}
+  resources:
+    requests: { cpu: 100m, memory: 128Mi }
+    limits: { memory: 1Gi }
+  nodeSelector: {}
+  # Add tolerations for tainted nodes whose pods use the agent.
+  tolerations: []
+
+backups:
+  # s3://BUCKET/PREFIX, or a folder below /backups. Without a place, no worker runs.
+  place: ""
+  # A claim that is mounted at /backups. Workers on different nodes need ReadWriteMany.
+  volumeClaim: ""
+  every: 1h
+  # The encryption key. Without it, create the secret coordinator-backup with the key backup.key.
+  key: ""
+  # Further flags of "coordctl backup save".
+  args: []
+  # Variables such as AWS_REGION. Put secret ones into the secret coordinator-backup-variables.
+  settings: {}
+  # For example eks.amazonaws.com/role-arn.
+  serviceAccountAnnotations: {}
+  # The check of a backup needs as much memory as a member, and twice the size of a snapshot on disk.
+  resources:
+    requests: { cpu: 100m, memory: 1Gi, ephemeral-storage: 5Gi }
+    limits: { memory: 1Gi }
+  nodeSelector: {}
+  tolerations: []
+
+restore:
+  # Starts no member, and restores the newest state in backups.place into the first member's volume.
+  enabled: false
+  # Further flags of "coordctl backup restore", such as --at.
+  args: []
+
+# Uses your own certificates instead of the built-in CA, as the plain manifests do. Users are then off until you enable them.
+ownCertificates: false
+
+# Only for manifests.sh. It leaves out what the files kustomization.yaml add.
+kustomize: false
