@@ -16,7 +16,7 @@ internal sealed class DnsLookup(DnsConfiguration configuration)
     /// <summary>Returns the records of a name.</summary>
     /// <exception cref="FormatException">There are none, or no server answered; the message is the end of a sentence.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<IReadOnlyList<DnsRecord>> FindAsync(string name, DnsQueryType type, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<DnsRecord>> FindAsync(string name, DnsRecordType type, CancellationToken cancellationToken)
     {
         var problem = "no such host";
         foreach (var candidate in configuration.FindCandidates(name))
@@ -35,11 +35,11 @@ internal sealed class DnsLookup(DnsConfiguration configuration)
     }
 
     /// <summary>Returns the first usable response, or else an error of a server; null if no server answers.</summary>
-    private async Task<DnsResponse?> AskAllAsync(string name, DnsQueryType type, CancellationToken cancellationToken)
+    private async Task<DnsResponse?> AskAllAsync(string name, DnsRecordType type, CancellationToken cancellationToken)
     {
         DnsResponse? failed = null;
         var id = (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue + 1);
-        var query = DnsMessage.WriteQuery(id, name, type);
+        var query = DnsQuery.Write(id, name, type);
         for (var i = 0; i < Attempts * configuration.Servers.Count; i++)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -66,9 +66,12 @@ internal sealed class DnsLookup(DnsConfiguration configuration)
     }
 
     /// <summary>Sends the query over UDP, and retries over TCP if the response is truncated.</summary>
-    private static async Task<DnsResponse> AskAsync(IPEndPoint server, byte[] query, DnsQueryType type, CancellationToken cancellationToken)
+    private static async Task<DnsResponse> AskAsync(
+        IPEndPoint server, byte[] query, DnsRecordType type, CancellationToken cancellationToken)
     {
-        var response = DnsMessage.Read(await DnsExchange.ByUdpAsync(server, query, cancellationToken), type);
-        return response.IsTruncated ? DnsMessage.Read(await DnsExchange.ByTcpAsync(server, query, cancellationToken), type) : response;
+        var response = DnsResponseReader.Read(await DnsExchange.ByUdpAsync(server, query, cancellationToken), type);
+        return response.IsTruncated
+            ? DnsResponseReader.Read(await DnsExchange.ByTcpAsync(server, query, cancellationToken), type)
+            : response;
     }
 }

@@ -23,7 +23,7 @@ internal static class SrvUrls
             var name = $"{service}{end}._tcp.{domain}";
             try
             {
-                urls.AddRange((await lookup.FindAsync(name, DnsQueryType.Srv, cancellationToken))
+                urls.AddRange((await lookup.FindAsync(name, DnsRecordType.Service, cancellationToken))
                     .Select(record => string.Create(CultureInfo.InvariantCulture, $"{scheme}://{record.Host}:{record.Port}")));
             }
             catch (FormatException problem)

@@ -33,7 +33,7 @@ internal sealed class HostLookup(
     {
         try
         {
-            var records = await createDns().FindAsync(NameOf(address), DnsQueryType.Ptr, cancellationToken);
+            var records = await createDns().FindAsync(NameOf(address), DnsRecordType.Pointer, cancellationToken);
             return [.. records.Select(static record => record.Host)];
         }
         catch (FormatException)

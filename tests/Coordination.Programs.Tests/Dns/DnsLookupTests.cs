@@ -58,21 +58,21 @@ public sealed class DnsLookupTests
             0xC0, 12, 0, 33, 0, 1, 0, 0, 0, 60, 0, 9, 0, 0, 0, 0, 0, 80, 1, 98, 0,
         ];
 
-        Assert.Equal([new DnsRecord("b", 80)], DnsMessage.Read(response, DnsQueryType.Srv).Records);
-        Assert.Empty(DnsMessage.Read(response, DnsQueryType.Ptr).Records);
+        Assert.Equal([new DnsRecord("b", 80)], DnsResponseReader.Read(response, DnsRecordType.Service).Records);
+        Assert.Empty(DnsResponseReader.Read(response, DnsRecordType.Pointer).Records);
         Assert.All(
             Enumerable.Range(0, response.Length),
-            length => Assert.Throws<FormatException>(() => DnsMessage.Read(response[..length], DnsQueryType.Srv)));
+            length => Assert.Throws<FormatException>(() => DnsResponseReader.Read(response[..length], DnsRecordType.Service)));
     }
 
     [Fact]
     public void Name_that_refers_to_itself_is_refused()
     {
-        byte[] response = [0, 7, 0x81, 0x80, 0, 1, 0, 0, 0, 0, 0, 0, 0xC0, 12, 0, 33, 0, 1];
+        byte[] response = [0, 7, 0x81, 0x80, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 33, 0, 1, 0, 0, 0, 60, 0, 8, 0, 0, 0, 0, 0, 80, 0xC0, 29];
 
-        Assert.Throws<FormatException>(() => DnsMessage.Read(response, DnsQueryType.Srv));
+        Assert.Throws<FormatException>(() => DnsResponseReader.Read(response, DnsRecordType.Service));
     }
 
     private static Task<IReadOnlyList<DnsRecord>> FindAsync(string name, DnsConfiguration configuration) =>
-        new DnsLookup(configuration).FindAsync(name, DnsQueryType.Srv, Token);
+        new DnsLookup(configuration).FindAsync(name, DnsRecordType.Service, Token);
 }

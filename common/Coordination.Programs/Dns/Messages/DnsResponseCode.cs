@@ -1,4 +1,4 @@
-namespace Coordination.Discovery;
+namespace Coordination.Programs;
 
 /// <summary>The result of a query (RFC 1035, section 4.1.1, and RFC 6891, section 9).</summary>
 internal enum DnsResponseCode

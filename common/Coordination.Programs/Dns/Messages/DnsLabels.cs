@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Coordination.Discovery;
+namespace Coordination.Programs;
 
 /// <summary>The labels of an encoded name that <see cref="DnsQueryReader"/> has checked, without the empty one at the end.</summary>
 internal readonly ref struct DnsLabels

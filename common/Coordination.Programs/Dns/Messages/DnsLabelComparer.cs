@@ -1,4 +1,4 @@
-namespace Coordination.Discovery;
+namespace Coordination.Programs;
 
 /// <summary>Compares labels as DNS does. Dictionaries can be searched with the bytes of a message.</summary>
 internal sealed class DnsLabelComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>

@@ -1,4 +1,4 @@
-namespace Coordination.Discovery;
+namespace Coordination.Programs;
 
 /// <summary>The record types that have a meaning here. Clients can ask for any other number.</summary>
 internal enum DnsRecordType : ushort

@@ -1,4 +1,4 @@
-namespace Coordination.Discovery;
+namespace Coordination.Programs;
 
 /// <summary>
 /// The sections of a reply that have records, in their order. The value is the index of the section's count in the header.

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
+using static Coordination.Programs.DnsMessage;
 
-namespace Coordination.Discovery;
+namespace Coordination.Programs;
 
 /// <summary>
 /// Reads queries (RFC 1035, section 4). The name of a question is the first name of a message, so it cannot be compressed. All other names
@@ -10,15 +11,7 @@ internal static class DnsQueryReader
 {
     public const int ReplySizeMin = 512;
 
-    private const ushort IsResponse = 0x8000;
     private const int OperationMask = 0x7800;
-    private const int LabelMax = 63;
-    private const int NameMax = 255;
-    private const int PointerMask = 0xC0;
-
-    /// <summary>Type, class, time to live and data length.</summary>
-    private const int RecordFieldsSize = 10;
-
     private const int VersionMask = 0x00FF_0000;
     private const int WantsSignatures = 0x8000;
 
@@ -80,14 +73,15 @@ internal static class DnsQueryReader
     /// <summary>Returns the position after the name of the question; -1 if it is malformed.</summary>
     private static int FindQuestionNameEnd(ReadOnlySpan<byte> message)
     {
-        for (var place = DnsQuery.HeaderSize; place < message.Length && place < DnsQuery.HeaderSize + NameMax; place += 1 + message[place])
+        for (var place = DnsQuery.HeaderSize; place < message.Length && place < DnsQuery.HeaderSize + DnsName.SizeMax;
+            place += 1 + message[place])
         {
             if (message[place] == 0)
             {
                 return place + 1;
             }
 
-            if (message[place] > LabelMax)
+            if (message[place] > DnsName.LabelMax)
             {
                 return -1;
             }
@@ -124,33 +118,4 @@ internal static class DnsQueryReader
 
         return place <= message.Length;
     }
-
-    /// <summary>Returns the position after a name that may be compressed; -1 if it is malformed.</summary>
-    private static int FindNameEnd(ReadOnlySpan<byte> message, int place)
-    {
-        while (place < message.Length)
-        {
-            int length = message[place];
-            if (length == 0)
-            {
-                return place + 1;
-            }
-
-            if ((length & PointerMask) == PointerMask)
-            {
-                return place + 2;
-            }
-
-            if (length > LabelMax)
-            {
-                return -1;
-            }
-
-            place += 1 + length;
-        }
-
-        return -1;
-    }
-
-    private static ushort Field(ReadOnlySpan<byte> message, int place) => BinaryPrimitives.ReadUInt16BigEndian(message[place..]);
 }

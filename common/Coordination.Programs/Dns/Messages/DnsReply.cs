@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
+using static Coordination.Programs.DnsMessage;
 
-namespace Coordination.Discovery;
+namespace Coordination.Programs;
 
 /// <summary>
 /// Writes a reply into a buffer that is used again for the next one. A record that does not fit is left out. The reply is then marked
@@ -16,10 +17,7 @@ internal sealed class DnsReply(Memory<byte> buffer)
 
     private const int ExtensionsSize = 11;
     private const int Pointer = 0xC000;
-    private const ushort Internet = 1;
-    private const ushort IsResponse = 0x8000;
     private const ushort IsAuthoritative = 0x0400;
-    private const ushort IsTruncated = 0x0200;
 
     /// <summary>Operation, "recursion desired" and "checking disabled" are those of the query.</summary>
     private const ushort RepeatedFlags = 0x7910;

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Coordination.Discovery;
+namespace Coordination.Programs;
 
 /// <summary>
 /// Encodes and compares domain names. An encoded name is a list of labels with their lengths, and ends with an empty one.

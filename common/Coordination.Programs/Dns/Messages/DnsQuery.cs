@@ -1,4 +1,4 @@
-namespace Coordination.Discovery;
+namespace Coordination.Programs;
 
 /// <summary>A query. It refers to the bytes of the client's message.</summary>
 internal readonly ref struct DnsQuery
@@ -35,4 +35,16 @@ internal readonly ref struct DnsQuery
 
     /// <summary>Gets the encoded name of the question.</summary>
     public ReadOnlySpan<byte> Name => Question[..^QuestionTailSize];
+
+    /// <summary>Creates a query that asks for recursion.</summary>
+    /// <exception cref="FormatException">The name is not valid in DNS.</exception>
+    public static byte[] Write(ushort id, string name, DnsRecordType type)
+    {
+        const ushort RecursionDesired = 0x0100;
+        var encoded = DnsName.Encode(name) ?? throw new FormatException($"{name} is no domain name");
+        return [.. Fields(id, RecursionDesired, 1, 0, 0, 0), .. encoded, .. Fields((ushort)type, DnsMessage.Internet)];
+
+        static IEnumerable<byte> Fields(params ushort[] fields) =>
+            fields.SelectMany(static field => (byte[])[(byte)(field >> 8), (byte)field]);
+    }
 }
