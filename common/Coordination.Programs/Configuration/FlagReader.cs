@@ -11,7 +11,7 @@ internal enum FlagRequest
 }
 
 /// <summary>
-/// Splits a command line into flags and values by the rules of Go: one dash or two, the value behind an equals sign or as the next word.
+/// Reads the flags of a command line.
 /// The next word is the value of a switch only if it is <c>true</c> or <c>false</c>, and never if it is another flag.
 /// </summary>
 internal sealed class FlagReader
@@ -31,44 +31,29 @@ internal sealed class FlagReader
     public static FlagReader Read(IReadOnlyList<string> arguments, SettingTable table, ConfigurationReport report)
     {
         var flags = new FlagReader(table);
-        for (var i = 0; i < arguments.Count && flags.Request is null; i++)
+        foreach (var (text, name, value) in FlagWord.Split(arguments, flags.TakesNextWord).TakeWhile(_ => flags.Request is null))
         {
-            var argument = arguments[i];
-            if (FindName(argument) is not { } name)
+            if (name is null)
             {
-                report.Refuse($"'{argument}' is not a flag; every flag begins with --, and a switch takes its value as --name=false.");
-                continue;
+                report.Refuse($"'{text}' is not a flag; every flag begins with --, and a switch takes its value as --name=false.");
             }
-
-            if (argument.Split('=', 2) is [_, var value])
+            else if (value is null && flags.NeedsValue(name))
             {
-                flags.Add(name, value);
-            }
-            else if (i + 1 < arguments.Count && flags.TakesNextWord(name, arguments[i + 1]))
-            {
-                flags.Add(name, arguments[++i]);
-            }
-            else if (flags.NeedsValue(name))
-            {
-                report.Refuse($"{argument} needs a value; write {argument}=VALUE.");
+                report.Refuse($"{text} needs a value; write {text}=VALUE.");
             }
             else
             {
-                flags.Add(name, "true");
+                flags.Add(name, value ?? "true");
             }
         }
 
         return flags;
     }
 
-    /// <summary>Returns the name of a flag, without dashes and value; null if the word is not a flag.</summary>
-    private static string? FindName(string word) =>
-        word.Length < 2 || word[0] != '-' || word == "--" ? null : word[(word[1] == '-' ? 2 : 1)..].Split('=', 2)[0];
-
     private bool NeedsValue(string name) => name == SettingTable.ConfigFile || _table.Find(name) is { IsBoolean: false };
 
     private bool TakesNextWord(string name, string next) => NeedsValue(name)
-        ? FindName(next) is not { } other || (other != SettingTable.ConfigFile && _table.Find(other) is null)
+        ? FlagWord.FindName(next) is not { } other || (other != SettingTable.ConfigFile && _table.Find(other) is null)
         : next is "true" or "false";
 
     private void Add(string name, string value)

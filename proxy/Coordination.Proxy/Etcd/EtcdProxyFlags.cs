@@ -36,50 +36,44 @@ internal sealed class EtcdProxyFlags
     /// <exception cref="FormatException">The word start is missing, or a flag is invalid.</exception>
     public static EtcdProxyFlags ReadStart(IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> known)
     {
-        var start = 1;
-        while (start < arguments.Count && arguments[start].StartsWith('-'))
-        {
-            start += TakesNext(arguments[start], known) ? 2 : 1;
-        }
-
-        return start < arguments.Count && arguments[start] == "start"
-            ? Read([.. arguments.Take(start).Skip(1), .. arguments.Skip(start + 1)], known)
+        var words = Split([.. arguments.Skip(1)], known, ignoresOthers: false);
+        var start = words.FindIndex(static word => word.Name is null);
+        return start >= 0 && words[start].Text == "start"
+            ? Read([.. words[..start], .. words[(start + 1)..]], known)
             : throw new FormatException($"'{arguments[0]}' has one command: start");
     }
 
-    /// <summary>Reads flags.</summary>
+    /// <summary>Reads the known flags, and ignores all others.</summary>
     /// <param name="arguments">The command line after the name of the command.</param>
     /// <param name="known">All flags with their defaults. A switch has the default true or false.</param>
-    /// <param name="ignoresOthers">Whether unknown flags are ignored.</param>
-    /// <exception cref="FormatException">A flag is unknown or has no value; the message says which.</exception>
-    public static EtcdProxyFlags Read(
-        IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> known, bool ignoresOthers = false)
+    /// <exception cref="FormatException">A word is no flag, or a flag has no value; the message says which.</exception>
+    public static EtcdProxyFlags ReadKnown(IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> known) => Read(
+        Split(arguments, known, ignoresOthers: true)
+            .Where(word => word.Name is null ? !word.Text.StartsWith('-') : known.ContainsKey(word.Name)),
+        known);
+
+    private static List<FlagWord> Split(IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> known, bool ignoresOthers) =>
+    [
+        .. FlagWord.Split(
+            arguments,
+            (name, next) => known.TryGetValue(name, out var initial) ? !IsSwitch(initial) : ignoresOthers && next is not ['-', ..]),
+    ];
+
+    private static EtcdProxyFlags Read(IEnumerable<FlagWord> words, IReadOnlyDictionary<string, string> known)
     {
         Dictionary<string, string> values = new(known, StringComparer.Ordinal);
-        for (var i = 0; i < arguments.Count; i++)
+        foreach (var (text, name, value) in words)
         {
-            var parts = arguments[i].TrimStart('-').Split('=', 2);
-            if (!arguments[i].StartsWith('-') || !known.TryGetValue(parts[0], out var initial))
+            if (name is null || !known.TryGetValue(name, out var initial))
             {
-                if (ignoresOthers && arguments[i].StartsWith('-'))
-                {
-                    i += parts.Length == 1 && i + 1 < arguments.Count && !arguments[i + 1].StartsWith('-') ? 1 : 0;
-                    continue;
-                }
-
-                var names = string.Join(", ", known.Keys.Select(name => $"--{name}"));
-                throw new FormatException($"unknown flag: {arguments[i]}. These exist: {names}");
+                throw new FormatException($"unknown flag: {text}. These exist: {string.Join(", ", known.Keys.Select(key => $"--{key}"))}");
             }
 
-            values[parts[0]] = parts.Length == 2 ? parts[1]
-                : initial is "true" or "false" ? "true"
-                : i + 1 < arguments.Count ? arguments[++i]
-                : throw new FormatException($"{arguments[i]} needs a value; write {arguments[i]}=VALUE");
+            values[name] = value ?? (IsSwitch(initial) ? "true" : throw new FormatException($"{text} needs a value; write {text}=VALUE"));
         }
 
         return new EtcdProxyFlags(values);
     }
 
-    private static bool TakesNext(string flag, IReadOnlyDictionary<string, string> known) =>
-        known.TryGetValue(flag.TrimStart('-'), out var initial) && initial is not ("true" or "false");
+    private static bool IsSwitch(string initial) => initial is "true" or "false";
 }

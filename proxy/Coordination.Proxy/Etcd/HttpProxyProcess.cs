@@ -29,7 +29,7 @@ internal static partial class HttpProxyProcess
 
     public static async Task RunAsync(IReadOnlyList<string> arguments)
     {
-        var flags = EtcdProxyFlags.Read(arguments, Defaults, ignoresOthers: true);
+        var flags = EtcdProxyFlags.ReadKnown(arguments, Defaults);
         if (flags["proxy"] is not ("on" or "readonly"))
         {
             throw new FormatException($"--proxy={flags["proxy"]} is neither on nor readonly. The coordinator is a separate program");
