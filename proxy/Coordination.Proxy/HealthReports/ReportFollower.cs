@@ -15,34 +15,20 @@ internal sealed partial class ReportFollower(
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => options.Value.SharesObservations
-        ? Task.WhenAll(registries.Writable.Select(registry => FollowAsync(registry, stoppingToken)))
+        ? Task.WhenAll(registries.Writable.Select(registry => new Backoff(RetryPause, TimeProvider.System).RunAsync(
+            token => FollowAsync(registry, token), failure => Log.CannotFollow(logger, registry.Label, failure.Message), stoppingToken)))
         : Task.CompletedTask;
 
     private async Task FollowAsync(ServedRegistry registry, CancellationToken cancellationToken)
     {
-        while (true)
+        // If the store loses data, the next attempt reads everything again.
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(view.DataLossToken(registry.Name), cancellationToken);
+        await using var cache = await registry.Root.OpenCacheAsync(KeyRange.Prefix(registry.ObservedPrefix), either.Token);
+        var seen = cache.Current;
+        Show(registry, seen);
+        await foreach (var update in cache.UpdatesAsync(seen, either.Token))
         {
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(view.DataLossToken(registry.Name), cancellationToken);
-            try
-            {
-                await using var cache = await registry.Root.OpenCacheAsync(KeyRange.Prefix(registry.ObservedPrefix), either.Token);
-                var seen = cache.Current;
-                Show(registry, seen);
-                await foreach (var update in cache.UpdatesAsync(seen, either.Token))
-                {
-                    Show(registry, update.Snapshot);
-                }
-            }
-            catch (CoordinationException failure)
-            {
-                Log.CannotFollow(logger, registry.Label, failure.Message);
-            }
-            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-            {
-                // The store has lost data: read everything again.
-            }
-
-            await Task.Delay(Backoff.Spread(RetryPause), cancellationToken);
+            Show(registry, update.Snapshot);
         }
     }
 

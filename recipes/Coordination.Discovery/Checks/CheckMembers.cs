@@ -10,12 +10,12 @@ namespace Coordination.Discovery;
 /// The members that run checks. Each is a key with a lease, whose value has the instances that the member finds failing, so that another
 /// one confirms it. Thread-safe, except for <see cref="Report"/>.
 /// </summary>
-internal sealed partial class CheckMembers(CoordinationClient client, string member, TimeProvider time, ILogger logger)
+internal sealed class CheckMembers(CoordinationClient client, string member, TimeProvider time, ILogger logger)
 {
     /// <summary>The largest number of instances to report. Others follow when these are confirmed.</summary>
     private const int SuspectsMax = 1_000;
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
+    private const string Advice = "The user of --registry-user needs permission to write keys with the prefix services.";
 
     private readonly MemberGroup _group = new(client.Root, CheckReports.Group);
     private ImmutableSortedDictionary<string, Suspects> _current =
@@ -28,27 +28,8 @@ internal sealed partial class CheckMembers(CoordinationClient client, string mem
     public ImmutableSortedDictionary<string, Suspects> Current => Volatile.Read(ref _current);
 
     /// <summary>Takes part until it is cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        string? logged = null;
-        while (true)
-        {
-            try
-            {
-                await JoinAsync(cancellationToken).ConfigureAwait(false);
-            }
-            catch (CoordinationException failure)
-            {
-                if (failure.Message != logged)
-                {
-                    Log.CannotJoin(logger, failure.Message);
-                    logged = failure.Message;
-                }
-            }
-
-            await Task.Delay(Backoff.Spread(RetryPause), time, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        new RetryLoop("take part in health checks", Advice, logger, time).RunAsync(JoinAsync, cancellationToken);
 
     /// <summary>
     /// Publishes the failing instances, and whether this member suspects its network. Writes only changes, one at a time.
@@ -103,14 +84,5 @@ internal sealed partial class CheckMembers(CoordinationClient client, string mem
             Volatile.Write(ref _registration, null);
             Volatile.Write(ref _current, _current.Clear());
         }
-    }
-
-    private static partial class Log
-    {
-        [LoggerMessage(
-            EventId = 7230, Level = LogLevel.Warning,
-            Message = "this member cannot take part in health checks; retrying. While authentication is enabled, the user of "
-                + "--registry-user needs permission to write keys with the prefix services. {Reason}")]
-        public static partial void CannotJoin(ILogger logger, string reason);
     }
 }
