@@ -43,9 +43,13 @@ internal sealed partial class IssuerKeys(
 
     /// <summary>Returns the public keys in a JSON Web Key Set.</summary>
     /// <exception cref="InvalidDataException">It has none. The parser throws other types.</exception>
-    public static IReadOnlyList<SecurityKey> Parse(string json, Uri source)
+    public static IReadOnlyList<SecurityKey> Parse(string json, Uri source) => Select(new JsonWebKeySet(json).GetSigningKeys(), source);
+
+    /// <summary>Returns the public keys among the keys of an issuer.</summary>
+    /// <exception cref="InvalidDataException">There is none.</exception>
+    public static IReadOnlyList<SecurityKey> Select(IEnumerable<SecurityKey> all, Uri source)
     {
-        SecurityKey[] keys = [.. new JsonWebKeySet(json).GetSigningKeys().Where(static key => key is AsymmetricSecurityKey).Take(KeysMax)];
+        SecurityKey[] keys = [.. all.Where(static key => key is AsymmetricSecurityKey).Take(KeysMax)];
         return keys.Length > 0 ? keys : throw new InvalidDataException($"{source} has no RSA or EC key for signatures.");
     }
 

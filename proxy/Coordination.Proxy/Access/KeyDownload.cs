@@ -1,12 +1,15 @@
 using System.Text;
-using System.Text.Json;
 using Coordination.Tokens;
+using Microsoft.IdentityModel.Protocols;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
 
 namespace Coordination.Proxy;
 
-/// <summary>Downloads the signing keys of an issuer.</summary>
-internal static class KeyDownload
+/// <summary>
+/// Downloads the signing keys of an issuer with IdentityModel. Its own retriever cannot allow plain HTTP for loopback addresses only.
+/// </summary>
+internal sealed class KeyDownload(Uri first) : IDocumentRetriever
 {
     private const int BytesMax = 1024 * 1024;
 
@@ -16,38 +19,35 @@ internal static class KeyDownload
     /// <param name="cancellationToken">Cancels the download.</param>
     public static async Task<IReadOnlyList<SecurityKey>> GetAsync(string issuer, string? url, CancellationToken cancellationToken)
     {
-        var location = url is null ? await DiscoverAsync(issuer, cancellationToken) : new Uri(url);
-        return IssuerKeys.Parse(await ReadAsync(location, cancellationToken), location);
-    }
-
-    private static async Task<Uri> DiscoverAsync(string issuer, CancellationToken cancellationToken)
-    {
-        var url = new Uri($"{issuer.TrimEnd('/')}/.well-known/openid-configuration");
-        var configuration = JsonElement.Parse(await ReadAsync(url, cancellationToken));
-        if (TextOf(configuration, "issuer") is var named && named != issuer)
+        var first = new Uri(url ?? $"{issuer.TrimEnd('/')}/.well-known/openid-configuration");
+        var download = new KeyDownload(first);
+        if (url is not null)
         {
-            throw new InvalidDataException($"{url} names the issuer '{named}'; the document must have exactly this text.");
+            return IssuerKeys.Parse(await download.GetDocumentAsync(url, cancellationToken), first);
         }
 
-        return AccessCheck.FindUrl(TextOf(configuration, "jwks_uri")) is { } keys
-            && (keys.Scheme == Uri.UriSchemeHttps || (keys.IsLoopback && url.IsLoopback))
-            ? keys
-            : throw new InvalidDataException($"{url} has no jwks_uri with HTTPS.");
+        var configuration = await OpenIdConnectConfigurationRetriever.GetAsync(first.AbsoluteUri, download, cancellationToken);
+        return configuration.Issuer is var named && named == issuer
+            ? IssuerKeys.Select(configuration.SigningKeys, first)
+            : throw new InvalidDataException($"{first} names the issuer '{named}'; the document must have exactly this text.");
     }
 
-    private static async Task<string> ReadAsync(Uri url, CancellationToken cancellationToken)
+    /// <inheritdoc/>
+    public async Task<string> GetDocumentAsync(string address, CancellationToken cancel)
     {
+        if (AccessCheck.FindUrl(address) is not { } url || !(url.Scheme == Uri.UriSchemeHttps || (url.IsLoopback && first.IsLoopback)))
+        {
+            throw new InvalidDataException($"{first} has no jwks_uri with HTTPS.");
+        }
+
         // Downloads are minutes apart, so no connection is kept. A redirect could lead to plain HTTP.
         using var client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !url.IsLoopback })
         {
             MaxResponseContentBufferSize = BytesMax,
         };
-        using var response = await client.GetAsync(url, cancellationToken);
+        using var response = await client.GetAsync(url, cancel);
         return response.IsSuccessStatusCode
-            ? Encoding.UTF8.GetString(DocumentText.Decode(await response.Content.ReadAsByteArrayAsync(cancellationToken)).Span)
+            ? Encoding.UTF8.GetString(DocumentText.Decode(await response.Content.ReadAsByteArrayAsync(cancel)).Span)
             : throw new InvalidDataException($"{url} responded with status {(int)response.StatusCode}.");
     }
-
-    private static string? TextOf(JsonElement json, string name) =>
-        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value.ToString() : null;
 }

@@ -213,7 +213,7 @@ internal static class ReferenceTable
                 "Coordination.Programs", "Coordination.Consul", "Coordination.Proxy.Declarations", "Coordination.Tokens",
             ],
             [
-                "Yarp.", "Polly.", "YamlDotNet", "Microsoft.CodeAnalysis.PublicApiAnalyzers", "Microsoft.IdentityModel.JsonWebTokens",
+                "Yarp.", "Polly.", "YamlDotNet", "Microsoft.CodeAnalysis.PublicApiAnalyzers", "Microsoft.IdentityModel.",
                 .. Hosting, .. Grpc,
             ]),
     };
