@@ -1,5 +1,6 @@
 using System.Threading.RateLimiting;
 using Coordination.AspNetCore;
+using Coordination.Caching;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OutputCaching;

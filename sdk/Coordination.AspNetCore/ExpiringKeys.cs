@@ -1,3 +1,5 @@
+using Coordination.Caching;
+
 namespace Coordination.AspNetCore;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using Coordination.Caching;
+
 namespace Coordination.AspNetCore;
 
 /// <summary>A write was not sent, because its <see cref="SizeLimit"/> is reached.</summary>

@@ -1,3 +1,5 @@
+using Coordination.Caching;
+
 namespace Coordination.AspNetCore;
 
 /// <summary>The options of the output cache in the store.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Coordination.Caching;
 using Microsoft.AspNetCore.OutputCaching;
 
 namespace Coordination.AspNetCore;

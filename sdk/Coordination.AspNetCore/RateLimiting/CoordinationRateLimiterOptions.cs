@@ -1,3 +1,5 @@
+using Coordination.Caching;
+
 namespace Coordination.AspNetCore;
 
 /// <summary>The options of a <see cref="CoordinationRateLimiter"/>. All instances should have the same limit and window.</summary>

@@ -1,3 +1,5 @@
+using Coordination.Caching;
+
 namespace Coordination.AspNetCore;
 
 /// <summary>Counts the permits of one policy, with a key for each partition. Thread-safe.</summary>

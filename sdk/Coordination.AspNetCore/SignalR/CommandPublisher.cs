@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Coordination.Caching;
 
 namespace Coordination.AspNetCore;
 

@@ -185,7 +185,7 @@ internal static class ReferenceTable
         ["Coordination.Aspire.Client"] = new("sdk", ["Coordination.Client", "Coordination.Client.Hosting"], Hosted),
 
         // The client behind abstractions of .NET. Each package has only the dependencies of one of them.
-        ["Coordination.AspNetCore"] = new("sdk", ["Coordination.Client", "Coordination.Recipes"], Hosted),
+        ["Coordination.AspNetCore"] = new("sdk", ["Coordination.Caching", "Coordination.Client", "Coordination.Recipes"], Hosted),
         ["Coordination.Caching"] = new("sdk", ["Coordination.Client"], Hosted),
         ["Coordination.Configuration"] = new(
             "sdk", ["Coordination.Client", "Coordination.Client.Hosting", "Coordination.Recipes", "Coordination.Certificates"], Hosted),

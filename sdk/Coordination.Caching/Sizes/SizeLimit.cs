@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Coordination.Client;
+namespace Coordination.Caching;
 
 /// <summary>
 /// Limits the size that the keys with a prefix and their history take in the store, for all instances together. An instance reserves

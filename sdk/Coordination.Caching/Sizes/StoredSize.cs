@@ -1,4 +1,4 @@
-namespace Coordination.Client;
+namespace Coordination.Caching;
 
 /// <summary>
 /// Estimates what writes take of the store. A member keeps keys and leases in memory, of which it has much less than disk space, so they

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Coordination.Client;
+namespace Coordination.Caching;
 
 /// <summary>
 /// Reserves space in the <see cref="SizeLedger"/> of a prefix, and keeps the ledger up to date: it adds marks, measures the keys in the

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 
-namespace Coordination.Client;
+namespace Coordination.Caching;
 
 /// <summary>
 /// The size of the keys with a prefix and of their history, which all instances share in one key. After a compaction, the store has the
