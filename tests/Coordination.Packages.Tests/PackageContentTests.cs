@@ -15,6 +15,7 @@ public sealed class PackageContentTests(Release release)
     [
         "Coordination.Consul", "Coordination.Discovery", "Coordination.Metrics", "Coordination.Orleans.Embedded", "Coordination.Programs",
         "Coordination.Proxy", "Coordination.Proxy.Declarations", "Coordination.Server", "Coordination.Testing", "Coordination.Tokens",
+        "Coordination.Rollouts",
     ];
 
     private string[] Packages => Directory.GetFiles(release.PackageFolder, "*.nupkg");

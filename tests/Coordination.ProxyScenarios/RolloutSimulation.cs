@@ -1,5 +1,6 @@
 using Coordination.Formats;
 using Coordination.Proxy;
+using Coordination.Rollouts;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.ProxyScenarios;

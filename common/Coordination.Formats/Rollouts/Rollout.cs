@@ -81,22 +81,4 @@ internal sealed record Rollout(
     public Rollout Abort(DateTimeOffset now) => End(RolloutState.Aborted, $"An operator sent all requests back to version {From}.", now);
 
     public Rollout Promote(DateTimeOffset now) => End(RolloutState.Completed, $"An operator sent all requests to version {To}.", now);
-
-    /// <summary>Returns the rollout after a verdict; null if the step continues.</summary>
-    public Rollout? After(RolloutVerdict verdict, DateTimeOffset now) => verdict.Action switch
-    {
-        RolloutAction.RollBack => End(RolloutState.RolledBack, verdict.Text, now),
-        RolloutAction.Advance when Step == Settings.Steps.Count - 1 => End(RolloutState.Completed, verdict.Text, now),
-        RolloutAction.Advance => this with { Step = Step + 1, Changed = StoredTime.Write(now) },
-        _ when now >= StoredTime.Find(Deadline) =>
-            End(RolloutState.RolledBack, $"It did not complete by its deadline, {Deadline}. {verdict.Text}", now),
-        _ => null,
-    };
-
-    /// <summary>Returns what a running rollout is waiting for, or why it has ended.</summary>
-    /// <param name="reports">The counts of all proxies in the current step.</param>
-    public string Describe(IReadOnlyList<StepCounts> reports) =>
-        !IsRunning ? Reason ?? string.Empty
-        : reports.Count == 0 ? "Waiting for the first report of a proxy."
-        : RolloutJudge.Decide(this, StepCounts.Sum(reports)).Text;
 }

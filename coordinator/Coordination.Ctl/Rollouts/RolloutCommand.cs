@@ -3,6 +3,7 @@ using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Overview;
 using Coordination.Ctl.Printing;
+using Coordination.Rollouts;
 
 namespace Coordination.Ctl.Rollouts;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Coordination.Rollouts;
 using Coordination.WebConsole.Api;
 using Coordination.WebConsole.Keys;
 using Coordination.WebConsole.Sessions;

@@ -1,4 +1,5 @@
 using Coordination.Formats;
+using Coordination.Rollouts;
 
 namespace Coordination.Proxy;
 

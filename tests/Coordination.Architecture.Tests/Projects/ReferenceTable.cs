@@ -97,7 +97,8 @@ internal static class ReferenceTable
 
         // The web console runs in browsers and knows nothing but the public HTTP API. The other project serves its files.
         ["Coordination.WebConsole"] = new(
-            "coordinator", ["Coordination.Formats"], ["Microsoft.AspNetCore.Components.WebAssembly", "MudBlazor", "YamlDotNet"]),
+            "coordinator", ["Coordination.Formats", "Coordination.Rollouts"],
+            ["Microsoft.AspNetCore.Components.WebAssembly", "MudBlazor", "YamlDotNet"]),
         ["Coordination.WebConsole.Hosting"] = new("coordinator", ["Coordination.WebConsole", "Coordination.Formats"], []),
 
         // The program: settings, ports, start and stop, logs, metrics.
@@ -131,7 +132,7 @@ internal static class ReferenceTable
                 "Coordination.Snapshots", "Coordination.Replication", "Coordination.Transport", "Coordination.Protocol",
                 "Coordination.Client", "Coordination.Recipes", "Coordination.Certificates", "Coordination.WebConsole.Hosting",
                 "Coordination.Primitives", "Coordination.Programs", "Coordination.Consul", "Coordination.Storage", "Coordination.Formats",
-                "Coordination.Proxy.Declarations", "Coordination.Discovery",
+                "Coordination.Proxy.Declarations", "Coordination.Discovery", "Coordination.Rollouts",
             ],
             ["AWSSDK.S3", "AWSSDK.SecurityToken"]),
 
@@ -140,6 +141,9 @@ internal static class ReferenceTable
 
         // Stored formats and limits that several programs must agree on. It also runs in browsers.
         ["Coordination.Formats"] = new("common", [], ["Cronos", "System.Text.Json"]),
+
+        // Decides about rollouts, for the proxy. coordctl and the console show the verdict.
+        ["Coordination.Rollouts"] = new("common", ["Coordination.Formats"], []),
 
         ["Coordination.Protocol"] = new("sdk", [], Grpc),
 
@@ -208,7 +212,7 @@ internal static class ReferenceTable
         ["Coordination.Proxy"] = new(
             "proxy",
             [
-                "Coordination.Formats",
+                "Coordination.Formats", "Coordination.Rollouts",
                 .. ForApplications, "Coordination.Protocol", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Discovery",
                 "Coordination.Programs", "Coordination.Consul", "Coordination.Proxy.Declarations", "Coordination.Tokens",
             ],
@@ -249,7 +253,10 @@ internal static class ReferenceTable
         // Instances of services and simulated rollouts, for the proxy's tests and benchmarks.
         ["Coordination.ProxyScenarios"] = new(
             "tests",
-            [.. ForApplications, "Coordination.AspNetCore", "Coordination.Formats", "Coordination.Proxy", "Coordination.Processes"],
+            [
+                .. ForApplications, "Coordination.AspNetCore", "Coordination.Formats", "Coordination.Proxy", "Coordination.Processes",
+                "Coordination.Rollouts",
+            ],
             ["xunit.v3.assert", "xunit.v3.extensibility.core", "Microsoft.Extensions.TimeProvider.Testing", .. Grpc]),
 
         // A simple state machine as a reference for tests of the real one.
@@ -313,7 +320,7 @@ internal static class ReferenceTable
                 "Coordination.Proxy", "Coordination.Client", "Coordination.Recipes", "Coordination.Server", "Coordination.Processes",
                 "Coordination.Certificates", "Coordination.Discovery", "Coordination.Programs", "Coordination.AspNetCore",
                 "Coordination.Proxy.Declarations", "Coordination.ServiceDiscovery", "Coordination.Formats", "Coordination.ProxyScenarios",
-                "Coordination.Tokens",
+                "Coordination.Tokens", "Coordination.Rollouts",
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Yarp.", .. Grpc]),
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Coordination.Formats;
+using Coordination.Rollouts;
 
 namespace Coordination.Proxy.Tests.Rollouts;
 

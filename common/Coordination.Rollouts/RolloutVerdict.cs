@@ -1,4 +1,4 @@
-namespace Coordination.Formats;
+namespace Coordination.Rollouts;
 
 /// <summary>The decision about the current step of a rollout.</summary>
 /// <param name="Action">What to do.</param>

@@ -1,6 +1,6 @@
 using static System.FormattableString;
 
-namespace Coordination.Formats;
+namespace Coordination.Rollouts;
 
 /// <summary>
 /// Decides about a step of a rollout; see docs/operations/rollouts.md. It is a pure function of the stored counts, so all proxies decide

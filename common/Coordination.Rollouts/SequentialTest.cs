@@ -1,4 +1,4 @@
-namespace Coordination.Formats;
+namespace Coordination.Rollouts;
 
 /// <summary>
 /// Tests the null hypothesis that a rate of the new version exceeds that of the old one by at most a margin. The test may be repeated after
