@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
 using Coordination.StateMachine.Applications;

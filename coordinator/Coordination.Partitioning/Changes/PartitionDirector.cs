@@ -1,5 +1,6 @@
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication;
 using Coordination.Replication.Hosting;
 
 namespace Coordination.Partitioning.Changes;

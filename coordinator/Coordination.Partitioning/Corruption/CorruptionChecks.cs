@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;

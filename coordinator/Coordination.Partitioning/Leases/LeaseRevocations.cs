@@ -1,7 +1,7 @@
-using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
+using Coordination.Replication;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Leases;
 

@@ -1,4 +1,3 @@
-using Coordination.Partitioning.Changes;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Members;

@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Changes;
+using Coordination.Replication;
 using Coordination.Replication.Hosting;
 using Coordination.StateMachine.Metadata;
 

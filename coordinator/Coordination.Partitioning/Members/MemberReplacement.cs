@@ -1,6 +1,7 @@
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Members;
 

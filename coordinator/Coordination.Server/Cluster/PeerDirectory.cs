@@ -1,4 +1,3 @@
-using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
 using Coordination.Replication.Members;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;

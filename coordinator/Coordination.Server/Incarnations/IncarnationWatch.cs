@@ -1,5 +1,5 @@
-using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Members;
+using Coordination.Replication;
 using Coordination.Server.Hosting;
 using Coordination.Transport;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
+using Coordination.Replication;
 using Coordination.Server.Compaction;
 using Coordination.Silo.Partitions;
 

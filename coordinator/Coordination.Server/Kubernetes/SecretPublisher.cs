@@ -1,5 +1,4 @@
 using Coordination.Api.Access;
-using Coordination.Partitioning.Changes;
 using Coordination.Replication;
 using Coordination.Server.Trust;
 

@@ -1,5 +1,5 @@
 using Coordination.Api.Access;
-using Coordination.Partitioning.Changes;
+using Coordination.Replication;
 using Coordination.Tokens;
 using Grpc.Core;
 

@@ -1,5 +1,4 @@
 using Coordination.Api.Etcd;
-using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Members;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;

@@ -1,4 +1,4 @@
-using Coordination.Partitioning.Changes;
+using Coordination.Replication;
 
 namespace Coordination.Server.Trust;
 

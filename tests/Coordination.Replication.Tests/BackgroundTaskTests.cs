@@ -1,7 +1,6 @@
-using Coordination.Partitioning.Changes;
 using Microsoft.Extensions.Logging;
 
-namespace Coordination.Partitioning.Tests.Changes;
+namespace Coordination.Replication.Tests;
 
 public sealed class BackgroundTaskTests
 {

@@ -1,13 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
-using Coordination.Partitioning.Requests;
+using Microsoft.Extensions.Logging;
 
-namespace Coordination.Partitioning.Changes;
+namespace Coordination.Replication;
 
 /// <summary>
 /// Repeats a piece of work until the node stops. A round that fails is logged and followed by the next one: what it left undone is found
 /// again. Started and stopped by its owner.
 /// </summary>
-internal sealed partial class BackgroundTask : IAsyncDisposable
+public sealed partial class BackgroundTask : IAsyncDisposable
 {
     private static readonly TimeSpan FailurePause = TimeSpan.FromMilliseconds(500);
 
@@ -80,9 +80,9 @@ internal sealed partial class BackgroundTask : IAsyncDisposable
     {
         try
         {
-            if (failure is RefusedException refusal)
+            if (failure is IExpectedFailure)
             {
-                LogPostponed(_name, refusal.Message);
+                LogPostponed(_name, failure.Message);
             }
             else
             {
