@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using Yarp.ReverseProxy.Configuration;
 using Yarp.ReverseProxy.Health;
 using Yarp.ReverseProxy.LoadBalancing;
+using Yarp.ReverseProxy.Model;
 using Yarp.ReverseProxy.SessionAffinity;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -65,8 +66,12 @@ public static class CoordinationProxyExtensions
         services.AddSingleton<ServiceLeaders>();
         services.AddSingleton<RoleMiddleware>();
         services.AddResilience();
+        services.AddReports();
+        services.AddSites();
+        services.AddRollouts();
         RouteMiddleware.AddTo(services);
         services.AddSingleton<ProxyMetrics>();
+        services.AddSingleton<IClusterChangeListener>(static provider => provider.GetRequiredService<ProxyMetrics>());
         services.AddSingleton<RequestObserver>();
         services.AddSingleton<AdminView>();
         services.AddHostedService<DiscoveryService>();
