@@ -1,6 +1,7 @@
 using System.Net;
 using Coordination.Formats;
 using Coordination.Proxy.Tests.EndToEnd;
+using Coordination.Rollouts;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 

@@ -1,6 +1,7 @@
 using Coordination.Formats;
 using Coordination.Proxy.Tests.EndToEnd;
 using Coordination.Proxy.Tests.Tls;
+using Coordination.Rollouts;
 using Coordination.Server;
 
 namespace Coordination.Proxy.Tests.Rollouts;
