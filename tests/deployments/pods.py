@@ -118,7 +118,8 @@ class Pod:
         variables = self.variables()
         volumes = {volume['name']: self.prepare(volume) for volume in self.spec.get('volumes', [])}
         mounts = {path: path for path in ('/usr', '/lib', '/lib64', '/etc', '/proc', '/dev', '/sys') if os.path.exists(path)}
-        mounts |= {'/app': str(PROGRAMS)} | {mount['mountPath']: str(volumes[mount['name']]) for mount in self.container['volumeMounts']}
+        mounts['/app'] = str(PROGRAMS)
+        mounts |= {mount['mountPath']: str(volumes[mount['name']]) for mount in self.container.get('volumeMounts', [])}
         root, user = self.folder / 'root', self.spec['securityContext']['runAsUser']
         script = ''.join(f'mkdir -p {root}{target} && mount --rbind {source} {root}{target} && ' for target, source in mounts.items())
         script += f'exec chroot --userspec={user}:{user} {root} /usr/bin/env -i "$@"'
