@@ -136,6 +136,9 @@ public sealed class PartitionReplica
     /// <summary>Gets a value that indicates whether the replica cannot store or apply the next entry for lack of disk space.</summary>
     internal bool LacksSpace => _disks is { Own.LastState: DiskState.Exhausted } || DiskShortage is not null || _loop.HasDroppedEntries;
 
+    /// <summary>Returns when the connection to a member was opened; null without one.</summary>
+    internal DateTimeOffset? FindConnectionStart(ulong member) => _health?.FindConnectionStart(member);
+
     /// <summary>Returns whether a member's disk is full, as far as this one knows. Such a member should not lead.</summary>
     public bool IsDiskFull(ulong member) => _disks is not null && _disks.StateOf(member) != DiskState.Free;
 

@@ -202,6 +202,9 @@ public sealed class PeerNetwork : IAsyncDisposable
     /// <summary>Returns whether the link to a peer has a connection.</summary>
     public bool IsConnected(MemberId peer) => _links.TryGetValue(peer, out var link) && link.IsConnected;
 
+    /// <summary>Returns when the connection to a peer was opened; null without one.</summary>
+    public DateTimeOffset? FindConnectionStart(MemberId peer) => _links.TryGetValue(peer, out var link) ? link.ConnectedSince : null;
+
     /// <summary>
     /// Returns whether messages of a peer are arriving slowly, so that its later ones have to wait. One thread calls it, several times a
     /// second.

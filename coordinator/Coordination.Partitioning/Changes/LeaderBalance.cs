@@ -1,6 +1,7 @@
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
+using Coordination.Replication.Health;
 using Coordination.Silo.Partitions;
 
 namespace Coordination.Partitioning.Changes;
@@ -31,14 +32,16 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
     /// <param name="stopping">Ends the waits.</param>
     public async Task RunAsync(PartitionReplica replica, ulong term, long ledSince, CancellationToken stopping)
     {
-        var presence = new MemberPresence(time);
+        var (presence, connections) = (new MemberPresence(time), new ConnectionWatch(replica));
+        NotePresence(replica, presence, connections);
         for (var map = maps.Current; replica.Term == term && IsNeeded(replica, map); map = maps.Current)
         {
             // A client that has just changed the preferred leader transfers the leadership itself (LeaderMoves).
             await Task.Delay(Interval, time, stopping).ConfigureAwait(false);
-            var named = map.Find(replica.Partition)!.Replicas[0];
-            var preferred = replica.Partition == 0 ? ChooseForDefault(replica, map.Hosts, presence) : named;
-            if (time.GetElapsedTime(ledSince) >= LedAtLeast && IsDue())
+            NotePresence(replica, presence, connections);
+            var (named, steady) = (map.Find(replica.Partition)!.Replicas[0], presence.PresentFor(LedAtLeast));
+            var preferred = replica.Partition == 0 ? ChooseForDefault(replica, map.Hosts, steady) : named;
+            if (time.GetElapsedTime(ledSince) >= LedAtLeast && steady.Contains(preferred) && IsDue())
             {
                 await TransferAsync(replica, preferred, IsDue, stopping).ConfigureAwait(false);
             }
@@ -50,6 +53,19 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
 
     /// <inheritdoc/>
     public void Dispose() => _transfer.Dispose();
+
+    /// <summary>A member that restarts again and again is never present for long. Only partition 0 always has heartbeats.</summary>
+    private static void NotePresence(PartitionReplica replica, MemberPresence presence, ConnectionWatch connections)
+    {
+        var peers = replica.GetMembers().Progress;
+        presence.Note(
+            peers.Select(static peer => peer.Member),
+            [
+                .. from peer in peers
+                   where connections.HasStayed(peer.Member) && (replica.Partition != 0 || peer.IsRecentlyActive)
+                   select peer.Member,
+            ]);
+    }
 
     private async Task TransferAsync(PartitionReplica replica, ulong preferred, Func<bool> isDue, CancellationToken stopping)
     {
@@ -70,13 +86,9 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
         }
     }
 
-    /// <summary>Returns the member that should lead partition 0. A member that restarts again and again is not chosen.</summary>
-    private ulong ChooseForDefault(PartitionReplica replica, ReplicaHosts hosts, MemberPresence presence)
+    /// <summary>Returns the member that should lead partition 0.</summary>
+    private ulong ChooseForDefault(PartitionReplica replica, ReplicaHosts hosts, IReadOnlySet<ulong> steady)
     {
-        var group = replica.GetMembers();
-        presence.Note(hosts.All, [.. group.Progress.Where(static peer => peer.IsRecentlyActive).Select(static peer => peer.Member)]);
-        var steady = presence.PresentFor(LedAtLeast);
-
         // A member publishes its zone after its first start.
         var areZonesKnown = _missingZone is not null || hosts.All.All(id => id == replica.Id || steady.Contains(id));
         var missing = !areZonesKnown || hosts.All.Any(hosts.Zones.IsInLeaderZone) ? null : hosts.Zones.LeaderZone;
@@ -86,7 +98,8 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
         }
 
         _missingZone = missing;
-        return LeaderPlan.ChooseForDefault(replica.Id, group.Voters.Where(id => steady.Contains(id) && replica.IsFitToLead(id)), hosts);
+        var fit = replica.GetMembers().Voters.Where(id => steady.Contains(id) && replica.IsFitToLead(id));
+        return LeaderPlan.ChooseForDefault(replica.Id, fit, hosts);
     }
 
     /// <summary>Returns whether a member responds, follows, and has applied everything that was committed before the call.</summary>

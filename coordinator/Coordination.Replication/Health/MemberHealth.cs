@@ -44,6 +44,9 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     /// <summary>Gets the health of the cluster.</summary>
     public HealthView View => _view;
 
+    /// <inheritdoc cref="IReplicaNetwork.FindConnectionStart"/>
+    public DateTimeOffset? FindConnectionStart(ulong member) => network?.FindConnectionStart(new ReplicaId(member));
+
     /// <summary>Receives another member's report.</summary>
     public void Receive(ulong member, HealthReport report) => _exchange?.Receive(member, report);
 

@@ -62,6 +62,9 @@ public interface IReplicaNetwork
     /// <summary>Returns whether there is a connection to a member.</summary>
     bool IsConnected(ReplicaId member);
 
+    /// <summary>Returns when the connection to a member was opened; null without one.</summary>
+    DateTimeOffset? FindConnectionStart(ReplicaId member) => IsConnected(member) ? DateTimeOffset.MinValue : null;
+
     /// <summary>Returns whether messages of a member are arriving slowly, so that its later ones wait. Called once per tick.</summary>
     bool PollCongestion(ReplicaId member) => false;
 

@@ -131,6 +131,9 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     public bool IsConnected(ReplicaId member) => _network.IsConnected(new MemberId(member.Value));
 
     /// <inheritdoc/>
+    public DateTimeOffset? FindConnectionStart(ReplicaId member) => _network.FindConnectionStart(new MemberId(member.Value));
+
+    /// <inheritdoc/>
     public bool PollCongestion(ReplicaId member) => _network.PollCongestion(new MemberId(member.Value));
 
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using Coordination.Replication;
+using Coordination.Replication.Health;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine.Commands;
 
@@ -18,8 +19,12 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
     /// <summary>A member with space disarms its alarm after this time of running. One that keeps crashing never does.</summary>
     private static readonly TimeSpan SteadyAfter = 2 * PartitionSpace.StartingMax;
 
-    /// <summary>When this leader has first and last missed the member of each alarm. A member whose disk fails counts as missing.</summary>
+    /// <summary>
+    /// When this member has first and last missed the member of each alarm. Followers note it too, because the leader can change often.
+    /// </summary>
     private Dictionary<ulong, (long First, long Last)> _absences = [];
+
+    private ConnectionWatch _connections = new(replica);
 
     /// <summary>The active alarms that a shortage may have caused.</summary>
     private readonly HashSet<Alarm> _automatic = [];
@@ -65,17 +70,23 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
     {
         var (now, before) = (time.GetTimestamp(), _absences);
         _absences = [];
-        var followed = alarms.Count == 0 ? [] : replica.GetMembers().Progress;
-        foreach (var member in followed.Where(member => alarms.Any(alarm => alarm.Member == member.Member)))
+        if (alarms.Count == 0)
         {
-            var wasAbsent = before.TryGetValue(member.Member, out var absence);
-            if (!member.IsRecentlyActive || !replica.CanStore(member.Member))
+            _connections = new(replica);
+            return;
+        }
+
+        var silent = replica.GetMembers().Progress.Where(static peer => !peer.IsRecentlyActive).Select(static peer => peer.Member).ToList();
+        foreach (var member in alarms.Select(static alarm => alarm.Member).Distinct().Where(member => member != replica.Id))
+        {
+            var wasAbsent = before.TryGetValue(member, out var absence);
+            if (!_connections.HasStayed(member) || silent.Contains(member) || !replica.CanStore(member))
             {
-                _absences[member.Member] = (wasAbsent ? absence.First : now, now);
+                _absences[member] = (wasAbsent ? absence.First : now, now);
             }
             else if (wasAbsent && time.GetElapsedTime(absence.Last, now) < SteadyAfter)
             {
-                _absences[member.Member] = absence;
+                _absences[member] = absence;
             }
         }
     }

@@ -78,6 +78,9 @@ internal sealed class PeerLink : IAsyncDisposable
 
     public bool IsConnected => _state.ConnectedSince is not null;
 
+    /// <summary>Gets when the connection was opened; null without one.</summary>
+    public DateTimeOffset? ConnectedSince => _state.ConnectedSince;
+
     /// <inheritdoc cref="PeerSession.IsPingOverdue"/>
     public bool IsPingOverdue => _session?.IsPingOverdue == true;
 

@@ -219,6 +219,40 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
         Assert.Empty(leader.GetStatus().Alarms);
     }
 
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task Restarts_between_two_rounds_count_also_before_a_member_leads()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var crashing = cluster["n3"].Foundation.Store.MemberId;
+        await cluster.StopAsync("n3");
+        await cluster.UntilLeaderAsync();
+        var healthy = cluster.Nodes.Select(static node => node.Foundation.Store.Default).ToList();
+        await healthy[0].ProposeAsync(new AlarmCommand(AlarmAction.Activate, crashing, AlarmKind.NoSpace));
+        var observer = cluster.Nodes.First(static node => !node.Foundation.Store.Default.IsLeader).Foundation;
+        var (follower, network) = (observer.Store.Default, observer.Replicas.Network);
+        await Eventually.Holds(() => follower.GetStatus().Alarms.Count > 0);
+        var space = new PartitionSpace(follower, NodeOptions.Default, _time, _logs);
+
+        for (var round = 0; round < 4; round++)
+        {
+            await space.KeepAsync(0, static () => 0, Token);
+            _time.Advance(TimeSpan.FromSeconds(20));
+            await (round > 0 ? cluster.StopAsync("n3") : Task.CompletedTask);
+            await cluster.StartAsync("n3");
+            await Eventually.Holds(() => network.IsConnected(new(crashing)));
+        }
+
+        await Eventually.Holds(async () =>
+        {
+            await (healthy.Find(static one => one.IsLeader)?.TransferLeadershipAsync(follower.Id) ?? Task.CompletedTask);
+            return follower.IsLeader;
+        });
+        await space.KeepAsync(0, static () => 0, Token);
+
+        Assert.Empty(follower.GetStatus().Alarms);
+    }
+
     [Theory]
     [InlineData("key", true)]
     [InlineData("b/key", true)]
