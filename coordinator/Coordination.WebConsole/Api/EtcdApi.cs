@@ -69,10 +69,10 @@ internal sealed class EtcdApi(HttpApi http)
     public async Task PutAsync(byte[] key, byte[] value, TimeSpan time, CancellationToken cancellationToken)
     {
         var grant = new JsonObject { ["TTL"] = (long)time.TotalSeconds };
-        var lease = await PostAsync("lease/grant", grant, ApiJson.Default.LeaseTimeResponse, cancellationToken);
+        var lease = await PostAsync("lease/grant", grant, ApiJson.Default.LeaseGrantResponse, cancellationToken);
         var put = Describe(KeyRange.Single(key));
         put["value"] = Convert.ToBase64String(value);
-        put["lease"] = Text(lease.Id);
+        put["lease"] = Text(lease.ID);
         await ChangeAsync("kv/put", put);
     }
 
@@ -121,14 +121,15 @@ internal sealed class EtcdApi(HttpApi http)
     public async Task<Member[]> GetMembersAsync(CancellationToken cancellationToken) =>
         (await PostAsync("cluster/member/list", [], ApiJson.Default.MemberListResponse, cancellationToken)).Members;
 
-    public async Task<ClusterAlarm[]> GetAlarmsAsync(CancellationToken cancellationToken) =>
+    public async Task<AlarmMember[]> GetAlarmsAsync(CancellationToken cancellationToken) =>
         (await PostAsync("maintenance/alarm", [], ApiJson.Default.AlarmResponse, cancellationToken)).Alarms;
 
     public async Task<long[]> GetLeasesAsync(CancellationToken cancellationToken) =>
-        [.. (await PostAsync("lease/leases", [], ApiJson.Default.LeaseListResponse, cancellationToken)).Leases.Select(lease => lease.Id)];
+        [.. (await PostAsync("lease/leases", [], ApiJson.Default.LeaseLeasesResponse, cancellationToken)).Leases.Select(lease => lease.ID)];
 
-    public Task<LeaseTimeResponse> GetLeaseAsync(long id, CancellationToken cancellationToken) => PostAsync(
-        "lease/timetolive", new JsonObject { ["ID"] = Text(id), ["keys"] = true }, ApiJson.Default.LeaseTimeResponse, cancellationToken);
+    public Task<LeaseTimeToLiveResponse> GetLeaseAsync(long id, CancellationToken cancellationToken) => PostAsync(
+        "lease/timetolive", new JsonObject { ["ID"] = Text(id), ["keys"] = true },
+        ApiJson.Default.LeaseTimeToLiveResponse, cancellationToken);
 
     public Task RevokeLeaseAsync(long id) => ChangeAsync("lease/revoke", new JsonObject { ["ID"] = Text(id) });
 
@@ -168,16 +169,17 @@ internal sealed class EtcdApi(HttpApi http)
     }
 
     public async Task<string[]> GetUsersAsync(CancellationToken cancellationToken) =>
-        (await PostAsync("auth/user/list", [], ApiJson.Default.UserListResponse, cancellationToken)).Users;
+        (await PostAsync("auth/user/list", [], ApiJson.Default.AuthUserListResponse, cancellationToken)).Users;
 
     public async Task<string[]> GetRolesAsync(CancellationToken cancellationToken) =>
-        (await PostAsync("auth/role/list", [], ApiJson.Default.RoleListResponse, cancellationToken)).Roles;
+        (await PostAsync("auth/role/list", [], ApiJson.Default.AuthRoleListResponse, cancellationToken)).Roles;
 
     public async Task<string[]> GetRolesOfAsync(string user, CancellationToken cancellationToken) =>
-        (await PostAsync("auth/user/get", new JsonObject { ["name"] = user }, ApiJson.Default.UserResponse, cancellationToken)).Roles;
+        (await PostAsync(
+            "auth/user/get", new JsonObject { ["name"] = user }, ApiJson.Default.AuthUserGetResponse, cancellationToken)).Roles;
 
     public async Task<Permission[]> GetPermissionsAsync(string role, CancellationToken cancellationToken) =>
-        (await PostAsync("auth/role/get", new JsonObject { ["role"] = role }, ApiJson.Default.RoleResponse, cancellationToken)).Perm;
+        (await PostAsync("auth/role/get", new JsonObject { ["role"] = role }, ApiJson.Default.AuthRoleGetResponse, cancellationToken)).Perm;
 
     /// <summary>Sends a request whose response has nothing to show.</summary>
     /// <param name="path">The path below <c>/v3</c>.</param>

@@ -9,43 +9,43 @@ internal sealed class RecipeApi(HttpApi http)
 {
     /// <summary>Lists the services with a text in their name, or in the id or address of an instance.</summary>
     public async Task<ServiceName[]> GetServicesAsync(string search, CancellationToken cancellationToken) =>
-        (await GetAsync($"services?health=true{Search(search)}", ApiJson.Default.ServiceList, cancellationToken)).Services;
+        (await GetAsync($"services?health=true{Search(search)}", ApiJson.Default.ListNamesResponse, cancellationToken)).Services;
 
     /// <summary>Lists the services with problems, and a few others.</summary>
-    public async Task<ServiceList> GetFirstServicesAsync(int maxHealthy, CancellationToken cancellationToken)
+    public async Task<ListNamesResponse> GetFirstServicesAsync(int maxHealthy, CancellationToken cancellationToken)
     {
         try
         {
-            return await GetAsync($"services?max_healthy={maxHealthy}", ApiJson.Default.ServiceList, cancellationToken);
+            return await GetAsync($"services?max_healthy={maxHealthy}", ApiJson.Default.ListNamesResponse, cancellationToken);
         }
         catch (ApiException unknown) when (unknown.Message.StartsWith("max_healthy", StringComparison.Ordinal))
         {
             // An earlier release, which coordctl ui can show.
-            return await GetAsync("services?health=true", ApiJson.Default.ServiceList, cancellationToken);
+            return await GetAsync("services?health=true", ApiJson.Default.ListNamesResponse, cancellationToken);
         }
     }
 
     /// <summary>Lists some instances of a service. Those with problems come first, including those of <paramref name="first"/>.</summary>
-    public async Task<InstanceList> GetInstancesAsync(
+    public async Task<QueryResponse> GetInstancesAsync(
         string service, string search, IEnumerable<string> first, int offset, int limit, CancellationToken cancellationToken)
     {
         var path = $"services/{Escape(service)}?all=true&offset={offset}&limit={limit}{Search(search)}";
         try
         {
             var order = $"&problems_first=true{string.Concat(first.Select(static id => $"&first={Escape(id)}"))}";
-            return await GetAsync(path + order, ApiJson.Default.InstanceList, cancellationToken);
+            return await GetAsync(path + order, ApiJson.Default.QueryResponse, cancellationToken);
         }
         catch (ApiException unknown) when (unknown.Message.StartsWith("problems_first", StringComparison.Ordinal))
         {
             // An earlier release, which coordctl ui can show.
-            var found = await GetAsync(path, ApiJson.Default.InstanceList, cancellationToken);
-            found.Unhealthy = found.Instances.Count(static instance => instance.Draining || instance.Status == "critical");
+            var found = await GetAsync(path, ApiJson.Default.QueryResponse, cancellationToken);
+            found.Unhealthy = (uint)found.Instances.Count(static instance => instance.Draining || instance.Status == "critical");
             return found;
         }
     }
 
-    public Task<UsageList> GetUsageAsync(CancellationToken cancellationToken) =>
-        GetAsync("applications", ApiJson.Default.UsageList, cancellationToken);
+    public Task<ListUsageResponse> GetUsageAsync(CancellationToken cancellationToken) =>
+        GetAsync("applications", ApiJson.Default.ListUsageResponse, cancellationToken);
 
     /// <summary>Changes the weight of an instance, or whether it is draining.</summary>
     public Task UpdateAsync(string service, string id, JsonObject change) =>
@@ -71,23 +71,24 @@ internal sealed class RecipeApi(HttpApi http)
     /// <param name="from">Where to begin; empty for the first queue.</param>
     /// <param name="limit">The maximum number of queues.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    public Task<QueueList> ListQueuesAsync(byte[] from, int limit, CancellationToken cancellationToken) =>
-        GetAsync($"queues?from={Escape(from)}&limit={limit}", ApiJson.Default.QueueList, cancellationToken);
+    public Task<ListQueuesResponse> ListQueuesAsync(byte[] from, int limit, CancellationToken cancellationToken) =>
+        GetAsync($"queues?from={Escape(from)}&limit={limit}", ApiJson.Default.ListQueuesResponse, cancellationToken);
 
-    public Task<QueueCount> CountAsync(string queue, CancellationToken cancellationToken) =>
-        GetAsync($"queues/{Escape(queue)}", ApiJson.Default.QueueCount, cancellationToken);
+    public Task<CountResponse> CountAsync(string queue, CancellationToken cancellationToken) =>
+        GetAsync($"queues/{Escape(queue)}", ApiJson.Default.CountResponse, cancellationToken);
 
-    public Task<MessageLists> ListMessagesAsync(string queue, int limit, CancellationToken cancellationToken) =>
-        GetAsync($"queues/{Escape(queue)}/messages?limit={limit}", ApiJson.Default.MessageLists, cancellationToken);
+    public Task<ListMessagesResponse> ListMessagesAsync(string queue, int limit, CancellationToken cancellationToken) =>
+        GetAsync($"queues/{Escape(queue)}/messages?limit={limit}", ApiJson.Default.ListMessagesResponse, cancellationToken);
 
     /// <summary>Requeues each dead letter once.</summary>
     public async Task RequeueAllAsync(string queue)
     {
+        var path = $"v1/queues/{Escape(queue)}/requeue";
         var next = 0L;
         do
         {
             var request = new JsonObject { ["from"] = next };
-            next = (await http.SendAsync(HttpMethod.Post, $"v1/queues/{Escape(queue)}/requeue", request, ApiJson.Default.Requeued)).Next;
+            next = (await http.SendAsync(HttpMethod.Post, path, request, ApiJson.Default.RequeueAllResponse)).Next;
         }
         while (next > 0);
     }
@@ -98,8 +99,8 @@ internal sealed class RecipeApi(HttpApi http)
     public Task DeleteDeadLetterAsync(string queue, long sequence) =>
         SendAsync(HttpMethod.Delete, $"queues/{Escape(queue)}/dead-letters/{sequence}");
 
-    public Task<ConfigHistory> GetHistoryAsync(string document, CancellationToken cancellationToken) =>
-        GetAsync($"config/{Escape(document)}/history", ApiJson.Default.ConfigHistory, cancellationToken);
+    public Task<GetHistoryResponse> GetHistoryAsync(string document, CancellationToken cancellationToken) =>
+        GetAsync($"config/{Escape(document)}/history", ApiJson.Default.GetHistoryResponse, cancellationToken);
 
     /// <summary>Publishes a version if the expected one is still in force.</summary>
     public Task PublishAsync(string document, string text, long expectedVersion) => http.SendAsync(
@@ -124,7 +125,7 @@ internal sealed class RecipeApi(HttpApi http)
     public Task EndGrayAsync(string document) => SendAsync(HttpMethod.Delete, $"config/{Escape(document)}/gray");
 
     /// <summary>Explains the route of a request by an unpublished text, or by the version in force if the text is null.</summary>
-    public Task<ExplainedRoute> ExplainRouteAsync(
+    public Task<ExplainRouteResponse> ExplainRouteAsync(
         string document, string? text, string method, string url, IEnumerable<string> headers, bool documentRoutesOnly)
     {
         var request = new JsonObject
@@ -139,18 +140,18 @@ internal sealed class RecipeApi(HttpApi http)
             request["text"] = text;
         }
 
-        return http.SendAsync(HttpMethod.Post, $"v1/config/{Escape(document)}/explain", request, ApiJson.Default.ExplainedRoute);
+        return http.SendAsync(HttpMethod.Post, $"v1/config/{Escape(document)}/explain", request, ApiJson.Default.ExplainRouteResponse);
     }
 
     public async Task<Partition[]> GetPartitionsAsync(CancellationToken cancellationToken) =>
-        (await GetAsync("partitions", ApiJson.Default.PartitionList, cancellationToken)).Partitions;
+        (await GetAsync("partitions", ApiJson.Default.ListPartitionsResponse, cancellationToken)).Partitions;
 
     public Task CreatePartitionAsync(byte[] prefix) =>
         SendAsync(HttpMethod.Post, "partitions", new JsonObject { ["prefix"] = Convert.ToBase64String(prefix) });
 
-    public Task DropPartitionAsync(int id) => SendAsync(HttpMethod.Delete, $"partitions/{id}");
+    public Task DropPartitionAsync(uint id) => SendAsync(HttpMethod.Delete, $"partitions/{id}");
 
-    public Task MoveLeaderAsync(int id, ulong member) => SendAsync(
+    public Task MoveLeaderAsync(uint id, ulong member) => SendAsync(
         HttpMethod.Post, $"partitions/{id}/leader",
         new JsonObject { ["member_id"] = member.ToString(System.Globalization.CultureInfo.InvariantCulture) });
 
@@ -159,36 +160,37 @@ internal sealed class RecipeApi(HttpApi http)
     /// <param name="from">Where to begin; empty for the first entry.</param>
     /// <param name="limit">The maximum number of entries; 0 for the server's default.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    public Task<FolderPage> ListFolderAsync(KeyQuery query, byte[] from, int limit, CancellationToken cancellationToken) => GetAsync(
+    public Task<ListFolderResponse> ListFolderAsync(
+        KeyQuery query, byte[] from, int limit, CancellationToken cancellationToken) => GetAsync(
         $"keys?prefix={Escape(query.Prefix)}&from={Escape(from)}&limit={limit}{query.At.Query}"
             + (query.IsSearch ? $"&contains={Escape(query.Contains)}" : null),
-        ApiJson.Default.FolderPage, cancellationToken);
+        ApiJson.Default.ListFolderResponse, cancellationToken);
 
     /// <summary>Divides the keys with a prefix by their partitions.</summary>
     public async Task<KeyPart[]> GetPartsAsync(byte[] prefix, CancellationToken cancellationToken) =>
-        (await GetAsync($"keys/parts?prefix={Escape(prefix)}", ApiJson.Default.KeyParts, cancellationToken)).Parts;
+        (await GetAsync($"keys/parts?prefix={Escape(prefix)}", ApiJson.Default.ListPartsResponse, cancellationToken)).Parts;
 
     /// <summary>Returns the revision of a state in the partition of a key; 0 for the newest.</summary>
     public async Task<long> GetRevisionAsync(byte[] key, Moment at, CancellationToken cancellationToken) => at.Time is null
         ? at.Revision ?? 0
-        : (await GetAsync($"keys/revisions?key={Escape(key)}{at.Query}", ApiJson.Default.Revisions, cancellationToken)).Revision;
+        : (await GetAsync($"keys/revisions?key={Escape(key)}{at.Query}", ApiJson.Default.GetRevisionsResponse, cancellationToken)).Revision;
 
     /// <summary>Returns the time of each revision in the partition of a key; empty texts for unknown ones.</summary>
     public async Task<string[]> GetTimesAsync(byte[] key, IEnumerable<long> revisions, CancellationToken cancellationToken)
     {
         var query = string.Concat(revisions.Select(static revision => $"&revision={revision}"));
-        return (await GetAsync($"keys/revisions?key={Escape(key)}{query}", ApiJson.Default.Revisions, cancellationToken)).Times;
+        return (await GetAsync($"keys/revisions?key={Escape(key)}{query}", ApiJson.Default.GetRevisionsResponse, cancellationToken)).Times;
     }
 
     /// <summary>
     /// Returns the entries in the audit logs of all members for some revisions; null if the server has no log or the user may not read it.
     /// </summary>
-    public async Task<AuditEntries?> FindAuditAsync(IEnumerable<long> revisions, CancellationToken cancellationToken)
+    public async Task<ListEntriesResponse?> FindAuditAsync(IEnumerable<long> revisions, CancellationToken cancellationToken)
     {
         try
         {
             var query = string.Join('&', revisions.Select(static revision => $"revision={revision}"));
-            return await GetAsync($"audit?all_members=true&limit=10000&{query}", ApiJson.Default.AuditEntries, cancellationToken);
+            return await GetAsync($"audit?all_members=true&limit=10000&{query}", ApiJson.Default.ListEntriesResponse, cancellationToken);
         }
         catch (ApiException missing) when (!missing.IsUnavailable)
         {

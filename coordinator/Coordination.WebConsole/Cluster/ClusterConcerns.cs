@@ -39,7 +39,7 @@ internal static class ClusterConcerns
             state.Figures.DiskFull ? ClusterRules.DiskIsFull(self) : null,
             .. state.Alarms.Select(static alarm => alarm.Alarm).Distinct()
                 .Select(static alarm => ClusterRules.RefusesWrites("0", alarm, isMemoryShort: false)),
-            status.Quota > 0 ? ClusterRules.FindNearQuota("0", self, (double)status.Size / status.Quota) : null,
+            status.DbSizeQuota > 0 ? ClusterRules.FindNearQuota("0", self, (double)status.DbSize / status.DbSizeQuota) : null,
             .. state.Doubting.Select(member => ClusterRules.ChecksAreInDoubt(state.NameOf(member))),
             .. ClusterRules.OfZones(state.FindZoneLosses()),
             .. state.Figures.Certificates.Select(
@@ -51,7 +51,7 @@ internal static class ClusterConcerns
     private static Finding? FindOutages(ClusterState state)
     {
         var outages = state.Members.Where(member => state.FindOutage(member) is not null)
-            .Select(member => $"{state.NameOf(member.Id)} is {state.FindOutage(member)}");
+            .Select(member => $"{state.NameOf(member.ID)} is {state.FindOutage(member)}");
         return state.ReachableCount == state.Members.Length ? null : Finding.Critical(
             Problem.MemberIsDown, string.Empty,
             $"{state.ReachableCount} of {state.Members.Length} members reachable: {string.Join("; ", outages)}.",

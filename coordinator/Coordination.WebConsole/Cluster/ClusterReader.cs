@@ -69,7 +69,7 @@ internal sealed class ClusterReader(HttpApi http, EtcdApi etcd, RecipeApi recipe
             AddWorkloadAsync(),
             AddAsync("alarms", async limit => state.Alarms = await etcd.GetAlarmsAsync(limit)),
             AddAsync("partitions", async limit => state.Partitions = await GetAsync(
-                Load.HasHistory && !state.SpansZones ? "partitions?limit=1" : "partitions", ApiJson.Default.PartitionList, limit)),
+                Load.HasHistory && !state.SpansZones ? "partitions?limit=1" : "partitions", ApiJson.Default.ListPartitionsResponse, limit)),
             AddAsync("health checks", async limit => state.Doubting = await FindDoubtingAsync(limit)),
             AddAsync("elections", async limit => state.Elections = await WaiterList.FindAsync(
                 etcd, session, WaiterList.Elections, WaitersMax, limit)),

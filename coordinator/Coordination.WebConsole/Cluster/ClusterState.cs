@@ -6,16 +6,16 @@ namespace Coordination.WebConsole.Cluster;
 /// <summary>What the first page knows about the cluster. Lists are empty if the user may not read them.</summary>
 internal sealed class ClusterState
 {
-    public StatusResponse Status { get; set; } = new();
+    public StatusResponse Status { get; set; } = new() { Header = new() };
 
     public Member[] Members { get; set; } = [];
 
     public NodeFigures Figures { get; set; } = new();
 
-    public ClusterAlarm[] Alarms { get; set; } = [];
+    public AlarmMember[] Alarms { get; set; } = [];
 
     /// <summary>Gets or sets the number of partitions, and the first one or, if the members span zones, all; null if unknown.</summary>
-    public PartitionList? Partitions { get; set; }
+    public ListPartitionsResponse? Partitions { get; set; }
 
     public WorkloadState Workload { get; set; } = new();
 
@@ -44,22 +44,22 @@ internal sealed class ClusterState
 
     /// <summary>Returns what the loss of each zone would stop; nothing if the partitions are unknown.</summary>
     public IReadOnlyList<ZoneLoss> FindZoneLosses() => ZoneLosses.Find(
-        [.. Members.Select(one => new ZoneMember(one.Id, NameOf(one.Id), one.Zone, one.IsWitness, IsUp: FindOutage(one) is null))],
-        (Partitions?.Partitions ?? []).ToDictionary(static partition => (uint)partition.Id, VotersOf));
+        [.. Members.Select(one => new ZoneMember(one.ID, NameOf(one.ID), one.Zone, one.IsWitness, IsUp: FindOutage(one) is null))],
+        (Partitions?.Partitions ?? []).ToDictionary(static partition => partition.Id, VotersOf));
 
-    public string NameOf(ulong id) => Members.FirstOrDefault(member => member.Id == id)?.Name is { Length: > 0 } name ? name : $"{id:x}";
+    public string NameOf(ulong id) => Members.FirstOrDefault(member => member.ID == id)?.Name is { Length: > 0 } name ? name : $"{id:x}";
 
     /// <summary>Returns since when or why a member is not reachable; null if it is.</summary>
     public string? FindOutage(Member member) =>
-        Figures.Unreachable.FirstOrDefault(link => link.MemberId == member.Id) is { } down
+        Figures.Unreachable.FirstOrDefault(link => link.MemberId == member.ID) is { } down
             ? $"not reachable for {Components.Format.Seconds(down.Seconds)}"
-            : Replicas.FirstOrDefault(replica => replica.MemberId == member.Id)?.Unreachable is { Length: > 0 } reason
+            : Replicas.FirstOrDefault(replica => replica.MemberId == member.ID)?.Unreachable is { Length: > 0 } reason
                 ? $"not reachable: {reason.TrimEnd('.')}"
                 : null;
 
     /// <summary>The list of members also has the role of a member that is down, which the replicas of partition 0 do not.</summary>
     private ulong[] VotersOf(Partition partition) => partition.Id == 0
-        ? [.. Members.Where(static member => member is { IsLearner: false, IsNonVoting: false }).Select(static member => member.Id)]
+        ? [.. Members.Where(static member => member is { IsLearner: false, IsNonVoting: false }).Select(static member => member.ID)]
         :
         [
             .. partition.Replicas.Where(static replica => replica.Role != "ROLE_LEARNER").Select(static replica => replica.MemberId),

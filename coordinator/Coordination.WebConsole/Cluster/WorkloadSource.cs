@@ -52,17 +52,17 @@ internal sealed class WorkloadSource(HttpApi http, EtcdApi etcd, RecipeApi recip
         return keys;
     }
 
-    private async Task<QueueList> ListQueuesAsync(CancellationToken cancellationToken)
+    private async Task<ListQueuesResponse> ListQueuesAsync(CancellationToken cancellationToken)
     {
         try
         {
             return await http.SendAsync(
-                HttpMethod.Get, "v1/queues?dead=true&limit=1000", null, ApiJson.Default.QueueList, cancellationToken);
+                HttpMethod.Get, "v1/queues?dead=true&limit=1000", null, ApiJson.Default.ListQueuesResponse, cancellationToken);
         }
         catch (ApiException unknown) when (unknown.Message.StartsWith("dead", StringComparison.Ordinal))
         {
             // An earlier release, which coordctl ui can show.
-            return await http.SendAsync(HttpMethod.Get, "v1/queues", null, ApiJson.Default.QueueList, cancellationToken);
+            return await http.SendAsync(HttpMethod.Get, "v1/queues", null, ApiJson.Default.ListQueuesResponse, cancellationToken);
         }
     }
 

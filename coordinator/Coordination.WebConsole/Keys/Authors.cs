@@ -29,7 +29,7 @@ internal sealed class Authors(RecipeApi recipes)
     /// <param name="changes">All changes that are shown.</param>
     /// <param name="found">Called when authors were found.</param>
     /// <param name="cancellationToken">Ends the requests, also those in the background.</param>
-    public async Task ReadAsync(IReadOnlyList<WatchEvent> changes, Action found, CancellationToken cancellationToken)
+    public async Task ReadAsync(IReadOnlyList<Event> changes, Action found, CancellationToken cancellationToken)
     {
         _wanted = [.. changes.Select(static change => change.Kv.ModRevision)];
         foreach (var revision in _times.Keys.Concat(_entries.Keys).Where(revision => !_wanted.Contains(revision)).ToList())
@@ -58,7 +58,7 @@ internal sealed class Authors(RecipeApi recipes)
     }
 
     /// <summary>Returns a change with its time and its author, if they are known.</summary>
-    public Change Describe(WatchEvent change)
+    public Change Describe(Event change)
     {
         var revision = change.Kv.ModRevision;
         var entry = _entries.GetValueOrDefault(revision)?.FirstOrDefault(entry => IsAuthor(entry, change));
@@ -128,7 +128,7 @@ internal sealed class Authors(RecipeApi recipes)
     /// Requests that change no key have the revision of the store, which is that of the change before them. So the entry has to name the
     /// key, unless the request had very many keys, or deleted them with their lease.
     /// </summary>
-    private static bool IsAuthor(AuditEntry entry, WatchEvent change) => entry.Code == "OK"
+    private static bool IsAuthor(AuditEntry entry, Event change) => entry.Code == "OK"
         && (entry.Keys.Any(keys => RangeOf(keys).Contains(change.Kv.Key)) || entry.MoreKeys > 0
             || (change.IsDelete && entry.Method.EndsWith("/LeaseRevoke", StringComparison.Ordinal)));
 

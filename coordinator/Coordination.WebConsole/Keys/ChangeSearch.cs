@@ -22,12 +22,12 @@ internal sealed class ChangeSearch(EtcdApi etcd, IReadOnlyList<KeyRange> ranges,
     /// <summary>The wait after the server has said that there are no more events. Older releases of etcd say it too early.</summary>
     private static readonly TimeSpan SilenceAtEnd = TimeSpan.FromMilliseconds(100);
 
-    private readonly List<WatchEvent> _found = [];
+    private readonly List<Event> _found = [];
     private long _length = ChangesMax;
     private long _first = first;
 
     /// <summary>Gets the changes without their values, the newest first.</summary>
-    public IReadOnlyList<WatchEvent> Found => _found;
+    public IReadOnlyList<Event> Found => _found;
 
     /// <summary>Gets the revision since which all changes are known.</summary>
     public long Reached { get; private set; } = last + 1;
@@ -68,9 +68,9 @@ internal sealed class ChangeSearch(EtcdApi etcd, IReadOnlyList<KeyRange> ranges,
     /// Reads the changes from a revision to <see cref="Reached"/>, but not many more than <see cref="PartMax"/>. If the revision was
     /// compacted, it moves the first revision of the history.
     /// </summary>
-    private async Task<List<WatchEvent>> ReadPartAsync(long start, CancellationToken cancellationToken)
+    private async Task<List<Event>> ReadPartAsync(long start, CancellationToken cancellationToken)
     {
-        List<WatchEvent> changes = [];
+        List<Event> changes = [];
         var hasEnded = false;
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try

@@ -14,8 +14,8 @@ internal sealed class RecentChanges(EtcdApi etcd, RecipeApi recipes, IReadOnlyLi
     /// <summary>The wait for new changes from etcd, which often does not say when there are no more.</summary>
     private static readonly TimeSpan SilenceOfEtcd = TimeSpan.FromSeconds(1);
 
-    private IReadOnlyList<WatchEvent> _arrived = [];
-    private IReadOnlyList<WatchEvent> _values = [];
+    private IReadOnlyList<Event> _arrived = [];
+    private IReadOnlyList<Event> _values = [];
     private ChangeSearch? _older;
     private long _revision;
 
@@ -31,7 +31,7 @@ internal sealed class RecentChanges(EtcdApi etcd, RecipeApi recipes, IReadOnlyLi
     public bool IsComplete => _older is null || _older.IsComplete || _older.Found.Count + _arrived.Count >= ChangeSearch.ChangesMax;
 
     /// <summary>Returns the newest changes, the newest first. Before <see cref="Reached"/>, each key has at most one.</summary>
-    public IReadOnlyList<WatchEvent> GetNewest() =>
+    public IReadOnlyList<Event> GetNewest() =>
     [
         .. _arrived.Concat(_older?.Found ?? []).Concat(_values.Where(change => change.Kv.ModRevision < Reached))
             .Take(ChangeSearch.ChangesMax),
@@ -73,7 +73,7 @@ internal sealed class RecentChanges(EtcdApi etcd, RecipeApi recipes, IReadOnlyLi
             keys.AddRange((await etcd.RangeNewestAsync(range, ChangeSearch.ChangesMax, cancellationToken)).Kvs);
         }
 
-        _values = [.. keys.OrderByDescending(static key => key.ModRevision).Select(static key => new WatchEvent { Kv = key })];
+        _values = [.. keys.OrderByDescending(static key => key.ModRevision).Select(static key => new Event { Kv = key })];
         (_older, _revision) = (older, revision);
     }
 }

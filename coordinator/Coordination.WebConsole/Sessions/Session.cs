@@ -37,7 +37,7 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
     /// <summary>Gets the prefixes and then the single keys that the user may read; none if the user may read all keys.</summary>
     public IReadOnlyList<(string Name, bool IsPrefix)> Readable => CanRead(KeyRange.Prefix(string.Empty)) ? [] :
     [
-        .. _permissions.Where(static permission => permission.Kind != "WRITE"
+        .. _permissions.Where(static permission => permission.PermType != "WRITE"
                 && (permission.RangeEnd.Length == 0 || permission.RangeEnd.AsSpan().SequenceEqual(KeyRange.After(permission.Key))))
             .Select(static permission => (Name: KeyText.Write(permission.Key), IsPrefix: permission.RangeEnd.Length > 0))
             .Distinct().OrderBy(static place => !place.IsPrefix).ThenBy(static place => place.Name, StringComparer.Ordinal),
@@ -122,7 +122,7 @@ internal sealed class Session(HttpApi http, EtcdApi etcd, IJSRuntime browser)
 
     /// <summary>Returns whether one permission covers the range. Several that cover it together do not count, which is rare.</summary>
     private bool IsAllowed(KeyRange range, string kind) => _isUnlimited || _permissions.Any(permission =>
-        (permission.Kind == kind || permission.Kind == "READWRITE") && permission.Covers(range));
+        (permission.PermType == kind || permission.PermType == "READWRITE") && permission.Covers(range));
 
     /// <summary>Returns the key and the user in a link that <c>coordctl ui</c> has printed, and removes them from the address.</summary>
     private async Task<string[]> TakeLinkAsync(string address)
