@@ -5,11 +5,6 @@ namespace Coordination.Examples.Tests;
 /// <summary>A real API server of Kubernetes on the loopback interface, which stores its data in a coordinator. No kubelet runs.</summary>
 internal sealed class KubernetesApiServer : IAsyncDisposable
 {
-    private const string Program = "kube-apiserver";
-    private const string Package = "kubernetes-server=1.34.3";
-
-    private static readonly SemaphoreSlim Installation = new(1, 1);
-
     private readonly TestCertificateAuthority _authority = new();
     private readonly string _token = RandomNumberGenerator.GetHexString(32);
     private readonly ServerCluster _store;
@@ -46,7 +41,7 @@ internal sealed class KubernetesApiServer : IAsyncDisposable
     /// <summary>Starts the server, and waits until it has created the default namespace.</summary>
     public static async Task<KubernetesApiServer> StartAsync(CancellationToken cancellationToken)
     {
-        var program = DebianPackage.FindOnPath(Program) ?? await InstallAsync(cancellationToken);
+        var program = await CondaPackage.RequireAsync("kubernetes-server=1.34.3", "kube-apiserver", cancellationToken);
         var server = new KubernetesApiServer(program, await ServerCluster.Start(ServerKind.Coordinator, size: 1, cancellationToken));
         try
         {
@@ -73,30 +68,5 @@ internal sealed class KubernetesApiServer : IAsyncDisposable
         await _process.DisposeAsync();
         await _store.DisposeAsync();
         _authority.Dispose();
-    }
-
-    /// <summary>Debian has no package with the API server, so it comes from conda-forge.</summary>
-    private static async Task<string> InstallAsync(CancellationToken cancellationToken)
-    {
-        var folder = RepositoryFile.Find("artifacts/kubernetes");
-        var program = Path.Combine(folder, "bin", Program);
-        await Installation.WaitAsync(cancellationToken);
-        try
-        {
-            if (!File.Exists(program))
-            {
-                var micromamba = DebianPackage.FindOnPath("micromamba") ?? throw new InvalidOperationException(
-                    $"This test needs {Program}. Add it to the PATH, or install micromamba, which takes it from conda-forge.");
-                await ProgramRun.Expect(
-                    micromamba, ["create", "--yes", "--prefix", folder, "--override-channels", "--channel", "conda-forge", Package],
-                    TimeSpan.FromMinutes(5), cancellationToken);
-            }
-
-            return program;
-        }
-        finally
-        {
-            Installation.Release();
-        }
     }
 }
