@@ -116,6 +116,8 @@
     href: reference/client.md
   - name: HTTP and gRPC API
     href: reference/http-api.md
+  - name: HTTP requests and responses
+    href: reference/http-fields.md
   - name: Orleans
     href: reference/orleans.md
   - name: Proxy
