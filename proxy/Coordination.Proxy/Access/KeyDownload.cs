@@ -7,8 +7,9 @@ using Microsoft.IdentityModel.Tokens;
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Downloads the signing keys of an issuer with IdentityModel. Its own retriever cannot allow plain HTTP for loopback addresses only.
+/// Downloads the signing keys of an issuer. It replaces IdentityModel's retriever, which cannot restrict plain HTTP to loopback addresses.
 /// </summary>
+/// <param name="first">The URL from the proxy's document. Only the URLs that it leads to must have HTTPS.</param>
 internal sealed class KeyDownload(Uri first) : IDocumentRetriever
 {
     private const int BytesMax = 1024 * 1024;
@@ -35,7 +36,8 @@ internal sealed class KeyDownload(Uri first) : IDocumentRetriever
     /// <inheritdoc/>
     public async Task<string> GetDocumentAsync(string address, CancellationToken cancel)
     {
-        if (AccessCheck.FindUrl(address) is not { } url || !(url.Scheme == Uri.UriSchemeHttps || (url.IsLoopback && first.IsLoopback)))
+        if (AccessCheck.FindUrl(address) is not { } url
+            || !(url == first || url.Scheme == Uri.UriSchemeHttps || (url.IsLoopback && first.IsLoopback)))
         {
             throw new InvalidDataException($"{first} has no jwks_uri with HTTPS.");
         }
