@@ -54,7 +54,7 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
     /// <inheritdoc/>
     public void Dispose() => _transfer.Dispose();
 
-    /// <summary>A member that restarts again and again is never present for long. Only partition 0 always has heartbeats.</summary>
+    /// <summary>Records which members stayed connected. Activity counts only for partition 0, which always sends heartbeats.</summary>
     private static void NotePresence(PartitionReplica replica, MemberPresence presence, ConnectionWatch connections)
     {
         var peers = replica.GetMembers().Progress;

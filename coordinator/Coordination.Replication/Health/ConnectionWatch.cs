@@ -1,8 +1,6 @@
 namespace Coordination.Replication.Health;
 
-/// <summary>
-/// Notices restarts of other members, however short, by their new connections. Samples of their activity would miss those. One caller.
-/// </summary>
+/// <summary>Detects restarts of other members by their new connections. Activity sampling misses short ones. Not thread-safe.</summary>
 public sealed class ConnectionWatch(PartitionReplica replica)
 {
     private readonly Dictionary<ulong, DateTimeOffset?> _starts = [];

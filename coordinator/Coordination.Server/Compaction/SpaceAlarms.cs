@@ -20,7 +20,7 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
     private static readonly TimeSpan SteadyAfter = 2 * PartitionSpace.StartingMax;
 
     /// <summary>
-    /// When this member has first and last missed the member of each alarm. Followers note it too, because the leader can change often.
+    /// The first and last time at which each alarm's member was unreachable. Followers also track this, because leaders can change often.
     /// </summary>
     private Dictionary<ulong, (long First, long Last)> _absences = [];
 
@@ -43,7 +43,7 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
     {
         var status = replica.GetStatus();
         _automatic.IntersectWith(status.Alarms);
-        NoteAbsences(status.Alarms);
+        NoteAbsences(status.Alarms, hasLeader: status.Leader != 0);
         foreach (var alarm in status.Alarms.Where(static alarm => alarm.Kind == AlarmKind.NoSpace))
         {
             // A member that returns without space raises its alarm again.
@@ -66,7 +66,7 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
         }
     }
 
-    private void NoteAbsences(IReadOnlyList<Alarm> alarms)
+    private void NoteAbsences(IReadOnlyList<Alarm> alarms, bool hasLeader)
     {
         var (now, before) = (time.GetTimestamp(), _absences);
         _absences = [];
@@ -80,7 +80,9 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
         foreach (var member in alarms.Select(static alarm => alarm.Member).Distinct().Where(member => member != replica.Id))
         {
             var wasAbsent = before.TryGetValue(member, out var absence);
-            if (!_connections.HasStayed(member) || silent.Contains(member) || !replica.CanStore(member))
+
+            // Without a leader, this member can be the one that is cut off.
+            if ((!_connections.HasStayed(member) || silent.Contains(member) || !replica.CanStore(member)) && hasLeader)
             {
                 _absences[member] = (wasAbsent ? absence.First : now, now);
             }
