@@ -3,16 +3,15 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Coordination.Server.Trust;
 
 namespace Coordination.Server.Kubernetes;
 
 /// <summary>The Secret of <c>--kubernetes-secret</c>, in which the first member publishes the credentials of its cluster.</summary>
 internal sealed class ClusterSecret(NodeOptions options, string name)
 {
-    private const string TokenKey = "join-token";
-    private const string AuthorityKey = "ca";
-    private const string PasswordKey = "root-password";
+    public const string TokenKey = "join-token";
+    public const string AuthorityKey = "ca";
+    public const string PasswordKey = "root-password";
 
     private static readonly TimeSpan CallMax = TimeSpan.FromSeconds(10);
 
@@ -24,17 +23,15 @@ internal sealed class ClusterSecret(NodeOptions options, string name)
     public static bool IsUnavailable(Exception failure) => failure is HttpRequestException or IOException or SocketException
         or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException;
 
-    /// <summary>Returns whether a cluster has published itself, and its join token unless an operator has removed that.</summary>
-    public async Task<(bool HasCluster, string? Token)> ReadAsync(CancellationToken cancellationToken)
-    {
-        var data = JsonNode.Parse(await SendAsync(HttpMethod.Get, content: null, cancellationToken))?["data"];
-        var token = data?[TokenKey] is { } value ? Encoding.UTF8.GetString(Convert.FromBase64String(value.GetValue<string>())) : null;
-        return (token is not null || data?[AuthorityKey] is not null || data?[PasswordKey] is not null, token);
-    }
+    /// <summary>Returns the keys with their values.</summary>
+    public async Task<Dictionary<string, string>> ReadAsync(CancellationToken cancellationToken) =>
+        (JsonNode.Parse(await SendAsync(HttpMethod.Get, content: null, cancellationToken))?["data"]?.AsObject() ?? []).ToDictionary(
+            static entry => entry.Key, static entry => Encoding.UTF8.GetString(Convert.FromBase64String($"{entry.Value}")).Trim());
 
-    public async Task WriteAsync(JoinToken token, string rootPassword, CancellationToken cancellationToken)
+    /// <summary>Sets some keys, and keeps the others.</summary>
+    public async Task WriteAsync(Dictionary<string, string> values, CancellationToken cancellationToken)
     {
-        var data = new JsonObject { [TokenKey] = token.Format(), [AuthorityKey] = token.Root, [PasswordKey] = rootPassword };
+        var data = new JsonObject(values.Select(static entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value)));
         using var patch = new StringContent(new JsonObject { ["stringData"] = data }.ToJsonString(), null, "application/merge-patch+json");
         await SendAsync(HttpMethod.Patch, patch, cancellationToken);
     }

@@ -12,10 +12,13 @@ namespace Coordination.Server.Kubernetes;
 /// </summary>
 internal sealed partial class PodEnrollment(NodeOptions options, PodOptions pod, ILogger<PodEnrollment> logger)
 {
+    private const string Advice = "set it to the output of 'coordctl token create --ttl=8760h'";
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HandshakeMax = TimeSpan.FromSeconds(3);
 
     private readonly ClusterSecret _secret = new(options, pod.Secret);
+    private Uri? _running;
 
     /// <summary>Waits for the join token. Returns null if this member must create the cluster.</summary>
     /// <exception cref="NodeStartException">The token is damaged.</exception>
@@ -27,16 +30,17 @@ internal sealed partial class PodEnrollment(NodeOptions options, PodOptions pod,
             string? reason;
             try
             {
-                var (hasCluster, token) = await _secret.ReadAsync(cancellationToken);
-                if (token is not null)
+                var stored = await _secret.ReadAsync(cancellationToken);
+                if (stored.TryGetValue(ClusterSecret.TokenKey, out var text))
                 {
-                    return JoinToken.Parse(token) ?? throw new NodeStartException(
-                        $"The key join-token of the secret {pod.Secret} is damaged. Set it to the output of 'coordctl token create'.");
+                    var token = JoinToken.Parse(text)
+                        ?? throw new NodeStartException($"The key join-token of the secret {pod.Secret} is damaged; {Advice}.");
+                    return token with { Root = stored.GetValueOrDefault(ClusterSecret.AuthorityKey, token.Root) };
                 }
 
-                reason = hasCluster ? "it has no key join-token; set that to the output of 'coordctl token create'"
+                reason = stored.ContainsKey(ClusterSecret.AuthorityKey) ? $"its key join-token is missing; {Advice}"
                     : !options.Name.EndsWith("-0", StringComparison.Ordinal) ? "it is empty until the first pod has created the cluster"
-                    : await IsServingAsync(cancellationToken) ? $"it is empty, but a cluster serves at {pod.Service}; restore its keys"
+                    : await FindMemberAsync(cancellationToken) is { } running ? $"it is empty, but a member runs at {running}"
                     : null;
             }
             catch (Exception failure) when (ClusterSecret.IsUnavailable(failure) && !cancellationToken.IsCancellationRequested)
@@ -58,16 +62,30 @@ internal sealed partial class PodEnrollment(NodeOptions options, PodOptions pod,
         }
     }
 
-    /// <summary>A service mesh accepts every connection, so only a TLS handshake shows that a member is behind the service.</summary>
-    private async Task<bool> IsServingAsync(CancellationToken cancellationToken)
+    /// <summary>Looks for a cluster at the service and at the next two pods. It remembers an answer, because later calls can fail.</summary>
+    private async Task<Uri?> FindMemberAsync(CancellationToken cancellationToken)
+    {
+        var own = options.InitialAdvertisePeerUrls[0];
+        var siblings = from ordinal in own.Host.StartsWith($"{options.Name}.", StringComparison.Ordinal) ? "12" : ""
+                       select new UriBuilder(own) { Host = $"{options.Name[..^1]}{ordinal}{own.Host[options.Name.Length..]}" }.Uri;
+        foreach (var url in siblings.Prepend(pod.Service))
+        {
+            _running ??= await IsServingAsync(url, cancellationToken) ? url : null;
+        }
+
+        return _running;
+    }
+
+    /// <summary>A service mesh accepts every connection, so only a TLS handshake shows that a member runs.</summary>
+    private static async Task<bool> IsServingAsync(Uri url, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(HandshakeMax);
         try
         {
-            var host = pod.Service.IdnHost;
+            var host = url.IdnHost;
             await using var connection = await Client.Endpoint.ConnectAsync(
-                new DnsEndPoint(host, pod.Service.Port), tls: null, host, limit.Token);
+                new DnsEndPoint(host, url.Port), tls: null, host, limit.Token);
             await using var tls = new SslStream(connection);
             await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = host }, limit.Token);
             return true;

@@ -1,12 +1,12 @@
-using Coordination.Api.Access;
+using Coordination.Client;
 using Coordination.Replication;
 using Coordination.Server.Trust;
 
 namespace Coordination.Server.Kubernetes;
 
 /// <summary>
-/// Copies the credentials that <see cref="FirstStart"/> has saved into the Secret, whenever that is empty. It works in the background, so
-/// a member with data starts without the API server. Runs on every member from its creation until it is disposed.
+/// Keeps the current CA in the Secret, and adds the credentials of <see cref="FirstStart"/> if they are missing. It works in the
+/// background, so a member with data starts without the API server. Runs on every member from its creation until it is disposed.
 /// </summary>
 internal sealed partial class SecretPublisher : IAsyncDisposable
 {
@@ -35,7 +35,7 @@ internal sealed partial class SecretPublisher : IAsyncDisposable
     {
         // Until the CA is committed, the files can be those of an interrupted start.
         var known = _home.Metadata.Current;
-        if (!known.Rows.ContainsKey(UserDirectory.AuthorityRow))
+        if (TrustRows.FindAuthority(known) is not { } authority)
         {
             await _home.Metadata.WaitForChangeAsync(known.Version, stopping);
             return;
@@ -43,7 +43,7 @@ internal sealed partial class SecretPublisher : IAsyncDisposable
 
         try
         {
-            await PublishAsync(stopping);
+            await PublishAsync(authority, stopping);
             _hasFailed = false;
         }
         catch (Exception failure) when (ClusterSecret.IsUnavailable(failure) && !stopping.IsCancellationRequested)
@@ -59,19 +59,37 @@ internal sealed partial class SecretPublisher : IAsyncDisposable
         await Task.Delay(_hasFailed ? FailurePause : CheckInterval, _time, stopping);
     }
 
-    private async Task PublishAsync(CancellationToken stopping)
+    private async Task PublishAsync(Authority authority, CancellationToken stopping)
     {
-        if (File.Exists(_folder.TokenFile) && JoinToken.Parse(await File.ReadAllTextAsync(_folder.TokenFile, stopping)) is { } token
-            && !(await _secret.ReadAsync(stopping)).HasCluster)
+        var (stored, changes) = (await _secret.ReadAsync(stopping), new Dictionary<string, string>());
+        var root = EndpointAuthority.Encode(authority.Root);
+
+        // A follower can be cut off, and know only an earlier CA. During a rotation, some members still have certificates of the old one.
+        if (!stored.TryGetValue(ClusterSecret.AuthorityKey, out var known)
+            || (known != root && _home.IsLeader && authority.Previous is null))
         {
-            var root = new UriBuilder((await File.ReadAllTextAsync(_folder.RootFile, stopping)).Trim());
-            await _secret.WriteAsync(token, root.Password, stopping);
-            LogPublished(_secret.Name);
+            changes[ClusterSecret.AuthorityKey] = root;
+        }
+
+        if (!stored.ContainsKey(ClusterSecret.TokenKey) && File.Exists(_folder.TokenFile))
+        {
+            changes[ClusterSecret.TokenKey] = (await File.ReadAllTextAsync(_folder.TokenFile, stopping)).Trim();
+        }
+
+        if (!stored.ContainsKey(ClusterSecret.PasswordKey) && File.Exists(_folder.RootFile))
+        {
+            changes[ClusterSecret.PasswordKey] = new UriBuilder((await File.ReadAllTextAsync(_folder.RootFile, stopping)).Trim()).Password;
+        }
+
+        if (changes.Count > 0)
+        {
+            await _secret.WriteAsync(changes, stopping);
+            LogPublished(changes.Keys, _secret.Name);
         }
     }
 
-    [LoggerMessage(8706, LogLevel.Information, "saved the CA, a join token and the password of root in the secret {Secret}")]
-    private partial void LogPublished(string secret);
+    [LoggerMessage(8706, LogLevel.Information, "saved {Keys} in the secret {Secret}")]
+    private partial void LogPublished(IEnumerable<string> keys, string secret);
 
     [LoggerMessage(8707, LogLevel.Warning, "could not check or write the secret {Secret}; retrying: {Reason}")]
     private partial void LogFailed(string secret, string reason);

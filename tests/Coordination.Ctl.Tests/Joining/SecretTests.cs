@@ -18,11 +18,11 @@ public sealed class SecretTests : IAsyncDisposable
         await first.StartAsync(FlagsOf("store-0"));
         await first.WaitForAsync(() => _api.Requests.Contains("PATCH /api/v1/namespaces/prod/secrets/store HTTP/1.1"));
 
-        await ExpectWaitAsync(second, "other-0", "but a cluster serves at");
+        await ExpectWaitAsync(second, "other-0", "but a member runs at");
         _api.Response = LoopbackService.RespondWith("403 Forbidden", "{}");
         await ExpectWaitAsync(second, "other-0", "it cannot be read");
         _api.Response = LoopbackService.RespondWith("200 OK", """{"data":{"ca":"AA=="}}""");
-        await ExpectWaitAsync(second, "other-0", "it has no key join-token");
+        await ExpectWaitAsync(second, "other-0", "join-token is missing");
 
         var token = Convert.ToBase64String(Encoding.UTF8.GetBytes(first.Read("join-token")));
         _api.Response = LoopbackService.RespondWith("200 OK", $$$"""{"data":{"join-token":"{{{token}}}"}}""");
