@@ -81,6 +81,7 @@ echo "== Five members"
 upgrade --set members.replicas=5
 eventually are_voters 5
 is_rolled_out statefulset/coordinator
+! upgrade --set members.replicas=1 2> /dev/null || fail "An upgrade may stop the majority."
 for n in 4 3; do
     eventually coordctl member remove "$(coordctl member list | grep -F "coordinator-$n" | cut -d , -f 1)"
 done
@@ -90,11 +91,13 @@ stop_writing coordctl
 [ "$(holder)" = "$held" ] || fail "The application has lost its lock: $(cat lock.log)"
 
 echo "== An empty secret and a lost volume make no second cluster"
-saved=$(kubectl get secret coordinator -o json | jq '{ data }')
+password=$(secret root-password)
 kubectl patch secret coordinator --type=merge --patch '{"data":null}'
 follow '## A lost volume'
-eventually grep 'it is empty, but a cluster serves' coordinator-0.log
-kubectl patch secret coordinator --type=merge --patch "$saved"
+eventually grep 'waits for the secret' coordinator-0.log
+eventually has secret/coordinator '{.data.ca}' "$(coordctl ca show --setting | sed 's/.*#ca=//' | tr -d '\n' | base64 -w 0)"
+kubectl patch secret coordinator --type=merge --patch "$(jq -n --arg token "$(coordctl token create)" --arg password "$password" \
+    '{ stringData: { "join-token": $token, "root-password": $password } }')"
 is_rolled_out statefulset/coordinator
 
 echo "== A new installation finds the data"

@@ -22,7 +22,7 @@ members:
   storageClass: ""
   nodeSelector: {}
   tolerations: []
-  # Makes upgrades wait while a member is down. It needs the permission to create a ValidatingAdmissionPolicy.
+  # Makes upgrades wait while a member is down, and refuses to halve the cluster. It needs the permission to create a ValidatingAdmissionPolicy.
   upgradePolicy: true
 
 proxy:

@@ -1,5 +1,5 @@
 # Generated from helm/templates/disruption-budget.yaml by manifests.sh.
-# The maintenance of machines never takes the majority away.
+# Prevents quorum loss during node drains.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -18,7 +18,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 40
-      # Kubernetes would set variables with the prefixes of the programs' settings.
+      # Service link variables would collide with the programs' settings.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true

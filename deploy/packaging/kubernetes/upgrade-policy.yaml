@@ -1,5 +1,5 @@
 # Generated from helm/templates/upgrade-policy.yaml by manifests.sh.
-# An upgrade never takes the majority away. The controller of a StatefulSet ignores disruption budgets, and with "Parallel" it replaces a
+# Prevents quorum loss during upgrades. The controller of a StatefulSet ignores disruption budgets, and with "Parallel" it replaces a
 # member while another one is down. This policy refuses that, and the controller tries again when the member is back.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

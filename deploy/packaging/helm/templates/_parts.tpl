@@ -12,7 +12,7 @@
 {{/* The settings that all pods have. The argument is a list of the root and the values of the pod's section. */}}
 {{- define "coordination.pod" -}}
 {{- $part := index . 1 -}}
-# Kubernetes would set variables with the prefixes of the programs' settings.
+# Service link variables would collide with the programs' settings.
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
@@ -64,7 +64,7 @@ resources: {{ toJson (index . 1).resources }}
   valueFrom: { secretKeyRef: { name: coordinator, key: ca } }
 {{- end }}
 
-{{/* A volume with the token with which a pod signs in. It outlasts an outage of the API server of four hours. */}}
+{{/* The service account token. It stays valid through a four-hour outage of the API server. */}}
 {{- define "coordination.token" -}}
 - name: token
   projected:

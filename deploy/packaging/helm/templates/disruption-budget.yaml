@@ -1,4 +1,4 @@
-# The maintenance of machines never takes the majority away.
+# Prevents quorum loss during node drains.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -8,7 +8,7 @@ spec:
   ports:
     - { name: client, port: 2379, targetPort: client }
 ---
-# The names of the members. They need each other to become ready, so these exist before.
+# DNS names of the members. They are published before the pods are ready, because members need each other to start.
 apiVersion: v1
 kind: Service
 metadata:

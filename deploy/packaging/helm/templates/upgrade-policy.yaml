@@ -1,7 +1,7 @@
 {{- if .Values.members.upgradePolicy -}}
 {{- /* Policies have no namespace, so each release needs its own name. */ -}}
 {{- $name := .Values.kustomize | ternary "coordinator-upgrade" (print "coordinator-upgrade-" .Release.Namespace) -}}
-# An upgrade never takes the majority away. The controller of a StatefulSet ignores disruption budgets, and with "Parallel" it replaces a
+# Prevents quorum loss during upgrades. The controller of a StatefulSet ignores disruption budgets, and with "Parallel" it replaces a
 # member while another one is down. This policy refuses that, and the controller tries again when the member is back.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -33,4 +33,32 @@ spec:
   validationActions: [Deny]
   # The StatefulSet in the namespace of the pod.
   paramRef: { name: coordinator, parameterNotFoundAction: Allow }
+{{- if not .Values.kustomize }}
+  matchResources:
+    namespaceSelector:
+      matchLabels: { kubernetes.io/metadata.name: {{ quote .Release.Namespace }} }
+---
+# Prevents quorum loss when an upgrade forgets members.replicas.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: coordinator-size-{{ .Release.Namespace }}
+spec:
+  matchConstraints:
+    resourceRules:
+      - { apiGroups: [apps], apiVersions: [v1], resources: [statefulsets], resourceNames: [coordinator], operations: [UPDATE] }
+    namespaceSelector:
+      matchLabels: { kubernetes.io/metadata.name: {{ quote .Release.Namespace }} }
+  validations:
+    - expression: object.spec.replicas == 0 || 2 * object.spec.replicas > oldObject.spec.replicas
+      message: This would stop half of the members or more. Remove members with coordctl first, and lower members.replicas in smaller steps.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: coordinator-size-{{ .Release.Namespace }}
+spec:
+  policyName: coordinator-size-{{ .Release.Namespace }}
+  validationActions: [Deny]
+{{- end }}
 {{- end }}

@@ -19,6 +19,8 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: coordinator-backup
+  annotations:
+    helm.sh/resource-policy: keep
 data:
   backup.key: {{ b64enc . }}
 {{- end }}

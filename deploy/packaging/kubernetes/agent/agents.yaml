@@ -30,7 +30,7 @@ spec:
       automountServiceAccountToken: false
       # More than the proxy's --stop-delay and --drain-time together.
       terminationGracePeriodSeconds: 40
-      # Kubernetes would set variables with the prefixes of the programs' settings.
+      # Service link variables would collide with the programs' settings.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true

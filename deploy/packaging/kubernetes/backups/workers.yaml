@@ -19,7 +19,7 @@ spec:
     spec:
       serviceAccountName: coordinator-backup
       automountServiceAccountToken: false
-      # Kubernetes would set variables with the prefixes of the programs' settings.
+      # Service link variables would collide with the programs' settings.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
