@@ -1,6 +1,6 @@
 namespace Coordination.Programs;
 
-/// <summary>A word of a command line, by the rules of Go: one dash or two, and the value after an equals sign or as the next word.</summary>
+/// <summary>A word of a command line, by Go's rules: one dash or two, and the value after an equals sign or as the next word.</summary>
 /// <param name="Text">The word as it was typed.</param>
 /// <param name="Name">The name of the flag, without dashes; null if the word is not a flag.</param>
 /// <param name="Value">The value; null if the flag has none.</param>

@@ -136,7 +136,9 @@ internal static class AppCommands
         await Console.Error.WriteLineAsync(
             $"Application {name} {(updates ? "updated" : "added")}: {string.Join(", ", all.DefaultIfEmpty("no grants"))}."
             + $"\nIt has {(usage is not null ? "the default" : "no new")} budgets; see 'coordctl app budget {name}'."
-            + (roles is [_, ..] && !updates ? $"\nIts user keeps these roles until 'coordctl user revoke-role': {string.Join(", ", roles)}." : "")
+            + (roles is [_, ..] && !updates
+                ? $"\nIts user keeps these roles until 'coordctl user revoke-role': {string.Join(", ", roles)}."
+                : "")
             + (hasUsers ? "" : "\nUsers are disabled, so permissions have no effect until 'coordctl auth enable'.")
             + (hasAccount ? $"\nMount the token of its service account at {TokenFile.PathDefault}." : "")
             + (password is null ? "" : "\nUse this as the endpoints of its client. The password is not shown again:"));

@@ -5,7 +5,7 @@ using Coordination.Transport.Links;
 
 namespace Coordination.Server.Configuration;
 
-/// <summary>Declares <c>--init</c>, <c>--join</c> and <c>--kubernetes-secret</c>, and derives the other settings of such a member.</summary>
+/// <summary>Declares <c>--init</c>, <c>--join</c> and <c>--kubernetes-secret</c>, and derives the other settings from them.</summary>
 internal static class TrustSettings
 {
     private static readonly SettingSection Section = new(SettingGroup.Security);

@@ -62,7 +62,7 @@ internal sealed partial class PodEnrollment(NodeOptions options, PodOptions pod,
         }
     }
 
-    /// <summary>Looks for a cluster at the service and at the next two pods. It remembers an answer, because later calls can fail.</summary>
+    /// <summary>Probes the service and the next two pods. It remembers an answer, because later probes can fail.</summary>
     private async Task<Uri?> FindMemberAsync(CancellationToken cancellationToken)
     {
         var own = options.InitialAdvertisePeerUrls[0];

@@ -64,8 +64,8 @@ internal sealed partial class JoinClient(NodeOptions options, JoinToken token, I
     }
 
     /// <summary>DNS learns the address of a new pod late, so the members can reach it at a later attempt.</summary>
-    private bool IsFinal(StatusCode code) =>
-        code is StatusCode.Unauthenticated or StatusCode.AlreadyExists || (code == StatusCode.InvalidArgument && options.Trust?.Pod is null);
+    private bool IsFinal(StatusCode code) => code is StatusCode.Unauthenticated or StatusCode.AlreadyExists
+        || (code == StatusCode.InvalidArgument && options.Trust?.Pod is null);
 
     private async Task<JoinResponse> CallAsync(string url, byte[] proof, CancellationToken cancellationToken)
     {

@@ -41,7 +41,8 @@ internal static class StepCatalog
         ["add-zones"] = MemberProcedures.AddZones,
         ["new-certificates"] = static site =>
             site.Certificates.IsBuiltIn ? JoinProcedures.AwaitRenewals(site) : MemberProcedures.RenewCertificates(site),
-        ["new-authority"] = static site => site.Certificates.IsBuiltIn ? JoinProcedures.Rotate(site) : MemberProcedures.ChangeAuthority(site),
+        ["new-authority"] = static site =>
+            site.Certificates.IsBuiltIn ? JoinProcedures.Rotate(site) : MemberProcedures.ChangeAuthority(site),
         ["adopt-applications"] = Adoption.Run,
         ["repair"] = PartitionProcedures.Repair,
         ["divide"] = PartitionProcedures.Divide,
