@@ -32,7 +32,6 @@ public sealed class FiveCommandsTests
         """;
 
     [Fact]
-    [Trait("Tier", "Long")]
     public async Task Five_commands_give_three_members_a_proxy_and_an_application_and_one_more_gives_backups()
     {
         const string Page = "docs/operations/five-commands.md";
