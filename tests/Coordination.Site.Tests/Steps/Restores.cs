@@ -167,6 +167,7 @@ internal static class Restores
     {
         await site.Cluster.IsWhole();
         await site.CreatePartitions();
+        await site.Operator.Repeat("app", "sync");
         if (site.Certificates.IsBuiltIn)
         {
             await site.Operator.Repeat(["backup", "save", .. site.Backups.Place, "--accept-cluster"]);
