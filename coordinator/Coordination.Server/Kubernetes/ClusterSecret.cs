@@ -19,13 +19,15 @@ internal sealed class ClusterSecret(NodeOptions options, string name)
 
     public string Name => name;
 
+    private string Own => $"secrets/{name.Split('/')[1]}";
+
     /// <summary>Returns whether an exception means that the Secret cannot be used at the moment.</summary>
     public static bool IsUnavailable(Exception failure) => failure is HttpRequestException or IOException or SocketException
         or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException;
 
     /// <summary>Returns the keys with their values.</summary>
     public async Task<Dictionary<string, string>> ReadAsync(CancellationToken cancellationToken) =>
-        (JsonNode.Parse(await SendAsync(HttpMethod.Get, content: null, cancellationToken))?["data"]?.AsObject() ?? []).ToDictionary(
+        (JsonNode.Parse(await SendAsync(HttpMethod.Get, Own, null, cancellationToken))?["data"]?.AsObject() ?? []).ToDictionary(
             static entry => entry.Key, static entry => Encoding.UTF8.GetString(Convert.FromBase64String($"{entry.Value}")).Trim());
 
     /// <summary>Sets some keys, and keeps the others.</summary>
@@ -33,14 +35,21 @@ internal sealed class ClusterSecret(NodeOptions options, string name)
     {
         var data = new JsonObject(values.Select(static entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value)));
         using var patch = new StringContent(new JsonObject { ["stringData"] = data }.ToJsonString(), null, "application/merge-patch+json");
-        await SendAsync(HttpMethod.Patch, patch, cancellationToken);
+        await SendAsync(HttpMethod.Patch, Own, patch, cancellationToken);
     }
 
-    private async Task<string> SendAsync(HttpMethod method, HttpContent? content, CancellationToken cancellationToken)
+    /// <summary>Returns the names of the volume claims in its namespace.</summary>
+    public async Task<IEnumerable<string>> ListClaimsAsync(CancellationToken cancellationToken)
+    {
+        var list = JsonNode.Parse(await SendAsync(HttpMethod.Get, "persistentvolumeclaims", null, cancellationToken));
+        return (list?["items"]?.AsArray() ?? []).Select(static claim => $"{claim?["metadata"]?["name"]}");
+    }
+
+    private async Task<string> SendAsync(HttpMethod method, string resource, HttpContent? content, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(CallMax);
-        var path = $"/api/v1/namespaces/{name.Replace("/", "/secrets/", StringComparison.Ordinal)}";
+        var path = $"/api/v1/namespaces/{name.Split('/')[0]}/{resource}";
         return await _api.SendAsync(method, _api.UrlOf(path), content, limit.Token);
     }
 }

@@ -1,24 +1,18 @@
-using System.Net;
-using System.Net.Security;
-using System.Net.Sockets;
-using System.Security.Authentication;
 using Coordination.Server.Trust;
 
 namespace Coordination.Server.Kubernetes;
 
 /// <summary>
 /// Decides whether a pod without data creates the cluster or joins it. A StatefulSet runs at most one pod with the ordinal 0. Only that
-/// pod creates a cluster, and only while the Secret is empty.
+/// pod creates a cluster, and only while the Secret and the volumes of all other pods are empty.
 /// </summary>
 internal sealed partial class PodEnrollment(NodeOptions options, PodOptions pod, ILogger<PodEnrollment> logger)
 {
     private const string Advice = "set it to the output of 'coordctl token create --ttl=8760h'";
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan HandshakeMax = TimeSpan.FromSeconds(3);
 
     private readonly ClusterSecret _secret = new(options, pod.Secret);
-    private Uri? _running;
 
     /// <summary>Waits for the join token. Returns null if this member must create the cluster.</summary>
     /// <exception cref="NodeStartException">The token is damaged.</exception>
@@ -40,7 +34,8 @@ internal sealed partial class PodEnrollment(NodeOptions options, PodOptions pod,
 
                 reason = stored.ContainsKey(ClusterSecret.AuthorityKey) ? $"its key join-token is missing; {Advice}"
                     : !options.Name.EndsWith("-0", StringComparison.Ordinal) ? "it is empty until the first pod has created the cluster"
-                    : await FindMemberAsync(cancellationToken) is { } running ? $"it is empty, but a member runs at {running}"
+                    : await FindPodWithDataAsync(cancellationToken) is { } other
+                        ? $"it is empty, but the volume of {other} may have a cluster; wait for that pod, or delete its claim"
                     : null;
             }
             catch (Exception failure) when (ClusterSecret.IsUnavailable(failure) && !cancellationToken.IsCancellationRequested)
@@ -62,39 +57,23 @@ internal sealed partial class PodEnrollment(NodeOptions options, PodOptions pod,
         }
     }
 
-    /// <summary>Probes the service and the next two pods. It remembers an answer, because later probes can fail.</summary>
-    private async Task<Uri?> FindMemberAsync(CancellationToken cancellationToken)
+    /// <summary>Returns another pod whose volume may have data. A pod that waits for the secret shows that it has none.</summary>
+    private async Task<string?> FindPodWithDataAsync(CancellationToken cancellationToken)
     {
-        var own = options.InitialAdvertisePeerUrls[0];
-        var siblings = from ordinal in own.Host.StartsWith($"{options.Name}.", StringComparison.Ordinal) ? "12" : ""
-                       select new UriBuilder(own) { Host = $"{options.Name[..^1]}{ordinal}{own.Host[options.Name.Length..]}" }.Uri;
-        foreach (var url in siblings.Prepend(pod.Service))
+        var (own, stem) = (options.InitialAdvertisePeerUrls[0], options.Name[..^1]);
+        foreach (var claim in await _secret.ListClaimsAsync(cancellationToken))
         {
-            _running ??= await IsServingAsync(url, cancellationToken) ? url : null;
+            // The names of a pod's claim and host contain the pod's name.
+            var name = stem + claim[(claim.LastIndexOf('-') + 1)..];
+            var host = own.Host.StartsWith($"{options.Name}.", StringComparison.Ordinal) ? name + own.Host[options.Name.Length..] : null;
+            if (name != options.Name && claim.EndsWith($"-{name}", StringComparison.Ordinal) && name[stem.Length..].All(char.IsAsciiDigit)
+                && (host is null || !await PeerProbe.IsAtAsync(new UriBuilder(own) { Host = host }.Uri)))
+            {
+                return name;
+            }
         }
 
-        return _running;
-    }
-
-    /// <summary>A service mesh accepts every connection, so only a TLS handshake shows that a member runs.</summary>
-    private static async Task<bool> IsServingAsync(Uri url, CancellationToken cancellationToken)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(HandshakeMax);
-        try
-        {
-            var host = url.IdnHost;
-            await using var connection = await Client.Endpoint.ConnectAsync(
-                new DnsEndPoint(host, url.Port), tls: null, host, limit.Token);
-            await using var tls = new SslStream(connection);
-            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = host }, limit.Token);
-            return true;
-        }
-        catch (Exception failure) when (failure is AuthenticationException or SocketException or IOException or OperationCanceledException)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            return failure is AuthenticationException;
-        }
+        return null;
     }
 
     [LoggerMessage(8705, LogLevel.Information, "this member has no data, and waits for the secret {Secret}: {Reason}")]

@@ -1,6 +1,7 @@
 using Coordination.Client;
 using Coordination.Replication;
 using Coordination.Server.Trust;
+using Coordination.StateMachine.Metadata;
 
 namespace Coordination.Server.Kubernetes;
 
@@ -43,7 +44,7 @@ internal sealed partial class SecretPublisher : IAsyncDisposable
 
         try
         {
-            await PublishAsync(authority, stopping);
+            await PublishAsync(known, authority, stopping);
             _hasFailed = false;
         }
         catch (Exception failure) when (ClusterSecret.IsUnavailable(failure) && !stopping.IsCancellationRequested)
@@ -59,7 +60,7 @@ internal sealed partial class SecretPublisher : IAsyncDisposable
         await Task.Delay(_hasFailed ? FailurePause : CheckInterval, _time, stopping);
     }
 
-    private async Task PublishAsync(Authority authority, CancellationToken stopping)
+    private async Task PublishAsync(MetadataSnapshot metadata, Authority authority, CancellationToken stopping)
     {
         var (stored, changes) = (await _secret.ReadAsync(stopping), new Dictionary<string, string>());
         var root = EndpointAuthority.Encode(authority.Root);
@@ -71,9 +72,11 @@ internal sealed partial class SecretPublisher : IAsyncDisposable
             changes[ClusterSecret.AuthorityKey] = root;
         }
 
-        if (!stored.ContainsKey(ClusterSecret.TokenKey) && File.Exists(_folder.TokenFile))
+        if (!stored.ContainsKey(ClusterSecret.TokenKey) && File.Exists(_folder.TokenFile)
+            && JoinToken.Parse(await File.ReadAllTextAsync(_folder.TokenFile, stopping)) is { } token
+            && TrustRows.FindExpiry(metadata, token.Id, token.Secret) is not null)
         {
-            changes[ClusterSecret.TokenKey] = (await File.ReadAllTextAsync(_folder.TokenFile, stopping)).Trim();
+            changes[ClusterSecret.TokenKey] = token.Format();
         }
 
         if (!stored.ContainsKey(ClusterSecret.PasswordKey) && File.Exists(_folder.RootFile))

@@ -38,11 +38,14 @@ internal static class Enrollment
             }
 
             CheckLogFolder(options, path);
-            var token = trust.Pod is { } pod
-                ? await new PodEnrollment(options, pod, loggers.CreateLogger<PodEnrollment>()).FindTokenAsync(cancellationToken)
-                : trust.Join is null ? null : JoinToken.Read(trust.Join);
-            var client = token is null ? null : new JoinClient(options, token, loggers.CreateLogger<JoinClient>());
+            var token = trust.Join is null ? null : JoinToken.Read(trust.Join);
             await using var probe = new PeerProbe(options.ListenPeerUrls);
+            if (trust.Pod is { } pod)
+            {
+                token = await new PodEnrollment(options, pod, loggers.CreateLogger<PodEnrollment>()).FindTokenAsync(cancellationToken);
+            }
+
+            var client = token is null ? null : new JoinClient(options, token, loggers.CreateLogger<JoinClient>());
             return client is null
                 ? await CreateAsync(options, path, probe, cancellationToken)
                 : await JoinAsync(options, path, client, probe, cancellationToken);

@@ -18,6 +18,8 @@ internal sealed partial class JoinClient(NodeOptions options, JoinToken token, I
 
     private readonly TimeProvider _time = options.TimeProvider;
 
+    private string Source => options.Trust?.Pod is { } pod ? $" (The token is the key join-token of the secret {pod.Secret}.)" : "";
+
     /// <summary>Returns the response of the member that has added this machine.</summary>
     /// <param name="proof">The bytes with which this machine answers on its peer URLs.</param>
     /// <param name="cancellationToken">Cancels the attempts.</param>
@@ -47,7 +49,7 @@ internal sealed partial class JoinClient(NodeOptions options, JoinToken token, I
                 {
                     cancellationToken.ThrowIfCancellationRequested();
                     failures.Add(IsFinal(failure.StatusCode)
-                        ? throw new NodeStartException($"The cluster at {url} refuses this member: {failure.Status.Detail}", failure)
+                        ? throw new NodeStartException($"The cluster at {url} refuses this member: {failure.Status.Detail}{Source}", failure)
                         : failure);
                 }
             }

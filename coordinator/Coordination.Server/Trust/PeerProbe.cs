@@ -50,22 +50,11 @@ internal sealed class PeerProbe : IAsyncDisposable
     public Task<IPAddress> Caller => _caller.Task;
 
     /// <summary>Returns why a URL does not lead to the probe with a proof; null if it does.</summary>
-    public static async Task<string?> FindProblemAsync(Uri url, ReadOnlyMemory<byte> proof)
-    {
-        using var limit = new CancellationTokenSource(ExchangeMax);
-        try
-        {
-            await using var connection = await Client.Endpoint.ConnectAsync(
-                new DnsEndPoint(url.IdnHost, url.Port), tls: null, url.IdnHost, limit.Token);
-            var received = new byte[ProofBytes];
-            await connection.ReadExactlyAsync(received, limit.Token);
-            return proof.Span.SequenceEqual(received) ? null : "another program answers there";
-        }
-        catch (Exception failure) when (failure is SocketException or IOException or OperationCanceledException)
-        {
-            return failure is SocketException ? failure.Message : "no answer, or another program has that address";
-        }
-    }
+    public static Task<string?> FindProblemAsync(Uri url, ReadOnlyMemory<byte> proof) =>
+        FindProblemAsync(url, received => proof.Span.SequenceEqual(received));
+
+    /// <summary>Returns whether a URL leads to any probe. A member sends nothing before its caller does.</summary>
+    public static async Task<bool> IsAtAsync(Uri url) => await FindProblemAsync(url, static _ => true) is null;
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -74,6 +63,23 @@ internal sealed class PeerProbe : IAsyncDisposable
         await _accepting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _listeners.ForEach(static listener => listener.Dispose());
         _stopping.Dispose();
+    }
+
+    private static async Task<string?> FindProblemAsync(Uri url, Func<byte[], bool> accepts)
+    {
+        using var limit = new CancellationTokenSource(ExchangeMax);
+        try
+        {
+            await using var connection = await Client.Endpoint.ConnectAsync(
+                new DnsEndPoint(url.IdnHost, url.Port), tls: null, url.IdnHost, limit.Token);
+            var received = new byte[ProofBytes];
+            await connection.ReadExactlyAsync(received, limit.Token);
+            return accepts(received) ? null : "another program answers there";
+        }
+        catch (Exception failure) when (failure is SocketException or IOException or OperationCanceledException)
+        {
+            return failure is SocketException ? failure.Message : "no answer, or another program has that address";
+        }
     }
 
     private async Task AcceptAsync(Socket listener)

@@ -18,7 +18,8 @@ public sealed class SecretTests : IAsyncDisposable
         await first.StartAsync(FlagsOf("store-0"));
         await first.WaitForAsync(() => _api.Requests.Contains("PATCH /api/v1/namespaces/prod/secrets/store HTTP/1.1"));
 
-        await ExpectWaitAsync(second, "other-0", "but a member runs at");
+        _api.Response = LoopbackService.RespondWith("200 OK", """{"items":[{"metadata":{"name":"data-other-1"}}]}""");
+        await ExpectWaitAsync(second, "other-0", "the volume of other-1 may have a cluster");
         _api.Response = LoopbackService.RespondWith("403 Forbidden", "{}");
         await ExpectWaitAsync(second, "other-0", "it cannot be read");
         _api.Response = LoopbackService.RespondWith("200 OK", """{"data":{"ca":"AA=="}}""");

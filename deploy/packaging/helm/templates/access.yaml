@@ -19,6 +19,8 @@ metadata:
   name: coordinator
 rules:
   - { apiGroups: [""], resources: [secrets], resourceNames: [coordinator], verbs: [get, patch] }
+  # The first member creates no cluster while another volume may have one.
+  - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
