@@ -112,6 +112,13 @@ eventually serves
 has_last() { rm -f state-*.db && is_backed_up prod && grep acknowledged state-*.db; }
 eventually has_last
 
+echo "== The volumes of pods that do not run prevent a second cluster"
+command helm uninstall coordination
+eventually has pods '{.items[*].metadata.name}' ''
+kubectl delete secret/coordinator persistentvolumeclaim/data-coordinator-0
+helm install coordination deploy/packaging/helm --set images.registry=registry.example.org,members.replicas=1
+eventually grep 'the volume of coordinator-1 may have a cluster' coordinator-0.log
+
 echo "== A restore onto new volumes"
 command helm uninstall coordination
 eventually has pods '{.items[*].metadata.name}' ''
