@@ -54,7 +54,7 @@ internal static partial class ApplicationChecks
         }
 
         var owned = preview.Sources.Owners.All.SelectMany(static owner => owner.Owned.Services).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var unowned = preview.Routes.Select(static used => used.Route)
+        var unowned = preview.Routes.Select(static used => used.Route).Where(static route => !route.IsRemoved)
             .Where(route => !route.IsFromDocument && !owned.Contains(route.Service))
             .Where(static route => route is not { HasOwnPath: true, Hosts: [], Order: >= 0 })
             .GroupBy(static route => route.Service).OrderBy(static routes => routes.Key, StringComparer.Ordinal).ToList();

@@ -30,7 +30,7 @@ internal static class GrantConflicts
         {
             var sources = await RoutingSources.ReadAsync(invocation.Client.Root, ProxyDocument.NameDefault, CancellationToken.None);
             var after = new RoutePreview(sources with { Owners = sources.Owners.With(application.Name, application.With(added).Owned!) });
-            var lost = new RoutePreview(sources).Routes.Select(static used => used.Route)
+            var lost = new RoutePreview(sources).Routes.Select(static used => used.Route).Where(static route => !route.IsRemoved)
                 .ExceptBy(after.Routes.Select(static used => used.Route.Id), static route => route.Id);
             conflicts.AddRange(lost.Select(route => $"Proxies would reject the route {route.Name}, which works now: "
                 + after.Refusals.FirstOrDefault(refusal => refusal.Subject == $"route {route.Name}")?.Reason));

@@ -61,7 +61,7 @@ internal static class DocumentChanges
             + "more clients to it.";
 
     private static IEnumerable<string> GetOwnRoutes(RoutePreview preview) =>
-        preview.Routes.Where(static used => !used.Route.IsFromDocument)
+        preview.Routes.Where(static used => used.Route is { IsFromDocument: false, IsRemoved: false })
             .Select(static used => $"the route {used.Route.Path} that the service {used.Route.Service} has without the document");
 
     /// <summary>Returns the routes, services, rules and other sections, by the names that messages use.</summary>

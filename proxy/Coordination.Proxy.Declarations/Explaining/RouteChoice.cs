@@ -39,6 +39,7 @@ internal sealed class RouteChoice
     public AccessRefusal? Refusal => Route switch
     {
         null or { Rules.Redirect: not null } => null,
+        { Service: RouteReservations.Service } => new(StatusCodes.Status503ServiceUnavailable, RouteReservations.Reason),
         _ when IsPreflight => null,
         _ when PathTraversal.IsLeft(_request.Path.Value!, Route.Pattern) => new(StatusCodes.Status400BadRequest, PathTraversal.Reason),
         { Rules: { Protection.IsClosed: true } or { Protection: not null, Access: null } } => AccessRefusal.Closed,

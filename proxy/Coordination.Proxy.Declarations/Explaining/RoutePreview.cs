@@ -33,7 +33,8 @@ internal sealed class RoutePreview
                 refusals)),
         ];
         refusals.AddRange(Document.Certificates?.FindRefusals(Declared) ?? []);
-        Routes = [.. RouteTable.Arrange(Declared, refusals).OrderBy(static used => used.Order)];
+        var reserved = RouteReservations.Of(sources.Owners, Declared);
+        Routes = [.. RouteTable.Arrange(Declared.Concat(reserved), refusals).OrderBy(static used => used.Order)];
         Refusals = refusals;
     }
 

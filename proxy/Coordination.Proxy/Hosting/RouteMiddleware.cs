@@ -30,10 +30,10 @@ internal sealed class RouteMiddleware(
     {
         var route = endpoint.Metadata.OfType<RouteModel>().First().Config;
         var rules = RoutePolicy.Of(route);
-        if (rules.Redirect is { } redirect)
+        if (rules.Redirect is not null || route.ClusterId == RouteReservations.Service)
         {
             // YARP's pipeline requires a cluster, and this route has none.
-            RequestDelegate respond = new FixedRedirect(route, redirect).InvokeAsync;
+            RequestDelegate respond = rules.Redirect is { } redirect ? new FixedRedirect(route, redirect).InvokeAsync : RefuseReservedAsync;
             RequestDelegate secured = context => ErrorResponses.InvokeAsync(context, same => https.InvokeAsync(same, respond));
             IPNetwork[] trusted = [.. options.Value.TrustedProxies];
             endpoint.RequestDelegate = context =>
@@ -63,5 +63,11 @@ internal sealed class RouteMiddleware(
         // Preflight requests have no credentials, and scripts can only read a refusal that has CORS headers.
         next = rules.Cors is { } cors ? new RouteCors(cors, loggers, next).InvokeAsync : next;
         return context => https.InvokeAsync(context, next);
+    }
+
+    private static Task RefuseReservedAsync(HttpContext context)
+    {
+        ErrorResponse.Set(context, StatusCodes.Status503ServiceUnavailable, ProxyError.DestinationUnavailable, RouteReservations.Reason);
+        return Task.CompletedTask;
     }
 }

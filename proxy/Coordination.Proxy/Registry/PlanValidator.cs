@@ -27,7 +27,8 @@ internal sealed class PlanValidator(IConfigValidator validator)
         var names = clusters.Select(cluster => cluster.ClusterId).ToHashSet(StringComparer.OrdinalIgnoreCase);
         List<RouteConfig> routes = [];
         HashSet<string> closed = new(StringComparer.OrdinalIgnoreCase);
-        foreach (var route in plan.Routes.Where(route => names.Contains(route.ClusterId!) || route.ClusterId == RedirectReader.Service))
+        foreach (var route in plan.Routes.Where(
+            route => names.Contains(route.ClusterId!) || route.ClusterId is RedirectReader.Service or RouteReservations.Service))
         {
             if (await IsValidAsync(route, () => validator.ValidateRouteAsync(route), $"route {route.RouteId}", refusals))
             {

@@ -84,7 +84,7 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
         var declarations = _ownership.Filter(plans.SelectMany(plan => plan.Routes), refusals).Concat(_document.Routes.Select(
             route => ProtectedPorts.CloseIfShared(route, _services.GetValueOrDefault(route.Service)?.Plan.Cluster, refusals))).ToList();
         refusals.AddRange(_document.Certificates?.FindRefusals(declarations) ?? []);
-        var routes = _assembler.Assemble(declarations, refusals);
+        var routes = _assembler.Assemble(declarations.Concat(RouteReservations.Of(snapshot.Owners, declarations)), refusals);
         return new ProxyPlan(
             snapshot, _document.Version, routes, [.. plans.Select(plan => plan.Cluster)],
             [.. refusals.OrderBy(refusal => refusal.ToString(), StringComparer.Ordinal)])

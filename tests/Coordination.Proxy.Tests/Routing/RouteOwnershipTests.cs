@@ -54,7 +54,8 @@ public sealed class RouteOwnershipTests(TestStore store) : IClassFixture<TestSto
 
         var (before, after) = (planner.Plan(snapshot), planner.Plan(snapshot with { Owners = Owners }));
 
-        Assert.Equal((5, reason is null ? 5 : 4), (before.Routes.Count, after.Routes.Count));
+        var routes = after.Routes.Count(static route => route.ClusterId != RouteReservations.Service);
+        Assert.Equal((5, reason is null ? 5 : 4), (before.Routes.Count, routes));
         Assert.Equal(4, after.Routes.Count(static route => route.RouteId.StartsWith("document/", StringComparison.Ordinal)));
         Assert.Equal(reason is not null, after.Refusals.Any(one => one.Reason.Contains(reason ?? "application", StringComparison.Ordinal)));
     }
@@ -93,6 +94,35 @@ public sealed class RouteOwnershipTests(TestStore store) : IClassFixture<TestSto
         Assert.Equal(
             4 - plan.Routes.Count,
             plan.Refusals.Count(static one => one.Reason.Contains("'coordctl app budget shop routes=3'", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("host=shop.test", null, "reserved/shop.test/pay")]
+    [InlineData("host=shop.test", "host=shop.test path=/pay", "")]
+    [InlineData("host=shop.test", "host=shop.test path=/pay/cards", "reserved/shop.test/pay")]
+    [InlineData("host=*.zone.test", null, "reserved/*.bank.zone.test/api reserved/pay.zone.test")]
+    [InlineData("", null, "")]
+    public void A_grant_is_reserved_if_another_application_would_get_its_requests(string shop, string? payments, string reserved)
+    {
+        ServiceInstance[] instances = [InstanceOf("shop", shop), .. payments is null ? [] : new[] { InstanceOf("payments", payments) }];
+
+        var plan = new ProxyPlanner(RegistryNames.None).Plan(RegistrySnapshot.Empty.WithInstances(instances) with { Owners = Owners });
+
+        var ids = plan.Routes.Where(static route => route.ClusterId == RouteReservations.Service).Select(static route => route.RouteId);
+        Assert.Equal(reserved, string.Join(' ', ids.Order(StringComparer.Ordinal)));
+        Assert.Empty(plan.Refusals);
+    }
+
+    [Fact]
+    public async Task The_requests_of_an_application_without_instances_do_not_reach_its_neighbour()
+    {
+        await using var site = await ProtectedSite.CreateAsync(store);
+        await site.Put("services/.app-open", """{"services":["open"],"routes":["/open"]}""");
+        await site.Put("services/.app-pay", """{"services":["pay"],"routes":["/open/pay"]}""");
+
+        var proxy = await site.StartProxy();
+
+        Assert.Equal((200, 503), (await proxy.GetStatus("/open/cards"), await proxy.GetStatus("/open/pay/cards")));
     }
 
     [Fact]
