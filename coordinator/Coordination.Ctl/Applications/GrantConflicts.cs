@@ -43,8 +43,8 @@ internal static class GrantConflicts
         }
     }
 
-    /// <summary>Applications share locks, elections and queues on purpose, but hardly a route or the runs of a job.</summary>
-    private static bool Collide(Grant grant, Grant held) => grant.Verb == "job" && held.Verb == "job"
+    /// <summary>Applications share locks, elections and queues on purpose, but hardly a route, the runs of a job, or their keys.</summary>
+    private static bool Collide(Grant grant, Grant held) => (grant.Verb, held.Verb) is ("job" or "write", "job" or "write")
         ? GrantKeys.Of(grant).Single().Overlaps(GrantKeys.Of(held).Single())
-        : grant.Route is { } route && route.Equals(held.Route, StringComparison.OrdinalIgnoreCase);
+        : RouteClaim.Find(grant.Route) is { } wanted && RouteClaim.Find(held.Route) is { } owned && owned.Includes(wanted);
 }

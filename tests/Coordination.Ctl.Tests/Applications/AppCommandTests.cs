@@ -27,6 +27,20 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
         await client.KeyValues.PutAsync("added", "1", cancellationToken: Token);
     }
 
+    [Theory]
+    [InlineData("serve /owner1/cards", "owner1")]
+    [InlineData("write owner2/a*", "owner2")]
+    [InlineData("write jobs/owner3/*", "owner3")]
+    public async Task A_grant_inside_that_of_another_application_needs_force(string grant, string owner)
+    {
+        await cluster.Run($"app add {owner}");
+
+        var refused = await cluster.Try($"app add guest-of-{owner} {grant}");
+
+        Assert.Contains($"of the application '{owner}'", refused.Errors, StringComparison.Ordinal);
+        await cluster.Run($"app add guest-of-{owner} {grant} --force");
+    }
+
     [Fact]
     public async Task An_application_has_the_four_uses_under_its_name_and_learns_which_grant_it_lacks()
     {
