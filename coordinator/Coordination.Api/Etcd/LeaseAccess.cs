@@ -1,4 +1,5 @@
 using Coordination.Api.Access;
+using Coordination.Api.Applications;
 using Coordination.Api.Requests;
 using Coordination.Partitioning.Leases;
 using Coordination.Partitioning.Maps;
@@ -71,6 +72,7 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
     {
         if (!caller.CanWrite(All))
         {
+            ForeignLeases.Check(partition.Replica, caller.User, id);
             var elsewhere = await partition.QueryAsync(state => state.FindLeasePartitions(id)).ConfigureAwait(false);
             var checks = FindStores(elsewhere ?? default).Select(store => CanWriteKeysAsync(store, id, caller));
             Require(Array.TrueForAll(await Task.WhenAll(checks).ConfigureAwait(false), static isAllowed => isAllowed));

@@ -89,6 +89,7 @@ internal sealed class LocalPartition(
         RequestChecks.Check(request);
         var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
         var operation = RequestTranslation.ToOperation(request);
+        ForeignLeases.Check(first, caller?.User, operation);
         using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
         using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
         using var permit = request.PrevKv || request.IgnoreValue ? await AdmitAsync(operation).ConfigureAwait(false) : null;
@@ -126,6 +127,7 @@ internal sealed class LocalPartition(
 
                 var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
                 var operation = RequestTranslation.ToOperation(request);
+                ForeignLeases.Check(first, caller?.User, operation);
                 using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
                 using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
                 using var permit = await AdmitAsync(operation).ConfigureAwait(false);

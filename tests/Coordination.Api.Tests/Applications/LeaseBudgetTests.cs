@@ -1,6 +1,7 @@
 using Coordination.Client;
 using Coordination.EmbeddedNodes;
 using Coordination.Protocol.V1;
+using Google.Protobuf;
 using static Coordination.Api.Tests.Applications.BudgetCluster;
 
 namespace Coordination.Api.Tests.Applications;
@@ -37,6 +38,26 @@ public sealed class LeaseBudgetTests
         await Release.PublishAsync(cluster.Members["n1"], 13, cluster.Members["n3"].MemberId);
         var mixed = await new Budgets.BudgetsClient(cluster.Root).ListUsageAsync(new(), cancellationToken: Token);
         Assert.Equal(["n3"], mixed.OtherMembers);
+    }
+
+    [Fact]
+    public async Task An_application_cannot_use_the_empty_lease_of_one_that_shares_no_keys_with_it()
+    {
+        await using var cluster = await StartAsync();
+        await using var owner = await cluster.AddAsync("owner");
+        await using var other = await cluster.AddAsync("other");
+        await Eventually.Holds(cluster.Members["n1"].Foundation.Members.CanOwnLeases);
+        var options = new PutOptions { Lease = (await owner.Leases.GrantAsync(Hour, cancellationToken: Token)).Id };
+        await other.KeyValues.PutAsync("shared/a", "", options, Token);
+        await other.KeyValues.DeleteAsync("shared/a", cancellationToken: Token);
+
+        var (start, end) = (ByteString.CopyFromUtf8("shared/"), ByteString.CopyFromUtf8("shared0"));
+        await new Protocol.Etcd.Auth.AuthClient(cluster.Root).RoleRevokePermissionAsync(
+            new() { Role = "coordination:app:other", Key = start, RangeEnd = end }, cancellationToken: Token);
+
+        await Assert.ThrowsAsync<RequestRefusedException>(() => other.KeyValues.PutAsync("other/a", "", options, Token));
+        await Assert.ThrowsAsync<RequestRefusedException>(() => other.Leases.RevokeAsync(options.Lease, Token));
+        await owner.KeyValues.PutAsync("owner/a", "", options, Token);
     }
 
     [Fact]
