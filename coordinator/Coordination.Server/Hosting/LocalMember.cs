@@ -93,6 +93,7 @@ internal sealed class LocalMember : IAsyncDisposable
             var identity = directory.HasIdentity
                 ? directory.Identity
                 : await new ClusterJoin(options, reader, options.TimeProvider).FindIdentityAsync(cancellationToken);
+            await Enrollment.CheckNotRunningAsync(options, identity, reader, cancellationToken);
             if (directory.IsNew && identity.HasJoined)
             {
                 // Only the leader may know that this member has run. Initial members check later, because they need their peer port.

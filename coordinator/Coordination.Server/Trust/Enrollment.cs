@@ -1,4 +1,5 @@
 using Coordination.Replication.Directories;
+using Coordination.Server.Cluster;
 using Coordination.Server.Identity;
 using Coordination.Server.Kubernetes;
 using Coordination.Storage.Files;
@@ -57,6 +58,25 @@ internal static class Enrollment
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw DataDirectory.Unusable(path, failure);
+        }
+    }
+
+    /// <summary>Refuses the clone of a machine. It would vote in the name of its original.</summary>
+    /// <exception cref="NodeStartException">The member runs at its first address, and this process has another one.</exception>
+    public static async Task CheckNotRunningAsync(
+        NodeOptions options, StoredIdentity identity, MemberListReader reader, CancellationToken cancellationToken)
+    {
+        var own = options.InitialAdvertisePeerUrls.Select(static url => url.OriginalString);
+        foreach (var url in options.Trust is null ? [] : identity.Self.PeerUrls.Except(own))
+        {
+            // After a move, another member can have that address.
+            var list = await reader.ReadAsync(url, cancellationToken);
+            if (list.Members.Any(member => member.Id == identity.MemberId && member.PeerUrls.Contains(url)))
+            {
+                throw new NodeStartException(
+                    $"The data directory is a copy of that of the member {identity.MemberId:x}, which runs at {url}. Start this process "
+                    + "with an empty directory.");
+            }
         }
     }
 

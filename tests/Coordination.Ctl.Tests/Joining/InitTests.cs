@@ -39,6 +39,18 @@ public sealed class InitTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_clone_of_a_running_member_does_not_start()
+    {
+        var clone = _site.Add();
+        await First.StartAsync("--init");
+        await First.KillAsync();
+        await ProgramRun.Expect("cp", ["-a", First.Data, clone.Data], TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        await First.StartAsync();
+
+        await clone.ExpectRefusalAsync($"which runs at {First.PeerUrl}", _site.Join);
+    }
+
+    [Fact]
     [Trait("Tier", "Long")]
     public async Task Only_a_valid_token_from_a_reachable_machine_makes_a_member()
     {
