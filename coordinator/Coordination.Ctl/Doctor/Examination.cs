@@ -25,6 +25,10 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
     /// <summary>Gets a value that indicates whether clients need a user; null if that is unknown.</summary>
     public bool? HasUsers { get; init; }
 
+    /// <summary>Gets a value that indicates whether members join with a token.</summary>
+    public bool HasBuiltInCa => Responding.Any(static member => member.Now["coordination_authority_expiry_seconds"]
+        .Any(static authority => authority["subject"].Contains("CN=Coordination CA ", StringComparison.Ordinal)));
+
     public IEnumerable<ObservedServer> Responding => Members.Where(static member => member.Responds);
 
     /// <summary>Observes all members and the given proxies for some time.</summary>

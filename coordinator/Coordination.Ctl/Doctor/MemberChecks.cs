@@ -86,7 +86,16 @@ internal static class MemberChecks
         {
             Commands = [$"coordctl member remove {server.Id}"],
         },
-        _ => hasMajority ? MemberIsDown(server, server.Member) : null,
+        _ => !hasMajority ? null : cluster.HasBuiltInCa ? JoinedMemberIsDown(server) : MemberIsDown(server, server.Member),
+    };
+
+    private static Finding JoinedMemberIsDown(ObservedServer server) => Finding.Warning(
+        Problem.MemberIsDown, server.Name, $"{server.Name} is down: {server.Failure}. The other members continue.",
+        "Start it; its log says why it ended. If its data are lost or damaged, start it with an empty data directory, and give --join a "
+        + "new token:") with
+    {
+        Commands = ["coordctl token create"],
+        Page = "operations/built-in-ca.md",
     };
 
     private static Finding MemberIsDown(ObservedServer server, Member member) => Finding.Warning(

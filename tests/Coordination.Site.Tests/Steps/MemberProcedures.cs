@@ -18,6 +18,7 @@ internal static partial class MemberProcedures
         await site.Operator.DoctorFinds("MemberIsDown");
         if (site.Certificates.IsBuiltIn)
         {
+            Assert.Contains("coordctl token create", (await site.Operator.Try("doctor")).Output, StringComparison.Ordinal);
             await JoinProcedures.Join(site, [machine]);
             return;
         }
