@@ -46,5 +46,6 @@ internal static class GrantConflicts
     /// <summary>Applications share locks, elections and queues on purpose, but hardly a route, the runs of a job, or their keys.</summary>
     private static bool Collide(Grant grant, Grant held) => (grant.Verb, held.Verb) is ("job" or "write", "job" or "write")
         ? GrantKeys.Of(grant).Single().Overlaps(GrantKeys.Of(held).Single())
-        : RouteClaim.Find(grant.Route) is { } wanted && RouteClaim.Find(held.Route) is { } owned && owned.Includes(wanted);
+        : RouteClaim.Find(grant.Route) is { } wanted && RouteClaim.Find(held.Route) is { } owned
+            && (owned is { Host: null, Path: "/" } ? owned == wanted : owned.Includes(wanted));
 }

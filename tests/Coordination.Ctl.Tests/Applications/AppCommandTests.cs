@@ -35,9 +35,9 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
     {
         await cluster.Run($"app add {owner}");
 
-        var refused = await cluster.Try($"app add guest-of-{owner} {grant}");
+        var refused = await cluster.Fail($"app add guest-of-{owner} {grant}");
 
-        Assert.Contains($"of the application '{owner}'", refused.Errors, StringComparison.Ordinal);
+        Assert.Contains($"of the application '{owner}'", refused, StringComparison.Ordinal);
         await cluster.Run($"app add guest-of-{owner} {grant} --force");
     }
 
