@@ -49,7 +49,8 @@ internal sealed partial class JoinClient(NodeOptions options, JoinToken token, I
                 {
                     cancellationToken.ThrowIfCancellationRequested();
                     failures.Add(IsFinal(failure.StatusCode)
-                        ? throw new NodeStartException($"The cluster at {url} refuses this member: {failure.Status.Detail}{Source}", failure)
+                        ? throw new NodeStartException(
+                            $"The cluster at {url} refuses this member: {failure.Status.Detail}{Source}", failure)
                         : failure);
                 }
             }
