@@ -23,7 +23,10 @@ internal static class SpaceChecks
     public static IEnumerable<Finding> Run(Examination cluster)
     {
         ObservedServer[] shortOfMemory = [.. cluster.Responding.Where(static member => MemoryUsedBy(member) > AttentionLimits.FullShare)];
-        var alarms = cluster.Responding.SelectMany(static member => member.Now["coordination_partition_alarm"])
+
+        // A member with a stalled disk has not applied the end of an alarm.
+        var alarms = cluster.Responding.Where(static member => member.Now.Find("coordination_disk_stalled") is not > 0)
+            .SelectMany(static member => member.Now["coordination_partition_alarm"])
             .Where(static alarm => alarm.Value > 0).Select(static alarm => (alarm["partition"], alarm["alarm"])).Distinct();
         return
         [
