@@ -23,8 +23,8 @@ public interface IReplicaNetwork
     /// Sends the files of a directory to the replica given in the message, and then the message itself (<see
     /// cref="PartitionHost.Installing"/>). Has no timeout, and never throws.
     /// </summary>
-    /// <returns>True if the complete snapshot arrived.</returns>
-    Task<bool> SendSnapshotAsync(PartitionId partition, InstallSnapshot message, string directory);
+    /// <returns>True if the complete snapshot arrived; false also after a cancellation.</returns>
+    Task<bool> SendSnapshotAsync(PartitionId partition, InstallSnapshot message, string directory, CancellationToken cancellation);
 
     /// <summary>
     /// Forwards commands to the leader, which proposes them in order (<see cref="PartitionHost.AcceptAsync"/>). Returns their position in

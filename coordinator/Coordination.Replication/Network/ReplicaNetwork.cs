@@ -149,14 +149,15 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
     public long GetAnswerProgress(ulong member) => _network.GetAnswerProgress(new MemberId(member));
 
     /// <inheritdoc/>
-    public async Task<bool> SendSnapshotAsync(PartitionId partition, InstallSnapshot message, string directory)
+    public async Task<bool> SendSnapshotAsync(
+        PartitionId partition, InstallSnapshot message, string directory, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(message);
         try
         {
             using var source = SnapshotSource.Open(directory);
             var offer = new SnapshotOffer(partition, message, source.TotalBytes, Guid.NewGuid().ToByteArray());
-            var result = await _network.SendSnapshotAsync(new MemberId(message.To.Value), offer, source, CancellationToken.None)
+            var result = await _network.SendSnapshotAsync(new MemberId(message.To.Value), offer, source, cancellation)
                 .ConfigureAwait(false);
             if (result.Outcome == SnapshotOutcome.Refused)
             {

@@ -18,6 +18,7 @@ internal sealed class ReplicaSnapshots(
     PartitionReplicaOptions options, ILogger logger)
 {
     private readonly Dictionary<ReplicaId, string> _copies = [];
+    private readonly Dictionary<ReplicaId, (Term Term, CancellationTokenSource Ending)> _transfers = [];
     private readonly SnapshotRoom _room = new(node, applier, storage, maintenance, options, logger);
     private (LogIndex Index, string Directory)? _arrived;
     private (LogIndex Index, long Sequence)? _staged;
@@ -85,10 +86,21 @@ internal sealed class ReplicaSnapshots(
             return;
         }
 
-        var isDelivered = await network!.SendSnapshotAsync(storage.Partition, message, directory).ConfigureAwait(false);
+        // Two transfers to one member would end each other there.
+        EndTransfer(message.To);
+        var ending = new CancellationTokenSource();
+        _transfers[message.To] = (message.Term, ending);
+        var isDelivered = await network!.SendSnapshotAsync(storage.Partition, message, directory, ending.Token).ConfigureAwait(false);
         storage.Discard(directory);
         Call(() =>
         {
+            // The core would take the result of an ended transfer for that of the next one.
+            if (ending.IsCancellationRequested)
+            {
+                return;
+            }
+
+            _transfers.Remove(message.To);
             if (isDelivered)
             {
                 node.SnapshotDelivered(message.To, message.Snapshot.Index);
@@ -128,9 +140,17 @@ internal sealed class ReplicaSnapshots(
         _arrived = null;
     }
 
-    /// <summary>Deletes snapshots that are not needed.</summary>
+    /// <summary>Ends transfers and deletes snapshots that are not needed.</summary>
     public void AfterPass()
     {
+        foreach (var (peer, transfer) in _transfers)
+        {
+            if (node.Role != ReplicaRole.Leader || node.Term != transfer.Term || !node.Membership.IsMember(peer))
+            {
+                EndTransfer(peer);
+            }
+        }
+
         if (_arrived is { } arrived)
         {
             _arrived = null;
@@ -175,6 +195,14 @@ internal sealed class ReplicaSnapshots(
 
         var snapshot = node.DescribeSnapshot(index);
         return snapshot.Membership.Members.Count > 0 ? snapshot : null;
+    }
+
+    private void EndTransfer(ReplicaId peer)
+    {
+        if (_transfers.Remove(peer, out var transfer))
+        {
+            _ = transfer.Ending.CancelAsync();
+        }
     }
 
     private void Offer(ReplicaId peer, LogIndex index, string directory)

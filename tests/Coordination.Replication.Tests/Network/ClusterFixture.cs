@@ -37,6 +37,9 @@ internal sealed class ClusterFixture : IAsyncDisposable
     /// <summary>Gets or sets a task that delays the leader's responses to forwarded commands; null for no delay.</summary>
     public Task? ForwardsHeld { get; set; }
 
+    /// <summary>Gets or sets a function that replaces the transfer of snapshots; null to copy them.</summary>
+    public Func<CancellationToken, Task<bool>>? Transfer { get; set; }
+
     /// <summary>Gets or sets a value that indicates whether leaders refuse batches of renewals, as earlier releases do.</summary>
     public bool RefusesBatches { get; set; }
 
@@ -193,7 +196,11 @@ internal sealed class ClusterFixture : IAsyncDisposable
 
         public bool IsConnected(ReplicaId member) => cluster.Reach(from, member.Value) is not null;
 
-        public Task<bool> SendSnapshotAsync(PartitionId partition, InstallSnapshot message, string directory) => Task.Run(() =>
+        public Task<bool> SendSnapshotAsync(
+            PartitionId partition, InstallSnapshot message, string directory, CancellationToken cancellation) =>
+            cluster.Transfer?.Invoke(cancellation) ?? CopyAsync(partition, message, directory);
+
+        private Task<bool> CopyAsync(PartitionId partition, InstallSnapshot message, string directory) => Task.Run(() =>
         {
             if (cluster.Reach(from, message.To.Value) is not { } host || host.NewSnapshotDirectory(partition) is not { } target)
             {

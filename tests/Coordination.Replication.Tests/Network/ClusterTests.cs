@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Tests.Hosting;
 using Coordination.StateMachine.Apply;
@@ -107,6 +108,38 @@ public sealed class ClusterTests
         Assert.Equal(snapshots, cluster.Snapshots);
         Assert.Equal(ProposalEnd.Applied, (await cluster.PutAsync(behind, "after", "1")).End);
         await AssertSameHistoryAsync(cluster, leader, behind);
+    }
+
+    [Fact]
+    public async Task A_snapshot_transfer_ends_with_its_leadership()
+    {
+        await using var cluster = await ClusterFixture.StartAsync(new PartitionReplicaOptions { FlushEntries = 20, CatchUpEntries = 10 });
+        var leader = await cluster.LeaderAsync();
+        var others = ClusterFixture.Members.Where(member => member != leader).ToArray();
+        var transfers = new ConcurrentQueue<(CancellationToken Ending, TaskCompletionSource<bool> Result)>();
+        cluster.Transfer = ending =>
+        {
+            var result = new TaskCompletionSource<bool>();
+            transfers.Enqueue((ending, result));
+            return result.Task;
+        };
+        await cluster.CloseAsync(others[0]);
+        await cluster.OutrunAsync(leader, cluster[leader].GetStatus().AppliedIndex);
+        await cluster.OpenAsync(others[0]);
+        await Eventually.Holds(() => !transfers.IsEmpty);
+
+        await Eventually.Holds(async () =>
+        {
+            await cluster[leader].TransferLeadershipAsync(others[1]);
+            return transfers.First().Ending.IsCancellationRequested;
+        });
+
+        cluster.Transfer = null;
+        await Eventually.Holds(() =>
+        {
+            transfers.ToList().ForEach(static one => one.Result.TrySetResult(false));
+            return cluster[others[0]].View.Revision == cluster[others[1]].View.Revision;
+        });
     }
 
     private static async Task AssertSameHistoryAsync(ClusterFixture cluster, ulong one, ulong other)

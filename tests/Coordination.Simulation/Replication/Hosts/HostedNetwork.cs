@@ -31,7 +31,7 @@ internal sealed class HostedNetwork(WorldServices world, HostedMachine machine, 
     }
 
     /// <inheritdoc/>
-    public Task<bool> SendSnapshotAsync(PartitionId partition, InstallSnapshot message, string directory)
+    public Task<bool> SendSnapshotAsync(PartitionId partition, InstallSnapshot message, string directory, CancellationToken cancellation)
     {
         using var scope = AllocationFaults.Leave();
         world.CheckThread();
