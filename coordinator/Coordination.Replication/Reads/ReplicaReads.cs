@@ -13,6 +13,7 @@ internal sealed class ReplicaReads(RaftNode node, PartitionReplicaOptions option
     private readonly ConcurrentQueue<PendingRead> _new = new();
     private readonly ReadTracker _tracker = new();
     private readonly int _timeoutTicks = (int)Math.Max(1, options.RequestTimeout / options.TickInterval);
+    private PendingRead? _taken;
     private int _waiting;
 
     /// <summary>Gets a value that indicates whether there are new reads for the loop.</summary>
@@ -38,12 +39,11 @@ internal sealed class ReplicaReads(RaftNode node, PartitionReplicaOptions option
     /// <summary>Sends one request to the core for all new reads.</summary>
     public void Take(long tick)
     {
-        while (_new.TryPeek(out var read))
+        // TryPeek would make the queue keep all reads, and so their old views. If adding fails, the taken read ends with the replica.
+        while (_new.TryDequeue(out _taken))
         {
-            // If adding fails, the read is still in the queue, and ends with the replica.
-            read.DeadlineTick = tick + _timeoutTicks;
-            _tracker.Add(read);
-            _new.TryDequeue(out _);
+            _taken.DeadlineTick = tick + _timeoutTicks;
+            _tracker.Add(_taken);
         }
 
         _tracker.Ask(node);
@@ -66,7 +66,11 @@ internal sealed class ReplicaReads(RaftNode node, PartitionReplicaOptions option
     public void TimeOut(long tick) => counters.OnReadsFailed(_tracker.TimeOut(tick));
 
     /// <summary>Completes all reads when the replica stops.</summary>
-    public void Stop() => _tracker.EndAll(ReadEnd.Stopped);
+    public void Stop()
+    {
+        _taken?.TrySetResult(new LinearizableRead(ReadEnd.Stopped, null));
+        _tracker.EndAll(ReadEnd.Stopped);
+    }
 
     /// <summary>Completes reads that arrive after the replica has stopped.</summary>
     public void RejectNew()

@@ -142,6 +142,21 @@ public sealed class ClusterTests
         });
     }
 
+    [Fact]
+    public async Task A_completed_read_does_not_keep_its_view_in_memory()
+    {
+        await using var cluster = await ClusterFixture.StartAsync(ClusterFixture.StableLeader);
+        var leader = await cluster.LeaderAsync();
+        var view = await Task.Run(async () => new WeakReference((await cluster[leader].ReadAsync()).View));
+
+        await Eventually.Holds(async () =>
+        {
+            await cluster.PutAsync(leader, "key", "value");
+            GC.Collect();
+            return !view.IsAlive;
+        });
+    }
+
     private static async Task AssertSameHistoryAsync(ClusterFixture cluster, ulong one, ulong other)
     {
         var read = await cluster[other].ReadAsync();
