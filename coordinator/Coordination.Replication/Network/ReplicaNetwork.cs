@@ -161,7 +161,7 @@ public sealed class ReplicaNetwork : IReplicaNetwork, IPeerReceiver, IAsyncDispo
                 .ConfigureAwait(false);
             if (result.Outcome == SnapshotOutcome.Refused)
             {
-                await Task.Delay(RefusedSnapshotDelay, _time).ConfigureAwait(false);
+                await Task.Delay(RefusedSnapshotDelay, _time, cancellation).ConfigureAwait(false);
             }
 
             return result.Outcome == SnapshotOutcome.Delivered;
