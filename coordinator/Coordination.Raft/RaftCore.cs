@@ -81,6 +81,9 @@ internal sealed class RaftCore
     /// <summary>Gets a value that indicates whether this replica has no state machine.</summary>
     public bool IsWitness => Log.Membership.IsWitness(Id);
 
+    /// <summary>Gets or sets the voter to which this witness last handed its leadership, in any term.</summary>
+    public ReplicaId LastHeir { get; set; }
+
     /// <summary>Gets the index up to which a witness does not need its log any more.</summary>
     public LogIndex Released { get; private set; }
 

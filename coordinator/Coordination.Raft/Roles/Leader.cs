@@ -181,6 +181,7 @@ internal sealed class Leader : Role
             Core.Report(RaftEventKind.TransferAborted, peer: transfer.Target);
         }
 
+        _witnesses.Tick();
         HandOverIfWitness();
         if (TrySleep())
         {

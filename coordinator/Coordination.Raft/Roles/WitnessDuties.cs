@@ -12,7 +12,7 @@ namespace Coordination.Raft.Roles;
 internal sealed class WitnessDuties(RaftCore core, ProgressTracker tracker)
 {
     private LogIndex _skipped;
-    private ReplicaId _lastHeir;
+    private int _ticks;
 
     private Membership Membership => core.Log.Membership;
 
@@ -91,10 +91,20 @@ internal sealed class WitnessDuties(RaftCore core, ProgressTracker tracker)
     /// </summary>
     public ReplicaId? ChooseHeir()
     {
-        var heir = FindHeirAfter(_lastHeir) ?? FindHeirAfter(ReplicaId.None);
-        _lastHeir = heir ?? _lastHeir;
+        var heir = FindHeirAfter(core.LastHeir) ?? FindHeirAfter(ReplicaId.None);
+
+        // A leader that keeps crashing has the longest log, so it is always ready first. Give the others time to catch up.
+        if (heir is null || (heir == core.LastHeir && _ticks < core.Options.ElectionTimeoutTicks / 2))
+        {
+            return null;
+        }
+
+        core.LastHeir = heir.Value;
         return heir;
     }
+
+    /// <summary>Called at each tick of the leader.</summary>
+    public void Tick() => _ticks = Math.Min(_ticks + 1, core.Options.ElectionTimeoutTicks);
 
     private ReplicaId? FindHeirAfter(ReplicaId previous)
     {
