@@ -83,7 +83,7 @@ internal sealed class Operator(Cluster cluster, Certificates certificates, Journ
         var (findings, causes) = await ExamineWithStatus();
 
         // Certificates that last a minute always expire soon. One that has expired breaks the other checks.
-        string[] tolerated = certificates.IsBuiltIn ? [.. Tolerated, "CoordinatorCertificateExpires"] : Tolerated;
+        var tolerated = certificates.IsBuiltIn ? [.. Tolerated, "CoordinatorCertificateExpires"] : Tolerated;
         findings.RemoveAll(finding => tolerated.Contains($"{finding["problem"]}"));
         return findings.Count > 0 ? $"the doctor reports: {Describe(findings)}"
             : causes.Except(tolerated).Concat(await FindAlerts()).FirstOrDefault() is { } cause ? $"only the doctor is quiet: {cause}"

@@ -13,7 +13,7 @@ internal static class JoinProcedures
         first.Start();
         await Wait.While(() => first.Process.Log.Contains("ready to serve", StringComparison.Ordinal) ? null : first.Process.Log);
         SaveAuthority(site, first);
-        string[] root = [$"--endpoints={File.ReadAllText($"{first.TrustFolder}/root-endpoints").Trim()}", .. Operator.Timeouts];
+        string[] root = [$"--endpoints={(await ReadAsync(first, "root-endpoints")).Trim()}", .. Operator.Timeouts];
         await RunAsRoot("user", "add", $"{Accounts.Administrator}:{Accounts.Password}");
         await RunAsRoot("user", "grant-role", Accounts.Administrator, "root");
         await Join(site, site.Machines[1..]);
@@ -59,12 +59,8 @@ internal static class JoinProcedures
         await Join(site, machines[1..]);
     }
 
-    public static Task AwaitRenewals(TestSite site) => site.Workload.KeepsLocksDuring(() => Task.WhenAll(site.Machines.Select(machine =>
-    {
-        var file = $"{machine.TrustFolder}/member.pem";
-        var before = File.ReadAllText(file);
-        return Wait.While(() => File.ReadAllText(file) == before ? $"{machine.Name} does not renew its certificate" : null);
-    })));
+    public static Task AwaitRenewals(TestSite site) =>
+        site.Workload.KeepsLocksDuring(() => Task.WhenAll(site.Machines.Select(AwaitRenewal)));
 
     /// <summary>Rotates the CA. The members are then restarted, so that all connections are new.</summary>
     public static async Task Rotate(TestSite site)
@@ -79,6 +75,14 @@ internal static class JoinProcedures
 
         SaveAuthority(site, site.Machines[0]);
     }
+
+    private static async Task AwaitRenewal(Machine machine)
+    {
+        var before = await ReadAsync(machine, "member.pem");
+        await Wait.While(async () => await ReadAsync(machine, "member.pem") == before ? $"{machine.Name} keeps its certificate" : null);
+    }
+
+    private static Task<string> ReadAsync(Machine machine, string file) => File.ReadAllTextAsync(Path.Combine(machine.TrustFolder, file));
 
     private static string SavedAuthority(TestSite site) => Path.Combine(site.Folder.FullName, "authority");
 
