@@ -25,7 +25,8 @@ internal static class RouteTable
             var position = rivals.Max(rival => ties.GetValueOrDefault(rival));
             var requests = RequestsOf(route);
             var obstacle = winners.GetValueOrDefault((route.Order, requests)) is { } winner ? RouteConflict.ExplainRefused(route, winner)
-                : route.IsRemoved && taken.Contains(requests) ? "a service that has instances takes the same requests."
+                : route is { IsRemoved: true, Service: not RouteReservations.Service } && taken.Contains(requests)
+                    ? "a service that has instances takes the same requests."
                 : !ids.Add(route.Id) ? "another route has the same name."
                 : position >= RouteRank.TiesMax ? $"{RouteRank.TiesMax} other routes are equally specific."
                 : null;

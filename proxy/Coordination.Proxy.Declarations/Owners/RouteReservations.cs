@@ -10,7 +10,7 @@ internal static class RouteReservations
 
     public const string Reason = "These requests belong to an application that has no instance for them.";
 
-    /// <summary>Returns a route for each grant whose requests another application would get.</summary>
+    /// <summary>Returns a route for each grant whose requests another application could get. It comes just before that route.</summary>
     /// <param name="owners">The applications.</param>
     /// <param name="routes">The permitted routes, with those of the document.</param>
     public static IEnumerable<RouteDeclaration> Of(KnownOwners owners, IReadOnlyList<RouteDeclaration> routes)
@@ -30,8 +30,9 @@ internal static class RouteReservations
             from grant in owner.Owned.Routes.Select(RouteClaim.Find).OfType<RouteClaim>()
             let winner = PrefixesOf(grant.Path).SelectMany(path => served[path])
                 .Where(one => one.Claim.Host is null || (grant.Host is not null && HostNames.Includes(one.Claim.Host, grant.Host)))
-                .OrderByDescending(static one => one.Claim.Specificity).ThenBy(one => IsForeign(one.Route, owner))
-                .Select(static one => one.Route).FirstOrDefault()
+                .Select(static one => one.Route)
+                .Where(route => route is { Headers.Count: 0, Methods.Count: 0 } || IsForeign(route, owner))
+                .MinBy(route => (RouteRank.Of(route), IsForeign(route, owner)))
             where winner is not null && IsForeign(winner, owner)
             select new RouteDeclaration
             {
@@ -39,6 +40,7 @@ internal static class RouteReservations
                 Service = Service,
                 Path = grant.Path,
                 Hosts = grant.Host is null ? [] : [grant.Host],
+                Order = winner.Order,
                 IsRemoved = true,
                 Source = $"the application {owner.Application}",
             };
