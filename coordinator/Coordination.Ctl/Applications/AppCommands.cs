@@ -42,7 +42,7 @@ internal static class AppCommands
                     Force,
                     Flag.Switch("no-defaults", "give it only the named grants"),
                     Flag.Switch("no-password", "let it sign in only with a client certificate for its name"),
-                    Flag.Switch("update", "if the application exists, add the grants, and keep its password and budgets"),
+                    Flag.Switch("update", "if the application exists, add the grants except a role, and keep its password and budgets"),
                 ],
             },
             BudgetCommands.Admit,
@@ -100,12 +100,14 @@ internal static class AppCommands
         {
             CheckUser(application, roles, parsed.Is("adopt"));
         }
-
-        if (!parsed.Is("force"))
+        else if (grants.Except(application.Grants).FirstOrDefault(static grant => grant.Verb == "role") is { } role)
         {
-            await GrantConflicts.CheckAsync(invocation, store, application, grants);
+            // The name can be that of a team, whose password would get the role.
+            throw new CommandException(
+                ExitCode.Error, $"The application '{name}' exists without '{role}'. Choose another name, or use 'coordctl app grant'.");
         }
 
+        await using var turn = parsed.Is("force") ? null : await GrantConflicts.CheckAsync(invocation, store, application, grants);
         var (urls, hasUsers) = (await invocation.Connection.ListMemberUrlsAsync(), await store.Accounts.AreEnabledAsync());
         var authority = await AuthorityCommands.FindTextAsync(invocation.Connection) is { } text ? EndpointAuthority.Mark + text : "";
         await store.Accounts.AddRoleAsync(application.Role);
@@ -169,11 +171,7 @@ internal static class AppCommands
         var (name, grants) = (NameOf(invocation), GrantsOf(invocation));
         var store = new ApplicationStore(invocation);
         var application = await store.GetAsync(name);
-        if (!invocation.Parsed.Is("force"))
-        {
-            await GrantConflicts.CheckAsync(invocation, store, application, grants);
-        }
-
+        await using var turn = invocation.Parsed.Is("force") ? null : await GrantConflicts.CheckAsync(invocation, store, application, grants);
         await store.GrantAsync(application, grants);
         invocation.Output.Line($"Granted to {name}: {string.Join(", ", grants)}.");
         return ExitCode.Success;

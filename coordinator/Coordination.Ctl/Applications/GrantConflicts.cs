@@ -1,5 +1,6 @@
 using Coordination.Ctl.CommandLine;
 using Coordination.Proxy;
+using Coordination.Recipes;
 
 namespace Coordination.Ctl.Applications;
 
@@ -10,8 +11,25 @@ internal static class GrantConflicts
     private static readonly KeyAccess[] Routing =
         [KeyAccess.Write("services*"), KeyAccess.Write("config/proxy/*"), KeyAccess.Write("proxy/*")];
 
+    /// <summary>Returns a lock that keeps other commands from checking until the caller has stored the grants.</summary>
     /// <exception cref="CommandException">There is a conflict.</exception>
-    public static async Task CheckAsync(Invocation invocation, ApplicationStore store, Application application, IReadOnlyList<Grant> grants)
+    public static async Task<IAsyncDisposable> CheckAsync(
+        Invocation invocation, ApplicationStore store, Application application, IReadOnlyList<Grant> grants)
+    {
+        var turn = await new DistributedMutex(invocation.Client.Root, "coordination/granting").AcquireAsync();
+        try
+        {
+            await FindAsync(invocation, store, application, grants);
+            return turn;
+        }
+        catch
+        {
+            await turn.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static async Task FindAsync(Invocation invocation, ApplicationStore store, Application application, IReadOnlyList<Grant> grants)
     {
         var added = grants.Except(application.Grants).ToList();
         List<string> conflicts =
@@ -44,8 +62,8 @@ internal static class GrantConflicts
     }
 
     /// <summary>Applications share locks, elections and queues on purpose, but hardly a route, the runs of a job, or their keys.</summary>
-    private static bool Collide(Grant grant, Grant held) => (grant.Verb, held.Verb) is ("job" or "write", "job" or "write")
-        ? GrantKeys.Of(grant).Single().Overlaps(GrantKeys.Of(held).Single())
+    private static bool Collide(Grant grant, Grant held) => (grant.Verb, held.Verb) is ("job", "job") or ("write", not "role")
+        ? GrantKeys.Of(held).Where(static access => access.CanWrite).Any(GrantKeys.Of(grant).Single().Overlaps)
         : RouteClaim.Find(grant.Route) is { } wanted && RouteClaim.Find(held.Route) is { } owned
             && (owned is { Host: null, Path: "/" } ? owned == wanted : owned.Includes(wanted));
 }

@@ -25,12 +25,25 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
 
         Assert.Equal(budgets, await cluster.Run("app budget repeated"));
         await client.KeyValues.PutAsync("added", "1", cancellationToken: Token);
+        var refused = await cluster.Fail("app add repeated role backup --update");
+        Assert.Contains("exists without 'role backup'", refused, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_one_of_two_simultaneous_commands_gets_a_service()
+    {
+        Task[] commands = [cluster.Run("app add racer1 register contested"), cluster.Run("app add racer2 register contested")];
+
+        await Task.WhenAny(Task.WhenAll(commands));
+
+        Assert.Single(commands, static command => command.IsCompletedSuccessfully);
     }
 
     [Theory]
     [InlineData("serve /owner1/cards", "owner1")]
     [InlineData("write owner2/a*", "owner2")]
     [InlineData("write jobs/owner3/*", "owner3")]
+    [InlineData("write locks/owner4/*", "owner4")]
     public async Task A_grant_inside_that_of_another_application_needs_force(string grant, string owner)
     {
         await cluster.Run($"app add {owner}");

@@ -5,7 +5,7 @@ internal static class Adoption
 {
     private static readonly (string User, string Grants)[] Applications =
     [
-        ("orders", ""), ("billing", "lock * campaign billing*"), ("shop", "write data/* write tenants/* write locks/data/*"),
+        ("orders", ""), ("billing", "lock * campaign billing*"), ("shop", "write data/* write tenants/* write locks/data/* --force"),
         ("registry", "role proxy"),
     ];
 
