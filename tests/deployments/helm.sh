@@ -127,5 +127,7 @@ sign_in
 [ "$(coordctl get last --print-value-only)" = acknowledged ] || fail "The restored cluster lacks the last write."
 eventually serves
 eventually is_backed_up prod-2
+! command helm rollback coordination 1 &> /dev/null || fail "A rollback may stop the members."
+has statefulset/coordinator '{.spec.replicas}' 3
 ! grep -h 'unrecognized\|no effect' coordinat*.log || fail "The programs do not know these settings."
 echo passed

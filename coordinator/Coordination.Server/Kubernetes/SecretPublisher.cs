@@ -87,12 +87,12 @@ internal sealed partial class SecretPublisher : IAsyncDisposable
         if (changes.Count > 0)
         {
             await _secret.WriteAsync(changes, stopping);
-            LogPublished(changes.Keys, _secret.Name);
+            LogPublished(string.Join(", ", changes.Keys), _secret.Name);
         }
     }
 
     [LoggerMessage(8706, LogLevel.Information, "saved {Keys} in the secret {Secret}")]
-    private partial void LogPublished(IEnumerable<string> keys, string secret);
+    private partial void LogPublished(string keys, string secret);
 
     [LoggerMessage(8707, LogLevel.Warning, "could not check or write the secret {Secret}; retrying: {Reason}")]
     private partial void LogFailed(string secret, string reason);

@@ -30,7 +30,7 @@ env:
   {{- end }}
   {{- else }}
   {{- include "coordination.ca" . | nindent 2 }}
-  - { name: COORDINATION_PROXY_COORDINATORS, value: "https://proxy:@coordinator.{{ $root.Release.Namespace }}.svc:2379#ca=$(CA)" }
+  - { name: COORDINATION_PROXY_COORDINATORS, value: "https://coordination-proxy:@coordinator.{{ $root.Release.Namespace }}.svc:2379#ca=$(CA)" }
   {{- end }}
 {{- end }}
 

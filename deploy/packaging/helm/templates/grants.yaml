@@ -22,7 +22,7 @@ spec:
         - name: grant
           image: {{ include "coordination.image" (list $ "coordctl") }}
           {{- include "coordination.container" $part | nindent 10 }}
-          args: [app, add, {{ $role }}, role, {{ $role }}, account, "{{ $.Release.Namespace }}/{{ $account }}", --update]
+          args: [app, add, {{ $account }}, role, {{ $role }}, account, "{{ $.Release.Namespace }}/{{ $account }}", --update]
           env:
             {{- include "coordination.ca" . | nindent 12 }}
             - { name: ETCDCTL_ENDPOINTS, value: "https://coordinator.{{ $.Release.Namespace }}.svc:2379#ca=$(CA)" }

@@ -3,6 +3,9 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: coordinator
+  {{- if .Values.restore.enabled }}
+  annotations: { restoring: "true" }
+  {{- end }}
 spec:
   {{- if .Values.ownCertificates }}
   # Another number needs another ETCD_INITIAL_CLUSTER, and in a running cluster "coordctl member add" or "remove".

@@ -38,7 +38,7 @@ spec:
     namespaceSelector:
       matchLabels: { kubernetes.io/metadata.name: {{ quote .Release.Namespace }} }
 ---
-# Prevents quorum loss when an upgrade forgets members.replicas.
+# Prevents quorum loss when an upgrade forgets members.replicas, or a rollback returns to a restore.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -52,6 +52,8 @@ spec:
   validations:
     - expression: object.spec.replicas == 0 || 2 * object.spec.replicas > oldObject.spec.replicas
       message: This would stop half of the members or more. Remove members with coordctl first, and lower members.replicas in smaller steps.
+    - expression: oldObject.spec.replicas == 0 || !object.metadata.?annotations.restoring.hasValue()
+      message: A restore would stop the running members. Uninstall the release first. Do not roll back to the revision of a restore.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -70,7 +70,7 @@ spec:
             - name: ETCDCTL_ENDPOINTS
               value: "
                 {{- range $n := until (int .Values.members.replicas) }}{{ if $n }},\
-                {{ end }}https://{{ if not $.Values.ownCertificates }}backup:@{{ end }}coordinator-{{ $n }}.$(DOMAIN):2379{{ end }}
+                {{ end }}https://{{ if not $.Values.ownCertificates }}coordinator-backup:@{{ end }}coordinator-{{ $n }}.$(DOMAIN):2379{{ end }}
                 {{- if not .Values.ownCertificates }}#ca=$(CA){{ end }}"
             {{- if .Values.ownCertificates }}
             - { name: ETCDCTL_CACERT, value: /secrets/ca.crt }
