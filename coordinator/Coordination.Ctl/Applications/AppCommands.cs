@@ -171,7 +171,9 @@ internal static class AppCommands
         var (name, grants) = (NameOf(invocation), GrantsOf(invocation));
         var store = new ApplicationStore(invocation);
         var application = await store.GetAsync(name);
-        await using var turn = invocation.Parsed.Is("force") ? null : await GrantConflicts.CheckAsync(invocation, store, application, grants);
+        await using var turn = invocation.Parsed.Is("force")
+            ? null
+            : await GrantConflicts.CheckAsync(invocation, store, application, grants);
         await store.GrantAsync(application, grants);
         invocation.Output.Line($"Granted to {name}: {string.Join(", ", grants)}.");
         return ExitCode.Success;

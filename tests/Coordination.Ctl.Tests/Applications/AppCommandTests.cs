@@ -36,7 +36,7 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
 
         await Task.WhenAny(Task.WhenAll(commands));
 
-        Assert.Single(commands, static command => command.IsCompletedSuccessfully);
+        Assert.Equal([false, true], commands.Select(static command => command.IsCompletedSuccessfully).Order());
     }
 
     [Theory]
