@@ -24,7 +24,7 @@ public sealed class FiveCommandsTests
         expect 'ls backups | grep -c json' 1
         export ETCDCTL_ENDPOINTS=$tickets HOME=$PWD/application
         mkdir site && echo Hello > site/index.html
-        coordctl run --service tickets --port 8000 --address 127.0.0.1 -- python3 -m http.server -b 127.0.0.1 -d site 8000 > run.log 2>&1 &
+        env coordctl run --service tickets --port 8000 --address 127.0.0.1 -- python3 -m http.server -b 127.0.0.1 -d site 8000 &> run.log &
         kill -9 %1
         expect 'curl -s http://127.0.0.1:8080/tickets/' Hello
         expect 'coordctl put payments/a 1 2>&1 | grep -o "permission denied"' 'permission denied'
