@@ -46,6 +46,21 @@ internal sealed record HealthView(
             && MembersOf(group).Any(member => Disconnected.Contains(member) && Reaches(leader, member))),
     ];
 
+    /// <summary>Returns the members that reach a majority with disk space, if this member does not.</summary>
+    public ulong[] FindLeadersWithSpace(ReplicaMembers group, Func<ulong, bool> hasSpace)
+    {
+        return !Reports.ContainsKey(Self) || CanCommit(Self) ? [] :
+        [
+            .. group.Voters.Except(group.Witnesses)
+                .Where(leader => Reports.ContainsKey(leader) && hasSpace(leader) && !HasStalledDisk(leader) && CanCommit(leader)),
+        ];
+
+        bool CanCommit(ulong leader) => HasMajority(leader, group.Voters) && HasMajority(leader, group.OutgoingVoters);
+
+        bool HasMajority(ulong leader, IReadOnlyList<ulong> voters) =>
+            voters.Count == 0 || voters.Count(voter => Reaches(leader, voter) && hasSpace(voter)) > voters.Count / 2;
+    }
+
     /// <summary>Returns whether a majority of a group waits for the messages of a slow leader, and can do without it.</summary>
     public bool CanReplaceSlowLeader(ReplicaMembers group, ulong leader, TimeSpan diskLatencyMax) =>
         Reports.GetValueOrDefault(leader) is { IsSlowLeader: true } && Reports[Self].IsCongested

@@ -229,8 +229,15 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     }
 
     /// <summary>A member with a full disk would give the leadership back.</summary>
-    private ulong[] FindBetterConnectedLeaders(HostedPartition hosted) =>
-        Array.FindAll(_view.FindBetterConnectedLeaders(hosted.Loop.Members.View.Published), member => !hosted.Replica.IsDiskFull(member));
+    /// <remarks>If this member cannot commit, its successor may be on probation, and need not reach the full members.</remarks>
+    private ulong[] FindBetterConnectedLeaders(HostedPartition hosted)
+    {
+        var group = hosted.Loop.Members.View.Published;
+        var better = Array.FindAll(_view.FindBetterConnectedLeaders(group), HasSpace);
+        return better.Length > 0 || !group.Voters.Any(hosted.Replica.IsDiskFull) ? better : _view.FindLeadersWithSpace(group, HasSpace);
+
+        bool HasSpace(ulong member) => !hosted.Replica.IsDiskFull(member);
+    }
 
     private void HandOver(ReplicaLoop loop, ulong[] leaders, string reason)
     {

@@ -47,6 +47,17 @@ public sealed class HealthViewTests
         static report => Assert.Equal(report == Healthy, ViewOf(Healthy, report, Healthy).IsFitToLead(Group, 2)));
 
     [Fact]
+    public void A_leader_whose_majority_needs_a_full_disk_yields_to_any_member_that_can_commit()
+    {
+        var five = Group with { Voters = [1, 2, 3, 4, 5] };
+        var bridge = Healthy with { Peers = [1, 4, 5] };
+        var view = ViewOf(Healthy with { Peers = [2, 3] }, bridge, bridge with { WasBypassed = true });
+
+        Assert.Equal([3UL], view.FindLeadersWithSpace(five, static member => member != 2));
+        Assert.Empty(view.FindLeadersWithSpace(five, static member => member != 4));
+    }
+
+    [Fact]
     public void Partition_whose_majority_is_detached_stays_there()
     {
         var detached = Healthy with { HasLeader = false };
