@@ -81,11 +81,12 @@ echo "== Five members"
 upgrade --set members.replicas=5
 eventually are_voters 5
 is_rolled_out statefulset/coordinator
-! upgrade --set members.replicas=1 2> /dev/null || fail "An upgrade may stop the majority."
+! upgrade --set members.replicas=3 2> /dev/null || fail "An upgrade may stop voters."
+! kubectl scale statefulset/coordinator --replicas=3 2> /dev/null || fail "kubectl may stop voters."
 for n in 4 3; do
     eventually coordctl member remove "$(coordctl member list | grep -F "coordinator-$n" | cut -d , -f 1)"
 done
-upgrade --set members.replicas=3
+upgrade --set members.replicas=3,members.shrinkTo=3
 eventually has statefulset/coordinator '{.status.replicas}' 3
 stop_writing coordctl
 [ "$(holder)" = "$held" ] || fail "The application has lost its lock: $(cat lock.log)"

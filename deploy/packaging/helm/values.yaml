@@ -8,8 +8,9 @@ images:
   pullSecrets: []
 
 members:
-  # To shrink a cluster, first run "coordctl member remove" for the last pods.
   replicas: 3
+  # To shrink a cluster, run "coordctl member remove" for the last pods. Then set this and replicas to the new number.
+  shrinkTo: 0
   # "coordinator --help" lists all settings. A change restarts the members, one at a time.
   settings:
     ETCD_QUOTA_BACKEND_BYTES: "2147483648"
@@ -22,7 +23,7 @@ members:
   storageClass: ""
   nodeSelector: {}
   tolerations: []
-  # Makes upgrades wait while a member is down, and refuses to halve the cluster. It needs the permission to create a ValidatingAdmissionPolicy.
+  # Makes upgrades wait while a member is down, and refuses to shrink by accident. It needs the permission to create a ValidatingAdmissionPolicy.
   upgradePolicy: true
 
 proxy:

@@ -5,6 +5,8 @@ metadata:
   name: coordinator
   {{- if .Values.restore.enabled }}
   annotations: { restoring: "true" }
+  {{- else if .Values.members.shrinkTo }}
+  annotations: { shrinkTo: {{ quote .Values.members.shrinkTo }} }
   {{- end }}
 spec:
   {{- if .Values.ownCertificates }}

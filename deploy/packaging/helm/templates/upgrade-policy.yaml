@@ -46,13 +46,22 @@ metadata:
 spec:
   matchConstraints:
     resourceRules:
-      - { apiGroups: [apps], apiVersions: [v1], resources: [statefulsets], resourceNames: [coordinator], operations: [UPDATE] }
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        resources: [statefulsets, statefulsets/scale]
+        resourceNames: [coordinator]
+        operations: [UPDATE]
     namespaceSelector:
       matchLabels: { kubernetes.io/metadata.name: {{ quote .Release.Namespace }} }
+  variables:
+    - { name: before, expression: "oldObject.spec.?replicas.orValue(0)" }
+    - { name: after, expression: "object.spec.?replicas.orValue(0)" }
   validations:
-    - expression: object.spec.replicas == 0 || 2 * object.spec.replicas > oldObject.spec.replicas
-      message: This would stop half of the members or more. Remove members with coordctl first, and lower members.replicas in smaller steps.
-    - expression: oldObject.spec.replicas == 0 || !object.metadata.?annotations.restoring.hasValue()
+    - expression: >-
+        variables.after == 0 || variables.after >= variables.before
+        || object.metadata.?annotations.shrinkTo.orValue('') == string(variables.after)
+      message: Stopped pods would remain voters. Remove their members with coordctl, and then set members.replicas and members.shrinkTo.
+    - expression: variables.before == 0 || !object.metadata.?annotations.restoring.hasValue()
       message: A restore would stop the running members. Uninstall the release first. Do not roll back to the revision of a restore.
 ---
 apiVersion: admissionregistration.k8s.io/v1
