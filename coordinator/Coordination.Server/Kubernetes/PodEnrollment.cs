@@ -57,6 +57,28 @@ internal sealed partial class PodEnrollment(NodeOptions options, PodOptions pod,
         }
     }
 
+    /// <summary>Waits until no other pod can have the cluster from before a restore. Both would serve behind one service.</summary>
+    /// <exception cref="NodeStartException">The API server cannot be asked.</exception>
+    public async Task WaitForEmptyVolumesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            for (string? logged = null; await FindPodWithDataAsync(cancellationToken) is { } other; logged = other)
+            {
+                if (other != logged)
+                {
+                    LogWaitingForVolume(other);
+                }
+
+                await Task.Delay(Pause, options.TimeProvider, cancellationToken);
+            }
+        }
+        catch (Exception failure) when (ClusterSecret.IsUnavailable(failure) && !cancellationToken.IsCancellationRequested)
+        {
+            throw new NodeStartException($"The volume claims cannot be listed: {failure.Message} Start this member again.", failure);
+        }
+    }
+
     /// <summary>Returns another pod whose volume may have data. A pod that waits for the secret shows that it has none.</summary>
     private async Task<string?> FindPodWithDataAsync(CancellationToken cancellationToken)
     {
@@ -78,4 +100,7 @@ internal sealed partial class PodEnrollment(NodeOptions options, PodOptions pod,
 
     [LoggerMessage(8705, LogLevel.Information, "this member has no data, and waits for the secret {Secret}: {Reason}")]
     private partial void LogWaiting(string secret, string reason);
+
+    [LoggerMessage(8708, LogLevel.Information, "this restored member waits, because {Pod} may have old data; if so, delete its claim")]
+    private partial void LogWaitingForVolume(string pod);
 }

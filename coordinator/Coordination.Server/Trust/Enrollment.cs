@@ -32,20 +32,21 @@ internal static class Enrollment
         try
         {
             using var held = DataDirectory.Lock(path);
+            var pods = trust.Pod is { } pod ? new PodEnrollment(options, pod, loggers.CreateLogger<PodEnrollment>()) : null;
             if (DataDirectory.HasData(path))
             {
-                AdoptRestored(options, path, folder);
+                if (AdoptRestored(options, path, folder) && pods is not null)
+                {
+                    await pods.WaitForEmptyVolumesAsync(cancellationToken);
+                }
+
                 return options;
             }
 
             CheckLogFolder(options, path);
             var token = trust.Join is null ? null : JoinToken.Read(trust.Join);
             await using var probe = new PeerProbe(options.ListenPeerUrls);
-            if (trust.Pod is { } pod)
-            {
-                token = await new PodEnrollment(options, pod, loggers.CreateLogger<PodEnrollment>()).FindTokenAsync(cancellationToken);
-            }
-
+            token = pods is null ? token : await pods.FindTokenAsync(cancellationToken);
             var client = token is null ? null : new JoinClient(options, token, loggers.CreateLogger<JoinClient>());
             return client is null
                 ? await CreateAsync(options, path, probe, cancellationToken)
@@ -81,7 +82,8 @@ internal static class Enrollment
     }
 
     /// <summary>A new CA would cut a member off from the others, so only a restored cluster of one member gets one.</summary>
-    private static void AdoptRestored(NodeOptions options, string path, TrustFolder folder)
+    /// <returns>Whether this is the first start after a restore.</returns>
+    private static bool AdoptRestored(NodeOptions options, string path, TrustFolder folder)
     {
         var identity = IdentityFile.Find(RealFileSystem.Instance, path);
         var isRestored = identity is { Incarnation.IsPending: true };
@@ -100,6 +102,8 @@ internal static class Enrollment
                 $"The data directory {path} has data, but no built-in CA. Give an empty --data-dir, or start the member without --init and "
                 + $"--join. If {folder.AuthorityFile} was lost, copy it from another member."));
         }
+
+        return isRestored;
     }
 
     /// <summary>Checks --wal-dir before the join, because the join removes the previous member at this address.</summary>
