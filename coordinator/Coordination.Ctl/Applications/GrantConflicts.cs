@@ -64,7 +64,8 @@ internal static class GrantConflicts
     /// <summary>Applications share locks, elections and queues on purpose, but hardly a route, the runs of a job, or their keys.</summary>
     private static bool Collide(Grant grant, Grant held) => (grant.Verb, held.Verb)
         is ("job", "job") or ("write", "write" or "job" or "lock" or "campaign" or "queue")
-        ? GrantKeys.Of(held).Where(static access => access.CanWrite).Any(GrantKeys.Of(grant).Single().Overlaps)
+        or ("job" or "lock" or "campaign" or "queue", "write")
+        ? GrantKeys.Of(held).Any(access => GrantKeys.Of(grant).Any(access.Overlaps))
         : RouteClaim.Find(grant.Route) is { } wanted && RouteClaim.Find(held.Route) is { } owned
             && (owned is { Host: null, Path: "/" } ? owned == wanted : owned.Includes(wanted));
 }
