@@ -14,8 +14,8 @@ public sealed class PackageContentTests(Release release)
     private static readonly string[] PartsOfServers =
     [
         "Coordination.Consul", "Coordination.Discovery", "Coordination.Metrics", "Coordination.Orleans.Embedded", "Coordination.Programs",
-        "Coordination.Proxy", "Coordination.Proxy.Declarations", "Coordination.Server", "Coordination.Testing", "Coordination.Tokens",
-        "Coordination.Rollouts",
+        "Coordination.Proxy", "Coordination.Proxy.Declarations", "Coordination.Rollouts", "Coordination.Server", "Coordination.Testing",
+        "Coordination.Tokens",
     ];
 
     private string[] Packages => Directory.GetFiles(release.PackageFolder, "*.nupkg");
