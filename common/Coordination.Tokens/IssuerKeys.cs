@@ -46,7 +46,7 @@ internal sealed partial class IssuerKeys(
     public static IReadOnlyList<SecurityKey> Parse(string json, Uri source) => Select(new JsonWebKeySet(json).GetSigningKeys(), source);
 
     /// <summary>Returns the public keys among the keys of an issuer.</summary>
-    /// <exception cref="InvalidDataException">There is none.</exception>
+    /// <exception cref="InvalidDataException">The issuer has no RSA or EC key.</exception>
     public static IReadOnlyList<SecurityKey> Select(IEnumerable<SecurityKey> all, Uri source)
     {
         SecurityKey[] keys = [.. all.Where(static key => key is AsymmetricSecurityKey).Take(KeysMax)];

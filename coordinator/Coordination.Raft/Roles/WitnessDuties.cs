@@ -93,7 +93,7 @@ internal sealed class WitnessDuties(RaftCore core, ProgressTracker tracker)
     {
         var heir = FindHeirAfter(core.LastHeir) ?? FindHeirAfter(ReplicaId.None);
 
-        // A leader that keeps crashing has the longest log, so it is always ready first. Give the others time to catch up.
+        // Delay the previous heir. A crash-looping leader has the longest log, and would otherwise be chosen in every term.
         if (heir is null || (heir == core.LastHeir && _ticks < core.Options.ElectionTimeoutTicks / 2))
         {
             return null;

@@ -30,7 +30,7 @@ internal sealed class ClusterSecret(NodeOptions options, string name)
         (JsonNode.Parse(await SendAsync(HttpMethod.Get, Own, null, cancellationToken))?["data"]?.AsObject() ?? []).ToDictionary(
             static entry => entry.Key, static entry => Encoding.UTF8.GetString(Convert.FromBase64String($"{entry.Value}")).Trim());
 
-    /// <summary>Sets some keys, and keeps the others.</summary>
+    /// <summary>Updates the given keys with a merge patch.</summary>
     public async Task WriteAsync(Dictionary<string, string> values, CancellationToken cancellationToken)
     {
         var data = new JsonObject(values.Select(static entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value)));

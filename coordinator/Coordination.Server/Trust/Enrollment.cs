@@ -63,7 +63,7 @@ internal static class Enrollment
     }
 
     /// <summary>Refuses the clone of a machine. It would vote in the name of its original.</summary>
-    /// <exception cref="NodeStartException">The member runs at its first address, and this process has another one.</exception>
+    /// <exception cref="NodeStartException">The original member is still running at another address.</exception>
     public static async Task CheckNotRunningAsync(
         NodeOptions options, StoredIdentity identity, MemberListReader reader, CancellationToken cancellationToken)
     {

@@ -64,7 +64,7 @@ public sealed class StoredApplication
     /// <summary>Returns whether both this application and another one may write a key.</summary>
     public bool Shares(ReadOnlySpan<byte> key) => Shared.Contains(key);
 
-    /// <summary>Returns whether there is a key that both this application and another one may write.</summary>
+    /// <summary>Returns whether the writable ranges of two applications overlap.</summary>
     public bool SharesKeysWith(StoredApplication other) => Sharers.Contains(other);
 
     /// <summary>Measures the existing keys that it may write, and the part that another application may write, too.</summary>
