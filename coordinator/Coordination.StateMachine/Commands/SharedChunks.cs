@@ -29,7 +29,8 @@ public sealed class SharedChunks
 
         if (bytes.Length > _chunk.Length - _used)
         {
-            _chunk = GC.AllocateUninitializedArray<byte>(ChunkBytes);
+            // The first arrays are small. Otherwise the log would keep a large one for each thread that has ever proposed a command.
+            _chunk = GC.AllocateUninitializedArray<byte>(Math.Clamp(2 * _chunk.Length, SharedBytesMax, ChunkBytes));
             _used = 0;
         }
 

@@ -22,6 +22,16 @@ public sealed class CommandMemoryTests
         Assert.Same(before, ArrayOf(CommandMemory.Copy(busy, command)));
     }
 
+    [Fact]
+    public async Task The_few_commands_of_a_new_thread_keep_little_memory()
+    {
+        var copy = await Task.Factory.StartNew(
+            static () => CommandMemory.Copy(default, [1, 2, 3]), TestContext.Current.CancellationToken, TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+
+        Assert.InRange(ArrayOf(copy).Length, 3, 4096);
+    }
+
     private static byte[] ArrayOf(ReadOnlyMemory<byte> copy)
     {
         Assert.True(MemoryMarshal.TryGetArray(copy, out var segment));
