@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Partitioning.Memory;
@@ -104,6 +105,7 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
         {
             if (Interlocked.CompareExchange(ref used, seen + bytes, seen) == seen)
             {
+                HeapTrimmer.Current?.OnAllocating(bytes);
                 return true;
             }
         }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Coordination.Raft;
 using Coordination.Raft.Messages;
 using Coordination.Replication.Health;
+using Coordination.Replication.Hosting;
 using Coordination.Replication.Snapshots;
 
 namespace Coordination.Replication.Network;
@@ -34,6 +35,14 @@ internal sealed class ReplicaMessages(
         if (!Filter.Admit(message, published) || (Filter.IsStalled && _new.Count >= StalledMessagesMax))
         {
             return false;
+        }
+
+        if (HeapTrimmer.Current is { } trimmer && message is AppendRequest append)
+        {
+            foreach (var entry in append.Entries.Span)
+            {
+                trimmer.OnAllocating(entry.Data.Length);
+            }
         }
 
         _new.Enqueue(message);

@@ -1,3 +1,4 @@
+using Coordination.Replication.Hosting;
 using Coordination.StateMachine.Mvcc;
 
 namespace Coordination.Replication.Watching;
@@ -275,6 +276,7 @@ internal sealed class FanOut(IWatchEventEncoder encoder, SlowStreams slow, Watch
         {
             encoded = encoder.Encode(happened, withPrevious ? view.FindBefore(happened) : null);
             _encodedBytes += encoded.Length;
+            HeapTrimmer.Current?.OnAllocating(encoded.Length);
         }
 
         return encoded;

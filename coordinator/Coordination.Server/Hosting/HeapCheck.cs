@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime;
 
 namespace Coordination.Server.Hosting;
 
@@ -37,9 +36,8 @@ internal sealed class HeapCheck(long heapBytes)
             var (used, began) = (GC.GetTotalMemory(forceFullCollection: false) + reserved, Stopwatch.GetTimestamp());
             if (used + bytes > bytesMax && began >= _collectAt)
             {
-                // Gaps between large arrays count against the limit, too.
-                GCSettings.LargeObjectHeapCompactionMode = GCLargeObjectHeapCompactionMode.CompactOnce;
-                GC.Collect();
+                // Gaps between large arrays and free regions count against the limit, too.
+                GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
                 _usedBytes = GC.GetTotalMemory(forceFullCollection: false) + (reserved / 4);
                 _collectAt = began + (PausePart * (Stopwatch.GetTimestamp() - began));
             }

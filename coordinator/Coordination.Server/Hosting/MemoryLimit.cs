@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Coordination.Replication.Hosting;
 
 namespace Coordination.Server.Hosting;
 
@@ -20,6 +21,9 @@ internal static partial class MemoryLimit
 
     /// <summary>Below this limit, memory that the C library has freed is returned to the system.</summary>
     private const long TrimmedBytesMax = 1L << 30;
+
+    /// <summary>Each thread keeps buffers, among them one array of each size that it has returned to .NET's shared pool.</summary>
+    private const long HeapBytesPerThread = 4L << 20;
 
     private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(2);
 
@@ -43,6 +47,9 @@ internal static partial class MemoryLimit
 
         if (heap <= HeapCheck.HeapBytesMax)
         {
+            HeapTrimmer.Current = new HeapTrimmer(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+            Client.ThreadPoolGuard.ThreadsMax = (int)(heap / HeapBytesPerThread);
+
             // By default, the shared pool keeps 32 arrays of each size for each core, even if they have megabytes.
             Environment.SetEnvironmentVariable("DOTNET_SYSTEM_BUFFERS_SHAREDARRAYPOOL_MAXPARTITIONCOUNT", "1");
             Environment.SetEnvironmentVariable("DOTNET_SYSTEM_BUFFERS_SHAREDARRAYPOOL_MAXARRAYSPERPARTITION", "2");

@@ -8,9 +8,6 @@ namespace Coordination.Client;
 /// </summary>
 internal sealed class ThreadPoolGuard : IThreadPoolWorkItem
 {
-    /// <summary>The number of threads beyond which only .NET adds more.</summary>
-    private const int ThreadsMax = 512;
-
     private const int AddedMin = 8;
     private const int SamplesMax = 4;
 
@@ -25,6 +22,9 @@ internal sealed class ThreadPoolGuard : IThreadPoolWorkItem
     private readonly object _probeGate = new();
     private long? _probeQueuedAt;
     private (int Before, int Raised, long At)? _minimum;
+
+    /// <summary>Gets or sets the number of threads beyond which only .NET adds more. A server lowers it at its start.</summary>
+    public static int ThreadsMax { get; set; } = 512;
 
     /// <summary>Returns how long a probe has been waiting for a thread; zero if it gets one within a sample.</summary>
     public TimeSpan MeasureDelay()
@@ -50,9 +50,10 @@ internal sealed class ThreadPoolGuard : IThreadPoolWorkItem
         for (var sample = 0; sample < SamplesMax; sample++)
         {
             // More threads do not help if the processors are the limit, and would only run more large requests at the same time.
-            var completed = ThreadPool.CompletedWorkItemCount;
+            // Threads that have waited for the garbage collector are not blocked either.
+            var (completed, paused) = (ThreadPool.CompletedWorkItemCount, GC.GetTotalPauseDuration());
             if (WaitForProbe() || ThreadPool.CompletedWorkItemCount - completed >= ItemsPerThreadMin * ThreadPool.ThreadCount
-                || PoolThreads.CountRunnable() >= Environment.ProcessorCount)
+                || PoolThreads.CountRunnable() >= Environment.ProcessorCount || GC.GetTotalPauseDuration() - paused >= Sample / 2)
             {
                 break;
             }
