@@ -25,5 +25,5 @@ internal static class MemoryRefusals
     /// <summary>The .NET client recognizes this text, and reads smaller pages.</summary>
     public static readonly Refusal ResponseTooLarge = new(
         RefusalKind.ResourceExhausted,
-        "coordination: the response is too large for the memory of this member; read the keys in pages with a limit");
+        "coordination: the response is too large for the memory of this member; read the keys in pages with a limit, sorted only by key");
 }
