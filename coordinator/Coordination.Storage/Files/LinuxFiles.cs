@@ -17,9 +17,12 @@ internal static partial class LinuxFiles
     private const int QuotaExceeded = 122;
     private const int CurrentDirectory = -100;
     private const uint UserAndGroup = 0x8 | 0x10; // STATX_UID | STATX_GID
+    private const uint Links = 0x4; // STATX_NLINK
+    private const int CachedStatusOfHandle = 0x1000 | 0x4000; // AT_EMPTY_PATH | AT_STATX_DONT_SYNC
     private const int StatusBytes = 256;
     private const int UserOffset = 20; // in struct statx, which is the same for all processors
     private const int GroupOffset = 24;
+    private const int LinksOffset = 16;
     private const int OpenDirectoryFlags = 0x10000 | 0x80000; // O_DIRECTORY | O_CLOEXEC
     private const int OpenDirectoryFlagsArm = 0x4000 | 0x80000; // O_DIRECTORY has another value there.
 
@@ -30,6 +33,15 @@ internal static partial class LinuxFiles
 
     [SupportedOSPlatform("linux")]
     public static void SyncAll(SafeFileHandle file, string path) => Check(fsync, file, path, "fsync");
+
+    /// <summary>Returns whether an open file has lost its last name; false if the system does not say.</summary>
+    [SupportedOSPlatform("linux")]
+    public static bool IsDeleted(SafeFileHandle file)
+    {
+        Span<byte> status = stackalloc byte[StatusBytes];
+        return statx((int)file.DangerousGetHandle(), string.Empty, CachedStatusOfHandle, Links, status) == 0
+            && (BitConverter.ToUInt32(status) & Links) != 0 && BitConverter.ToUInt32(status[LinksOffset..]) == 0;
+    }
 
     /// <summary>Reserves space that reads as zeros. Returns false if the file system does not support it.</summary>
     [SupportedOSPlatform("linux")]
@@ -119,7 +131,7 @@ internal static partial class LinuxFiles
 
     [SupportedOSPlatform("linux")]
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int statx(int directory, string path, int flags, uint mask, [Out] byte[] status);
+    private static partial int statx(int directory, string path, int flags, uint mask, Span<byte> status);
 
     [SupportedOSPlatform("linux")]
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

@@ -74,7 +74,13 @@ internal sealed class RealFile : IFile
     {
         if (OperatingSystem.IsLinux())
         {
+            // The sync of a deleted file succeeds, although its data end with the process.
             LinuxFiles.SyncData(_handle, _path);
+            if (LinuxFiles.IsDeleted(_handle))
+            {
+                throw new IOException(
+                    $"A file in {Path.GetDirectoryName(_path)} was deleted while it was in use. Replace this member, or restore a backup.");
+            }
         }
         else
         {
