@@ -65,6 +65,20 @@ public sealed class StorageFaultTests
         await cluster.AwaitServing(cluster.Members.Where(member => member != victim));
     }
 
+    [Fact]
+    public async Task A_member_whose_directory_is_deleted_acknowledges_no_write_and_exits()
+    {
+        await using var cluster = await FaultyCluster.Start(new ClusterSettings { Members = 1 });
+        var member = cluster.Members[0];
+
+        Directory.Delete(Path.Combine(member.Folder.FullName, "data", "wal"), recursive: true);
+
+        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => member.Calls.Put(new() { Key = StoreMessages.Bytes("k") }));
+        using var limit = new CancellationTokenSource(FaultyCluster.RecoveryMax);
+        Assert.Equal(1, await member.Exit(limit.Token));
+        Assert.Contains("was deleted while it was in use", member.Output, StringComparison.Ordinal);
+    }
+
     /// <summary>The member continues while its log has space. It cannot start before there is free space.</summary>
     [Fact]
     public async Task A_member_whose_disk_is_full_does_not_stop_the_others()
@@ -98,6 +112,48 @@ public sealed class StorageFaultTests
             await scene.AwaitWrites();
             File.Delete(ballast);
         }));
+    }
+
+    /// <summary>The even members are one site, and the odd ones the other. Member 0 leads.</summary>
+    [Theory]
+    [InlineData(2, 0)]
+    [InlineData(4, 0)]
+    [InlineData(4, 2)]
+    [Trait("Tier", "Long")]
+    public async Task The_other_site_takes_over_from_one_that_is_cut_off_with_a_full_disk(int members, int full)
+    {
+        await using var disk = await MountedDisk.Small(megabytes: 60);
+        await using var cluster = await FaultyCluster.Start(SmallLog with
+        {
+            Members = members,
+            HasWitness = true,
+            Folders = new Dictionary<int, DirectoryInfo> { [full] = disk.Folder },
+        });
+        var sites = cluster.Members.ToLookup(static member => member.Number % 2);
+
+        // The creation continues if it outlasts the call.
+        await Record.ExceptionAsync(() => cluster.Members[0].Calls.CreatePartition("a/", (uint)members));
+        await cluster.Insist(
+            cluster.Members[0], "create a partition", static calls => calls.Partitions(),
+            static all => all is [_, { Stage: Protocol.V1.Stage.Serving }]);
+        await cluster.MoveLeadership(cluster.Members[0]);
+        foreach (var (near, far) in sites[0].SelectMany(_ => sites[1], static (near, far) => (near, far)))
+        {
+            cluster.Links.Separate(near.Number, far.Number);
+        }
+
+        await WriteThrough(sites[0]);
+        Fill(Path.Combine(disk.Folder.FullName, "ballast"));
+        await WriteThrough(sites[1]);
+
+        File.Delete(Path.Combine(disk.Folder.FullName, "ballast"));
+        cluster.Restore();
+        await WriteThrough(cluster.Members);
+
+        Task WriteThrough(IEnumerable<TestMember> site) => Task.WhenAll(
+            from member in site
+            from key in (string[])["a/1", "b"]
+            select cluster.Insist(member, $"write {key}", calls => calls.Put(new() { Key = StoreMessages.Bytes(key) })));
     }
 
     /// <summary>All members are killed in the end, so that only what is on their disks remains.</summary>

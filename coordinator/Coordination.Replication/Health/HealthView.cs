@@ -47,19 +47,19 @@ internal sealed record HealthView(
     ];
 
     /// <summary>Returns the members that reach a majority with disk space, if this member does not.</summary>
-    public ulong[] FindLeadersWithSpace(ReplicaMembers group, Func<ulong, bool> hasSpace)
-    {
-        return !Reports.ContainsKey(Self) || CanCommit(Self) ? [] :
+    public ulong[] FindLeadersWithSpace(ReplicaMembers group, Func<ulong, bool> hasSpace) =>
+        !Reports.ContainsKey(Self) || CanCommit(group, Self, hasSpace) ? [] : FindCommitters(group, hasSpace);
+
+    /// <summary>
+    /// Returns the voters whose majority needs a full disk, and that cannot hand over, because all who can commit are beyond a cut link.
+    /// Only a member between the two sides, such as a witness, has the reports to see that.
+    /// </summary>
+    public ulong[] FindStranded(ReplicaMembers group, Func<ulong, bool> hasSpace) =>
+        FindCommitters(group, hasSpace) is not { Length: > 0 } leaders ? [] :
         [
-            .. group.Voters.Except(group.Witnesses)
-                .Where(leader => Reports.ContainsKey(leader) && hasSpace(leader) && !HasStalledDisk(leader) && CanCommit(leader)),
+            .. group.Voters.Where(voter => voter != Self && Reports.ContainsKey(voter) && CanCommit(group, voter, static _ => true)
+                && !CanCommit(group, voter, hasSpace) && !leaders.Any(leader => Reaches(voter, leader) && Reaches(leader, voter))),
         ];
-
-        bool CanCommit(ulong leader) => HasMajority(leader, group.Voters) && HasMajority(leader, group.OutgoingVoters);
-
-        bool HasMajority(ulong leader, IReadOnlyList<ulong> voters) =>
-            voters.Count == 0 || voters.Count(voter => Reaches(leader, voter) && hasSpace(voter)) > voters.Count / 2;
-    }
 
     /// <summary>Returns whether a majority of a group waits for the messages of a slow leader, and can do without it.</summary>
     public bool CanReplaceSlowLeader(ReplicaMembers group, ulong leader, TimeSpan diskLatencyMax) =>
@@ -117,6 +117,22 @@ internal sealed record HealthView(
 
         bool HasMajority(ulong leader, IReadOnlyList<ulong> voters) =>
             voters.Count == 0 || voters.Count(voter => IsHealthy(voter) && Reaches(leader, voter)) > voters.Count / 2;
+    }
+
+    private ulong[] FindCommitters(ReplicaMembers group, Func<ulong, bool> hasSpace)
+    {
+        return [.. group.Voters.Except(group.Witnesses).Where(
+            leader => Reports.ContainsKey(leader) && CanStore(leader) && CanCommit(group, leader, CanStore))];
+
+        bool CanStore(ulong member) => hasSpace(member) && !HasStalledDisk(member);
+    }
+
+    private bool CanCommit(ReplicaMembers group, ulong leader, Func<ulong, bool> canStore)
+    {
+        return HasMajority(group.Voters) && HasMajority(group.OutgoingVoters);
+
+        bool HasMajority(IReadOnlyList<ulong> voters) =>
+            voters.Count == 0 || voters.Count(voter => Reaches(leader, voter) && canStore(voter)) > voters.Count / 2;
     }
 
     private bool Reaches(ulong from, ulong to) => from == to || Reports[from].Peers.Contains(to);

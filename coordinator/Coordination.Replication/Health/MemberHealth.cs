@@ -23,6 +23,9 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     /// <summary>The time between transfers to a better connected member. Writes wait during each attempt.</summary>
     private const int TransferPausePeriods = 5;
 
+    /// <summary>The time after which a side without disk space is left.</summary>
+    private const int StrandedPeriods = 3;
+
     /// <summary>The time after a problem in which all replicas are still checked. It outlasts every bypass of a disk or a leader.</summary>
     private const int AftermathPeriods = 6;
 
@@ -127,7 +130,7 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
             CheckDisk(hosted[i], isLeftBehind || (i == 0 && lacksSpace && hosted[i].Replica.CanOthersContinue()));
             if (isRound)
             {
-                CheckSide(hosted[i].Loop);
+                CheckSide(hosted[i]);
                 CheckLinks(hosted[i]);
                 CheckSenders(hosted[i], slowSenders);
             }
@@ -175,12 +178,13 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
     }
 
     /// <summary>Keeps the leadership of a partition on the side of partition 0's leader, because a lock needs both.</summary>
-    /// <remarks>A slow leader is left in the same way.</remarks>
-    private void CheckSide(ReplicaLoop loop)
+    /// <remarks>A slow leader is left in the same way, and so is a side that lacks disk space.</remarks>
+    private void CheckSide(HostedPartition hosted)
     {
+        var (loop, stranded) = (hosted.Loop, FindStranded(hosted));
         var takesSide = _view.Detached.Count > 0 && loop.Partition.Value != 0 && _view.CanDoWithoutDetached(loop.Members.View.Published);
         var (before, leader) = (loop.Filter.Detached, loop.Published.Leader);
-        var detached = takesSide ? _view.Detached : [];
+        var detached = stranded.Length > 0 ? stranded : takesSide ? _view.Detached : [];
         var slow = _slowLeaders.FindLeft(loop, _view, _tick);
         loop.Filter.Detached = slow == 0 ? detached : [.. detached, slow];
         if (loop.Filter.Detached.Contains(leader))
@@ -188,10 +192,20 @@ internal sealed partial class MemberHealth(ulong self, IReplicaNetwork? network,
             loop.Unreachable(new ReplicaId(leader), isGone: true);
             if (!before.Contains(leader))
             {
-                var reason = leader == slow ? "its entries arrive too slowly" : "it cannot reach the leader of partition 0";
+                var reason = leader == slow ? "its entries arrive too slowly"
+                    : stranded.Length > 0 ? "it reaches no majority with disk space"
+                    : "it cannot reach the leader of partition 0";
                 LogLeaving(logger, leader, loop.Partition.Value, reason);
             }
         }
+    }
+
+    /// <summary>Ignores a short problem, because the holders on a side lose their locks when it is left.</summary>
+    private ulong[] FindStranded(HostedPartition hosted)
+    {
+        var stranded = _view.FindStranded(hosted.Loop.Members.View.Published, member => !hosted.Replica.IsDiskFull(member));
+        hosted.StrandedRounds = stranded.Length == 0 ? 0 : hosted.StrandedRounds + 1;
+        return hosted.StrandedRounds > StrandedPeriods * HealthExchange.RoundsPerPeriod ? stranded : [];
     }
 
     /// <summary>Moves the leadership to a member that reaches both ends of a cut link, so that both can serve.</summary>

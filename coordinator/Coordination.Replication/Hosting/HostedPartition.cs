@@ -24,6 +24,9 @@ internal sealed record HostedPartition(ReplicaStorage Storage, ReplicaLoop Loop,
     /// <summary>Gets or sets its first tick for a transfer to a leader with faster incoming links.</summary>
     public long NextReliefTick { get; set; }
 
+    /// <summary>Gets or sets its consecutive rounds in which one side of a cut link lacked disk space.</summary>
+    public long StrandedRounds { get; set; }
+
     /// <summary>Closes the store of a stopped replica, after making it durable if <paramref name="flush"/> is true.</summary>
     public void Close(bool flush)
     {

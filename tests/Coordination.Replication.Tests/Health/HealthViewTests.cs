@@ -58,6 +58,22 @@ public sealed class HealthViewTests
     }
 
     [Fact]
+    public void A_witness_leaves_the_site_with_a_full_disk_only_if_the_other_can_commit()
+    {
+        var sites = Group with { Voters = [1, 2, 3, 4, 5], Witnesses = [1] };
+        var (all, east, west) = (Healthy with { Peers = [1, 2, 3, 4, 5] }, Healthy, Healthy with { Peers = [1, 4, 5] });
+        var stalled = west with { WasBypassed = true, DiskLatency = TimeSpan.FromSeconds(9) };
+        var cut = ViewOf(all, east, east, west, west);
+
+        Assert.Equal([2UL, 3], cut.FindStranded(sites, static member => member != 2));
+        Assert.Empty(cut.FindStranded(sites, static _ => true));
+        Assert.Empty(cut.FindStranded(sites, static member => member != 1));
+        Assert.Empty(cut.FindStranded(sites, static member => member is not (2 or 4)));
+        Assert.Empty(ViewOf(all, east, east, west, stalled).FindStranded(sites, static member => member != 2));
+        Assert.Empty(ViewOf(all, all, all, all, all).FindStranded(sites, static member => member != 2));
+    }
+
+    [Fact]
     public void Partition_whose_majority_is_detached_stays_there()
     {
         var detached = Healthy with { HasLeader = false };
