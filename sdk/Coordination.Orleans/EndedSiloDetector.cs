@@ -13,7 +13,7 @@ namespace Coordination.Orleans;
 /// joins, and later those on a machine to which a connection was closed. Thread-safe.
 /// </summary>
 internal sealed partial class EndedSiloDetector(
-    ProviderStore store, IMembershipTable table, IClusterMembershipService membership, ILocalSiloDetails self,
+    ProviderStore store, IMembershipTable table, IClusterMembershipService membership, ILocalSiloDetails self, IFatalErrorHandler fatal,
     IOptions<ClusterMembershipOptions> options, ILogger<EndedSiloDetector> logger) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     /// <summary>The pauses before the checks of a port. A process that ends can close its connections before its port.</summary>
@@ -28,7 +28,7 @@ internal sealed partial class EndedSiloDetector(
     /// <summary>The time for an answer if a firewall may be the cause. The other silo may first have to leave a frozen server.</summary>
     private static readonly TimeSpan IsolatedAnswerMax = TimeSpan.FromSeconds(8);
 
-    private readonly MembershipWatch _watch = new(store, self.SiloAddress, membership, logger);
+    private readonly MembershipWatch _watch = new(store, self.SiloAddress, membership, fatal, logger);
     private readonly CancellationTokenSource _leaving = new();
     private readonly CancellationTokenSource _stopping = new();
     private volatile bool _isActive;

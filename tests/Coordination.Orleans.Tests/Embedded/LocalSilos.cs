@@ -91,7 +91,7 @@ internal sealed class LocalSilos : IAsyncDisposable
 
             // Silos on a busy machine respond late, and must not declare each other dead.
             silo.Configure<ClusterMembershipOptions>(static membership => membership.ProbeTimeout = TimeSpan.FromSeconds(20));
-            silo.Services.AddSingleton<IFatalErrorHandler>(_ => new Errors(FatalErrors));
+            silo.Services.AddSingleton<IFatalErrorHandler>(_ => new FatalErrorLog(FatalErrors));
             before?.Invoke(silo);
             silo.UseEmbeddedCoordination(store =>
             {
@@ -103,12 +103,5 @@ internal sealed class LocalSilos : IAsyncDisposable
         });
         _hosts.Add(builder.Build());
         return _hosts[^1];
-    }
-
-    private sealed class Errors(ConcurrentQueue<string?> errors) : IFatalErrorHandler
-    {
-        public bool IsUnexpected(Exception exception) => true;
-
-        public void OnFatalException(object? sender = null, string? context = null, Exception? exception = null) => errors.Enqueue(context);
     }
 }
