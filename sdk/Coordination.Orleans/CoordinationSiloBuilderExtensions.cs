@@ -51,7 +51,7 @@ public static class CoordinationSiloBuilderExtensions
 
     /// <summary>Adds a grain storage.</summary>
     /// <param name="builder">The silo.</param>
-    /// <param name="name">The name by which grains choose the storage. It is not part of the keys.</param>
+    /// <param name="name">The name by which grains choose the storage. It is not part of the keys: set a prefix to separate them.</param>
     /// <param name="configure">Sets the options; null for the default.</param>
     public static ISiloBuilder AddCoordinationGrainStorage(
         this ISiloBuilder builder, string name, Action<CoordinationGrainStorageOptions>? configure = null)
@@ -61,12 +61,17 @@ public static class CoordinationSiloBuilderExtensions
         builder.Services.TryAddEnumerable(ServiceDescriptor.Transient<
             IPostConfigureOptions<CoordinationGrainStorageOptions>,
             DefaultStorageProviderSerializerOptionsConfigurator<CoordinationGrainStorageOptions>>());
+        builder.Services.TryAddSingleton<SharedStateKeys>();
         builder.Services.AddGrainStorage(name, static (services, name) =>
         {
             var options = services.GetRequiredService<IOptionsMonitor<CoordinationGrainStorageOptions>>().Get(name);
+            var keys = ProviderStore.OfService(services, options, ProviderStore.States);
+            var shared = services.GetRequiredService<SharedStateKeys>();
             return new CoordinationGrainStorage(
-                new StateStore(ProviderStore.OfService(services, options, ProviderStore.States)), options.GrainStorageSerializer,
-                services.GetRequiredService<IActivatorProvider>(), options.SpaceWait);
+                new StateStore(keys), options.GrainStorageSerializer, services.GetRequiredService<IActivatorProvider>(), options.SpaceWait)
+            {
+                Reading = (type, state) => shared.OnRead(name, keys, type, state),
+            };
         });
         return builder;
     }

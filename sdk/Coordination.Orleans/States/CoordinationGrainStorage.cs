@@ -15,6 +15,9 @@ internal sealed class CoordinationGrainStorage(
 {
     private static readonly TimeSpan SpacePause = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Gets the action that receives the grain type and the name of each state that is read.</summary>
+    public Action<GrainType, string>? Reading { get; init; }
+
     /// <inheritdoc/>
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
@@ -31,6 +34,7 @@ internal sealed class CoordinationGrainStorage(
     public async Task ReadStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
+        Reading?.Invoke(grainId.Type, stateName);
         if (await store.FindAsync(grainId, stateName, cancellationToken).ConfigureAwait(false) is not var (value, version))
         {
             Reset(grainState);
