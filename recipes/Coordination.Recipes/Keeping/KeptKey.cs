@@ -41,9 +41,11 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     /// <summary>The lowest revision that this owner has written. A successor's key has a higher revision.</summary>
     private long _firstRevision;
 
-    // Used only by the loop once it runs: the session of the key, and the last known revision of the key.
+    // Used only by the loop once it runs: the key's session and last known revision, the owner's last write, and an edit to keep.
     private LeaseSession? _session;
     private long _revision;
+    private (LeaseId Lease, Value? Value) _stored;
+    private Func<Value, Value>? _edit;
     private Task _loop = Task.CompletedTask;
     private Task _watch = Task.CompletedTask;
     private bool _isOver;
@@ -53,6 +55,12 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
 
     /// <summary>Gets a function that decides whether a deleted key is written again immediately, and not with its next change.</summary>
     public Func<bool>? IsRequired { get; init; }
+
+    /// <summary>
+    /// Gets a function that compares the owner's last value with the key that another client has edited. It returns what to change in later
+    /// values while the key exists, or null to overwrite the edit.
+    /// </summary>
+    public Func<Value, KeyValue, Func<Value, Value>?>? FindEdit { get; init; }
 
     /// <summary>Writes the key, replacing an existing one, and starts to keep it.</summary>
     public async Task StartAsync(Value first, CancellationToken cancellationToken)
@@ -69,6 +77,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
             throw;
         }
 
+        _stored = (_session.Id, first);
         _watch = AwaitReplacementAsync(_revision);
         _loop = RunAsync(_session, first);
         store.Scope.Add(this);
@@ -312,8 +321,9 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     private async Task<bool> TryReplaceAsync(LeaseId lease, Value? value, CancellationToken cancellationToken)
     {
         var began = Stopwatch.GetTimestamp();
+        var edited = value is { } own && _edit is not null ? _edit(own) : value;
         var (isWritten, present) = await Retry.UntilAnsweredAsync(
-            token => _key.WriteAsync(value, lease, _revision, token), cancellationToken).ConfigureAwait(false);
+            token => _key.WriteAsync(edited, lease, _revision, token), cancellationToken).ConfigureAwait(false);
         if (await IsReplacedAsync(present, cancellationToken).ConfigureAwait(false))
         {
             CancelReplacedToken();
@@ -326,9 +336,27 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
             return true;
         }
 
+        _edit = !present.Exists ? null : isWritten ? _edit : await ReadEditAsync(edited, cancellationToken).ConfigureAwait(false);
+        _stored = isWritten ? (lease, value) : _stored;
         _revision = present.Revision;
         Volatile.Write(ref _writtenTime, isWritten ? began : _writtenTime);
         Volatile.Write(ref _firstRevision, isWritten && present.Exists ? Math.Min(_firstRevision, _revision) : _firstRevision);
         return isWritten;
+    }
+
+    private async Task<Func<Value, Value>?> ReadEditAsync(Value? attempted, CancellationToken cancellationToken)
+    {
+        if (FindEdit is null || _stored.Value is not { } own)
+        {
+            return null;
+        }
+
+        // The key can also be an attempt whose response was lost, or a predecessor's that a restore has brought back.
+        var read = await Retry.UntilAnsweredAsync(token => store.KeyValues.GetAsync(key, cancellationToken: token), cancellationToken)
+            .ConfigureAwait(false);
+        return read.KeyValue is not { } present ? null
+            : present.Value == attempted ? _edit
+            : present.Lease == _stored.Lease ? FindEdit(own, present)
+            : null;
     }
 }

@@ -35,7 +35,11 @@ public sealed partial class ServiceRegistration : IInstanceRegistration
         }
 
         // A deregistered leader would keep the election, and leave its service without a leader.
-        _key = new KeptKey(store, key, options.TimeToLive) { IsRequired = () => Instance.LeaderToken is not null };
+        _key = new KeptKey(store, key, options.TimeToLive)
+        {
+            IsRequired = () => Instance.LeaderToken is not null,
+            FindEdit = OperatorDrain.Find,
+        };
         _proxies = new ProxyDrain(store, prefix.ToString(), instance.Service, instance.Id, options.TimeProvider);
         _scope = store.Scope;
         _options = options;

@@ -50,6 +50,28 @@ public sealed class ReplacementTests(SharedServers servers)
     }
 
     [Theory, EveryServer]
+    public async Task A_drain_by_an_operator_outlasts_the_writes_of_the_instance_until_it_is_undone(ServerKind kind)
+    {
+        await using var client = servers.Connect(kind);
+        var registry = new ServiceRegistry(client.Root);
+        await using var registration = await registry.RegisterAsync(Orders, cancellationToken: Cancelled);
+
+        foreach (var isDraining in (bool[])[true, false])
+        {
+            await registry.UpdateAsync("orders", "orders-1", instance => instance with { IsDraining = isDraining }, Cancelled);
+            await registration.ReportAsync(InstanceHealth.Critical, null, Cancelled);
+            await registration.ReportAsync(InstanceHealth.Passing, null, Cancelled);
+            Assert.Equal(isDraining ? 0 : 1, (await registry.GetInstancesAsync("orders", cancellationToken: Cancelled)).Count);
+        }
+
+        // The instance can end its own drain, also after another edit.
+        await registration.UpdateAsync(instance => instance with { IsDraining = true }, Cancelled);
+        await registry.UpdateAsync("orders", "orders-1", instance => instance with { Weight = 7 }, Cancelled);
+        await registration.UpdateAsync(instance => instance with { IsDraining = false }, Cancelled);
+        Assert.Single(await registry.GetInstancesAsync("orders", cancellationToken: Cancelled));
+    }
+
+    [Theory, EveryServer]
     public async Task A_lost_lease_or_a_change_by_others_is_not_a_replacement(ServerKind kind)
     {
         var clock = new ClientClock();
