@@ -1,3 +1,4 @@
+using Coordination.Api.Applications;
 using Coordination.Partitioning.Memory;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -20,9 +21,25 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
 
     private readonly Lock _lock = new();
     private ConnectionMemory? _connection;
+    private ApplicationAccount? _application;
     private int _bytes;
+    private long _watchBytes;
 
-    public override long SparedBytes => (_connection?.Bytes ?? 0) / SparedPart;
+    /// <remarks>An application leaves as much as it has, so it gets at most half of what the others leave.</remarks>
+    public override long SparedBytes => Math.Max((_connection?.Bytes ?? 0) / SparedPart, _application?.WatchBytes ?? 0);
+
+    /// <summary>Counts the watches and waits of this call for an application.</summary>
+    public void ChargeTo(ApplicationAccount application)
+    {
+        lock (_lock)
+        {
+            if (_application is null)
+            {
+                _application = application;
+                application.AddWatchBytes(_watchBytes);
+            }
+        }
+    }
 
     /// <summary>Reserves the memory of the call itself, or returns false.</summary>
     public bool TryOpen(MemoryUse use)
@@ -45,7 +62,15 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     public override void OnReserved(bool isData, long growth)
     {
         base.OnReserved(isData, growth);
-        _connection?.Add(isData ? 0 : growth);
+        if (!isData)
+        {
+            lock (_lock)
+            {
+                _watchBytes += growth;
+                _connection?.Add(growth);
+                _application?.AddWatchBytes(growth);
+            }
+        }
     }
 
     public override void Abort()

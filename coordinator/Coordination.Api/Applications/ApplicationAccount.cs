@@ -15,6 +15,7 @@ internal sealed partial class ApplicationAccount(string name, ILogger logger)
     private readonly long[] _open = new long[Enum.GetValues<Pool>().Length];
     private CancellationTokenSource _ended = new();
     private long _requests;
+    private long _watchBytes;
     private long _warnAt;
 
     /// <summary>The things that are counted while they are open.</summary>
@@ -29,10 +30,18 @@ internal sealed partial class ApplicationAccount(string name, ILogger logger)
 
     public string Name => name;
 
+    /// <summary>Gets the pace of its large writes. It uses the system's clock, because tests can stop the injected one.</summary>
+    public BulkWrites Bulk { get; } = new(TimeProvider.System);
+
     public long Requests => Volatile.Read(ref _requests);
 
     /// <summary>Gets a token that ends the streams which are open now.</summary>
     public CancellationToken Ended => Volatile.Read(ref _ended).Token;
+
+    /// <summary>Gets the memory of its watches and waiting calls.</summary>
+    public long WatchBytes => Volatile.Read(ref _watchBytes);
+
+    public void AddWatchBytes(long bytes) => Interlocked.Add(ref _watchBytes, bytes);
 
     public long CountOpen(Pool pool) => Volatile.Read(ref _open[(int)pool]);
 

@@ -1,4 +1,7 @@
 using System.Collections.Concurrent;
+using Coordination.Api.Admission;
+using Coordination.Applications;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
 using Coordination.StateMachine.Applications;
@@ -58,6 +61,11 @@ internal sealed class ApplicationAccounts : IAsyncDisposable
         var permit = new StreamPermit(account, pool, account.Ended);
         var application = FindApplication(user);
         account.OnRequest();
+        if (application?.FindLimit(BudgetKind.Streams) is not null)
+        {
+            (CallMemory.Current as HttpCallMemory)?.ChargeTo(account);
+        }
+
         return application is { IsEvicted: true } ? throw EtcdErrors.Refuse(EtcdErrors.Evicted(account.Name))
             : account.Open(pool, application) is { } refusal ? throw EtcdErrors.Refuse(refusal)
             : permit;

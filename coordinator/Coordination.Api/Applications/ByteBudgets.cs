@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Coordination.Api.Requests;
 using Coordination.Applications;
 using Coordination.Partitioning.Requests;
-using Coordination.Replication;
 using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Applications;
 using Coordination.StateMachine.Commands;
@@ -10,10 +9,10 @@ using Coordination.StateMachine.Commands;
 namespace Coordination.Api.Applications;
 
 /// <summary>
-/// Checks the budgets <c>bytes</c> and <c>history</c> before this member proposes a write to one partition, as it checks the quota. It
+/// Checks the budgets <c>bytes</c> and <c>history</c> before this member proposes a write to any partition, as it checks the quota. It
 /// counts the applied writes of all members, and its own pending ones. Writes without a put always pass. Thread-safe.
 /// </summary>
-internal sealed class ByteBudgets(PartitionReplica replica, ApplicationAccounts accounts, RecentWrites recent)
+internal sealed class ByteBudgets(ApplicationReplicas replicas, ApplicationAccounts accounts, RecentWrites recent)
 {
     /// <summary>The reserve is the budget divided by this number.</summary>
     private const int ReserveDivisor = 4;
@@ -23,39 +22,45 @@ internal sealed class ByteBudgets(PartitionReplica replica, ApplicationAccounts 
     /// <summary>Admits a write. The caller disposes the result when the write has ended; it is null if nothing is counted.</summary>
     /// <param name="caller">The user.</param>
     /// <param name="operation">The write.</param>
-    /// <param name="partition">The partition of the replica.</param>
+    /// <param name="partition">The partition of the write.</param>
     /// <exception cref="RefusedException">A budget is used up.</exception>
-    public ValueTask<IDisposable?> AdmitAsync(CommandCaller? caller, Operation operation, LocalPartition partition)
+    public async ValueTask<IDisposable?> AdmitAsync(CommandCaller? caller, Operation operation, LocalPartition partition)
     {
         if (accounts.FindApplication(caller?.User) is not { } application
             || (application.FindLimit(BudgetKind.Bytes) is null && application.FindLimit(BudgetKind.History) is null)
-            || WriteSize.Of(operation, replica.View, application) is not { Written: > 0 } size)
+            || WriteSize.Of(operation, partition.Replica.View, application) is not { Written: > 0 } size)
         {
-            return default;
+            return null;
+        }
+
+        if (size.Largest >= BulkWrites.BytesMin && application.FindLimit(BudgetKind.History) is { } historyMax)
+        {
+            await accounts.Get(application).Bulk.WaitAsync(size.Written, historyMax).ConfigureAwait(false);
+            size = WriteSize.Of(operation, partition.Replica.View, application);
         }
 
         var writes = _writes.TryGetValue(application.Name, out var known)
             ? known
-            : _writes.GetOrAdd(application.Name, new PendingWrites(new StoredBytesMeter(replica, accounts, application.Name)));
-        return TryAdmit(writes, application, size, isFresh: false, out _) is { } permit
-            ? new(permit)
-            : AdmitMeasuredAsync(writes, caller!.User, operation, partition);
+            : _writes.GetOrAdd(application.Name, new PendingWrites(new StoredBytesMeter(replicas, accounts, application.Name)));
+        return TryAdmit(writes, application, size, isFresh: false, out _)
+            ?? await AdmitMeasuredAsync(writes, caller!.User, operation, partition).ConfigureAwait(false);
     }
 
     private static long WithReserve(long limit, WriteSize size) =>
         size.UsesReserve ? limit + Math.Min(limit / ReserveDivisor, long.MaxValue - limit) : limit;
 
-    /// <summary>Decides with all deletions and compactions that were acknowledged before. The wait also slows a flood.</summary>
+    /// <summary>Decides with the partition's acknowledged deletions and compactions. The wait also slows a flood.</summary>
     private async ValueTask<IDisposable?> AdmitMeasuredAsync(
         PendingWrites writes, string user, Operation operation, LocalPartition partition)
     {
-        await writes.Meter.MeasureAsync(() => partition.ReadAsync().AsTask()).ConfigureAwait(false);
+        await partition.ReadAsync().ConfigureAwait(false);
+        await writes.Meter.MeasureAsync().ConfigureAwait(false);
         if (accounts.FindApplication(user) is not { } application)
         {
             return null;
         }
 
-        var size = WriteSize.Of(operation, replica.View, application);
+        var size = WriteSize.Of(operation, partition.Replica.View, application);
         return TryAdmit(writes, application, size, isFresh: true, out var budget) ?? throw new RefusedException(
             accounts.Get(application).Refuse(budget, budget.Kind == BudgetKind.Bytes ? "delete keys" : recent.Remedy));
     }
@@ -76,7 +81,7 @@ internal sealed class ByteBudgets(PartitionReplica replica, ApplicationAccounts 
             }
 
             if (application.FindLimit(BudgetKind.History) is { } historyMax
-                && recent.Count(replica, application.Name) + writes.Written + size.Written > WithReserve(historyMax, size))
+                && recent.Count(application) + writes.Written + size.Written > WithReserve(historyMax, size))
             {
                 exceeded = new Budget(BudgetKind.History, historyMax);
                 return null;

@@ -1,11 +1,9 @@
 using Coordination.Api.Administration;
 using Coordination.Api.Requests;
 using Coordination.Applications;
-using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.V1;
-using Coordination.Replication;
 using Coordination.Replication.Hosting;
 using Coordination.StateMachine.Applications;
 using static Coordination.Api.Applications.ApplicationAccount;
@@ -14,7 +12,7 @@ namespace Coordination.Api.Applications;
 
 /// <summary>The service <c>coordination.v1.Budgets</c>. Thread-safe.</summary>
 internal sealed class UsageService(
-    LocalPartition home, PartitionMaps maps, PartitionStores stores, ApplicationAccounts accounts, RecentWrites recent, OtherMembers others,
+    LocalPartition home, ApplicationReplicas replicas, ApplicationAccounts accounts, RecentWrites recent, OtherMembers others,
     PartitionHost host, EtcdServiceOptions options)
 {
     /// <summary>The budgets that members enforce. Proxies enforce that for routes.</summary>
@@ -69,12 +67,12 @@ internal sealed class UsageService(
         return new ListOwnedLeasesResponse { LeaseIds = { ids } };
     }
 
-    /// <summary>Returns the usage of a budget on this member, in the partition where it is highest.</summary>
+    /// <summary>Returns the usage of a budget on this member.</summary>
     public long Measure(StoredApplication application, BudgetKind kind) => kind switch
     {
         BudgetKind.Leases => home.Replica.CountLeases(application.Name),
-        BudgetKind.Bytes => ReplicasOf(application).Max(replica => application.Measure(replica.View).All),
-        BudgetKind.History => ReplicasOf(application).Max(replica => recent.Count(replica, application.Name)),
+        BudgetKind.Bytes => replicas.Measure(application).All,
+        BudgetKind.History => recent.Count(application),
         BudgetKind.Streams => Math.Max(
             accounts.Get(application).CountOpen(Pool.Streams), accounts.Get(application).CountOpen(Pool.RenewalStreams)),
         _ => accounts.Get(application).CountOpen(Pool.Watches),
@@ -89,10 +87,6 @@ internal sealed class UsageService(
             own.Refusals += added.Refusals;
         }
     }
-
-    private IEnumerable<PartitionReplica> ReplicasOf(StoredApplication application) =>
-        application.Writable.SelectMany(range => maps.Current.Split(range)).Select(static slice => slice.Partition.Id).Distinct()
-            .Select(stores.FindReplica).OfType<PartitionReplica>().Union([home.Replica]);
 
     private ApplicationUsage Describe(StoredApplication application) => new()
     {

@@ -18,6 +18,9 @@ internal readonly record struct WriteSize(long Written, long Growth, bool IsShar
 
     private static readonly byte[] DelaySuffix = Encoding.UTF8.GetBytes(WaiterKeys.DelaySuffix);
 
+    /// <summary>Gets the size of its largest put. It stays small when a lock stream merges many acquisitions.</summary>
+    public long Largest { get; private init; }
+
     /// <summary>Gets a value that indicates whether it may use the reserve, as the writes of locks and consumers do.</summary>
     public bool UsesReserve => HasLeaseOrDeletion && Net <= SmallBytesMax;
 
@@ -31,7 +34,7 @@ internal readonly record struct WriteSize(long Written, long Growth, bool IsShar
 
                 // The marker of a lock delay gets its lease later.
                 var isLeased = put.Lease != 0 || put.IgnoreLease || put.Key.AsSpan().EndsWith(DelaySuffix);
-                return new WriteSize(size, Math.Max(0, size - before), application.Shares(put.Key), isLeased, size);
+                return new WriteSize(size, Math.Max(0, size - before), application.Shares(put.Key), isLeased, size) { Largest = size };
             case TxnOperation txn:
                 var (first, second) = (Of(txn.Success, view, application), Of(txn.Failure, view, application));
                 return first.Add(second) with
@@ -60,5 +63,8 @@ internal readonly record struct WriteSize(long Written, long Growth, bool IsShar
 
     private WriteSize Add(WriteSize other) => new(
         Written + other.Written, Growth + other.Growth, IsShared || other.IsShared, HasLeaseOrDeletion || other.HasLeaseOrDeletion,
-        Net + other.Net);
+        Net + other.Net)
+    {
+        Largest = Math.Max(Largest, other.Largest),
+    };
 }

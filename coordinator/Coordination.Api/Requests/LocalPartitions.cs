@@ -14,7 +14,7 @@ namespace Coordination.Api.Requests;
 /// <summary>Creates the <see cref="LocalPartition"/> of each replica, with its quota. Thread-safe.</summary>
 internal sealed class LocalPartitions(
     PartitionHost host, NodeIdentity identity, ClientMemory memory, ClusterMembers members, EtcdServiceOptions options, TimeProvider time,
-    ApplicationAccounts accounts, RecentWrites recent, ILogger<SpaceGuard> logger) : ILocalPartitions
+    ByteBudgets budgets, ILogger<SpaceGuard> logger) : ILocalPartitions
 {
     private readonly RequestMemory _pending = new(options.PendingRequestBytesMax);
     private readonly BoundedReads _reads = new(memory, options);
@@ -25,7 +25,6 @@ internal sealed class LocalPartitions(
     {
         var quota = new SpaceQuota(options.QuotaBytes, () => replica.SizeBytes, time);
         var space = new SpaceGuard(replica, quota, host, time, logger);
-        var budgets = new ByteBudgets(replica, accounts, recent);
         return new LocalPartition(replica, host.Default, identity, space, budgets, _exemption, _pending, shown, _reads, memory, options);
     }
 }

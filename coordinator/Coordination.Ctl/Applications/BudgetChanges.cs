@@ -8,6 +8,12 @@ namespace Coordination.Ctl.Applications;
 /// <summary>Reads budgets as people type them. A limit of null removes its budget.</summary>
 internal static partial class BudgetChanges
 {
+    /// <summary>A waiting call with its connection takes about a third of this.</summary>
+    private const int CapacityPerStream = 256 << 10;
+
+    /// <summary>What fits into the smallest member. A lower capacity comes from a quota, which does not limit streams.</summary>
+    private const int StreamsMin = 230;
+
     /// <summary>Gets the budgets of a new application on members with enough memory.</summary>
     public static IReadOnlyDictionary<BudgetKind, long?> Defaults { get; } = new Dictionary<BudgetKind, long?>
     {
@@ -26,6 +32,7 @@ internal static partial class BudgetChanges
         {
             [BudgetKind.Bytes] = Fit(BudgetKind.Bytes, capacityBytes / 4),
             [BudgetKind.History] = Fit(BudgetKind.History, capacityBytes / 3),
+            [BudgetKind.Streams] = Fit(BudgetKind.Streams, Math.Max(StreamsMin, capacityBytes / CapacityPerStream)),
         };
 
         static long Fit(BudgetKind kind, long share) => Math.Min(Defaults[kind]!.Value, share >= 1 << 20 ? share >> 20 << 20 : share);

@@ -9,8 +9,8 @@ internal static class BudgetCommands
         A limit is a number, a size such as 64MiB, or unlimited. The words defaults and unlimited alone set all budgets:
 
           leases=10000     leases and sessions in the cluster
-          bytes=64MiB      existing keys in each partition
-          history=128MiB   writes to each partition that cannot be compacted yet; by default, those of 5 minutes
+          bytes=64MiB      existing keys on each member
+          history=128MiB   writes on each member that cannot be compacted yet; by default, those of 5 minutes
           streams=1000     streams and waiting calls on each member
           watches=10000    watches on each member
           routes=100       routes of its services

@@ -240,6 +240,8 @@ internal static class NodeServices
         services.AddSingleton<LockStreamService>();
         AddService<CompactionService, KeyValueMethods>(services);
         services.AddSingleton<LeaseAccess>();
+        services.AddSingleton<ApplicationReplicas>();
+        services.AddSingleton<ByteBudgets>();
         services.AddSingleton<LeaseBudgets>();
         services.AddSingleton<RecentWrites>();
         AddService<UsageService, UsageMethods>(services);

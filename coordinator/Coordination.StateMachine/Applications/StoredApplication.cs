@@ -68,11 +68,12 @@ public sealed class StoredApplication
     public bool SharesKeysWith(StoredApplication other) => Sharers.Contains(other);
 
     /// <summary>Measures the existing keys that it may write, and the part that another application may write, too.</summary>
-    public (long All, long Shared) Measure(StoreView view)
+    /// <param name="locate">Divides a range by the views that have its keys. A part without a view is not counted.</param>
+    public (long All, long Shared) Measure(Func<KeyRange, IEnumerable<(StoreView? View, KeyRange Range)>> locate)
     {
-        ArgumentNullException.ThrowIfNull(view);
-        return (Writable.Sum(SizeOf), Shared.Ranges.Sum(SizeOf));
+        return (SizeOf(Writable), SizeOf(Shared.Ranges));
 
-        long SizeOf(KeyRange range) => view.Index.Measure(range, needsBytes: true).Bytes;
+        long SizeOf(IEnumerable<KeyRange> ranges) =>
+            ranges.SelectMany(locate).Sum(static part => part.View?.Index.Measure(part.Range, needsBytes: true).Bytes ?? 0);
     }
 }

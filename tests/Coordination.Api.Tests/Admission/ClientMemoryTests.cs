@@ -1,5 +1,8 @@
+using Coordination.Api.Admission;
+using Coordination.Api.Applications;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -29,6 +32,24 @@ public sealed class ClientMemoryTests
         await waiting;
 
         Assert.Equal(51 * Megabyte, _memory.UsedBytes);
+    }
+
+    [Fact]
+    public void The_calls_of_an_application_leave_memory_for_the_watches_of_others()
+    {
+        var shop = new ApplicationAccount("shop", NullLogger.Instance);
+        using HttpCallMemory first = new(_memory, 1, new FeatureCollection()), second = new(_memory, 1, new FeatureCollection());
+        using var other = Holding(0);
+        using (first.OpenWatch(30 * Megabyte))
+        {
+            first.ChargeTo(shop);
+            second.ChargeTo(shop);
+
+            Assert.Throws<RefusedException>(() => second.OpenWatch(Megabyte));
+            other.OpenWatch(30 * Megabyte).Dispose();
+        }
+
+        Assert.Equal(0, shop.WatchBytes);
     }
 
     [Fact]

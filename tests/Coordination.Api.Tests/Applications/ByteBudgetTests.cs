@@ -162,9 +162,26 @@ public sealed class ByteBudgetTests
         }
 
         Assert.Equal(32 << 10, (await cluster.UsageAsync("shop", "bytes")).Used);
-        await shop.KeyValues.PutAsync("locks/shop/data", "in partition 0", null, Token);
         await partitions.JoinPartitionAsync(new() { PartitionId = created.Partition.Id }, cancellationToken: Token);
         await ExceedsAsync("bytes=32KiB", shop.KeyValues.PutAsync("shop/x", "", null, Token));
+    }
+
+    [Theory]
+    [InlineData("bytes")]
+    [InlineData("history")]
+    public async Task Partitions_do_not_multiply_a_budget(string budget)
+    {
+        await using var cluster = await StartAsync();
+        await using var shop = await cluster.AddAsync("shop", $"{budget}=32768");
+        await FillAsync(shop, "shop/", 1);
+        await new Partitions.PartitionsClient(cluster.Root).CreatePartitionAsync(
+            new() { Prefix = ByteString.CopyFromUtf8("shop/1") }, cancellationToken: Token);
+
+        await shop.KeyValues.PutAsync("shop/1", Large, null, Token);
+
+        await ExceedsAsync($"{budget}=32KiB", shop.KeyValues.PutAsync("shop/10", "", null, Token));
+        await ExceedsAsync($"{budget}=32KiB", shop.KeyValues.PutAsync("shop/x", "", null, Token));
+        Assert.Equal(32 << 10, (await cluster.UsageAsync("shop", budget)).Used);
     }
 
     private static async Task FillAsync(CoordinationClient client, string prefix, int count)

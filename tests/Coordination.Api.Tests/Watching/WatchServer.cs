@@ -65,12 +65,14 @@ internal sealed class WatchServer : IAsyncDisposable
             new StoredIdentity(11, 12, []), isNew: true, TimeProvider.System, NullLogger<ClusterMembers>.Instance);
         builder.Services.AddSingleton(identity);
         builder.Services.AddSingleton(_ => new RevisionTimes(host, maps, TimeProvider.System));
+        builder.Services.AddSingleton(new ApplicationReplicas(host, maps));
         builder.Services.AddSingleton<RecentWrites>();
+        builder.Services.AddSingleton<ByteBudgets>();
         builder.Services.AddSingleton(provider =>
         {
             var locals = new LocalPartitions(
-                host, identity, memory, members, options, TimeProvider.System, provider.GetRequiredService<ApplicationAccounts>(),
-                provider.GetRequiredService<RecentWrites>(), NullLogger<SpaceGuard>.Instance);
+                host, identity, memory, members, options, TimeProvider.System, provider.GetRequiredService<ByteBudgets>(),
+                NullLogger<SpaceGuard>.Instance);
             var stores = new PartitionStores(host, maps, _peers, locals, options, TimeProvider.System);
             return new WatchFeeds(host, maps, stores, new PeerWatches(_peers.Network, members, TimeProvider.System), TimeProvider.System);
         });

@@ -32,8 +32,8 @@ public sealed class BudgetChangesTests
         Assert.Equal([5, null, null, null, null, null], BudgetChanges.Parse(["defaults", "unlimited", "leases=5"]).Values);
 
     [Theory]
-    [InlineData(57, 14, 19)]
-    [InlineData(2048, 64, 128)]
-    public void The_defaults_fit_into_small_members(long capacity, long bytes, long history) =>
-        Assert.Equal([10_000, bytes << 20, history << 20, 1_000, 10_000, 100], BudgetChanges.Parse(["defaults"], capacity << 20).Values);
+    [InlineData(57, 14, 19, 230)]
+    [InlineData(2048, 64, 128, 1_000)]
+    public void The_defaults_fit_into_small_members(long capacity, long bytes, long history, long streams) =>
+        Assert.Equal([10_000, bytes << 20, history << 20, streams, 10_000, 100], BudgetChanges.Parse(["defaults"], capacity << 20).Values);
 }
