@@ -186,7 +186,9 @@ internal static class AppCommands
         var application = await store.GetAsync(name);
         if (grants.Except(application.Grants).FirstOrDefault() is { } absent)
         {
-            throw new CommandException(ExitCode.Error, $"'{name}' has no grant '{absent}'. See 'coordctl app show {name}'.");
+            // An interrupted revocation can have removed the grant, but not its route.
+            var synced = await store.SyncAsync(name, leaving: []) ? " Its routes and permissions now match its grants." : "";
+            throw new CommandException(ExitCode.Error, $"'{name}' has no grant '{absent}'.{synced} See 'coordctl app show {name}'.");
         }
 
         invocation.Output.Line($"Revoked from {name}: {string.Join(", ", grants)}.{await store.RevokeAsync(application, grants)}");

@@ -59,7 +59,7 @@ internal sealed class ApplicationStore(Invocation invocation)
     public async Task<Eviction> RevokeAsync(Application application, IReadOnlyList<Grant> grants)
     {
         await SyncAsync(application.Name, leaving: grants);
-        var eviction = await Eviction.RunAsync(invocation.Client, Accounts, grants);
+        var eviction = await EndAsync(application, grants);
         foreach (var grant in grants)
         {
             await Accounts.ForbidAsync(application.Role, Application.RecordOf(grant));
@@ -140,7 +140,17 @@ internal sealed class ApplicationStore(Invocation invocation)
     {
         var leases = await OwnedLeases.RevokeAsync(invocation.Client, application, await Budgets.FindLeasesAsync(application.Name) ?? []);
         var known = application.Grants.Where(static one => one.Error is null).ToList();
-        return await Eviction.RunAsync(invocation.Client, Accounts, known, application.Role) with { Leases = leases };
+        return await EndAsync(application, known, application.Role) with { Leases = leases };
+    }
+
+    /// <summary>Two applications have a service while it is handed over. Only the lease then shows the owner of an instance.</summary>
+    private async Task<Eviction> EndAsync(Application application, IReadOnlyList<Grant> lost, string? evictedRole = null)
+    {
+        var shared = (await ListAsync()).Where(other => other.Name != application.Name && !other.IsEvicted)
+            .SelectMany(static other => other.Grants).ToHashSet();
+        var own = (await Budgets.FindLeasesAsync(application.Name) ?? []).Select(static id => new LeaseId(id)).ToHashSet();
+        return await Eviction.RunAsync(
+            invocation.Client, Accounts, lost, (grant, key) => shared.Contains(grant) && !own.Contains(key.Lease), evictedRole);
     }
 
     private async Task<List<Func<Task>>> FindStepsAsync(string name, IReadOnlyList<Grant> leaving)

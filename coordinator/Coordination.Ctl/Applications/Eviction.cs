@@ -18,9 +18,11 @@ internal sealed record Eviction(int Ended, int Shared)
     /// <param name="client">The administrator's client.</param>
     /// <param name="accounts">The users and roles.</param>
     /// <param name="lost">The grants.</param>
+    /// <param name="isOfAnother">Returns whether the instance of a grant can belong to another application.</param>
     /// <param name="evictedRole">A role that keeps its permissions, but cannot use them.</param>
     public static async Task<Eviction> RunAsync(
-        CoordinationClient client, Accounts accounts, IReadOnlyList<Grant> lost, string? evictedRole = null)
+        CoordinationClient client, Accounts accounts, IReadOnlyList<Grant> lost, Func<Grant, KeyValue, bool> isOfAnother,
+        string? evictedRole = null)
     {
         var (ended, shared) = (0, 0);
         var writable = lost.SelectMany(GrantKeys.Of).Where(static access => access.CanWrite).Select(static access => access.Range).ToList();
@@ -33,7 +35,7 @@ internal sealed record Eviction(int Ended, int Shared)
                 var pages = client.KeyValues.GetPagesAsync(access.Range, isService ? null : WaiterKeys.Leased);
                 await foreach (var key in pages.SelectMany(static page => page.KeyValues).Where(key => isService || IsWaiter(key)))
                 {
-                    if (!isService && ofOthers.Exists(range => range.Contains(key.Key)))
+                    if (isService ? isOfAnother(grant, key) : ofOthers.Exists(range => range.Contains(key.Key)))
                     {
                         shared++;
                         continue;

@@ -123,6 +123,26 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
         Assert.DoesNotContain("leaving", await cluster.Run("app list"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("revoke", " register handed-revoke")]
+    [InlineData("evict", "")]
+    [InlineData("remove", "")]
+    public async Task The_new_owner_of_a_service_keeps_its_instances(string command, string grant)
+    {
+        await using var root = Connect(cluster.RootUrl);
+        foreach (var owner in (string[])["old", "new"])
+        {
+            await using var client = Connect(await cluster.Run($"app add {owner}-{command} register handed-{command} --force"));
+            var lease = (await client.Leases.GrantAsync(Hour, cancellationToken: Token)).Id;
+            await client.KeyValues.PutAsync($"services/handed-{command}/{owner}", """{"address":"a"}""", new() { Lease = lease }, Token);
+        }
+
+        await cluster.Run($"app {command} old-{command}{grant}");
+
+        Assert.Equal(0, await CountAsync(root, $"services/handed-{command}/old"));
+        Assert.Equal(1, await CountAsync(root, $"services/handed-{command}/new"));
+    }
+
     [Fact]
     public async Task The_doctor_proposes_grants_that_keep_working_routes_and_repairs_a_role()
     {
