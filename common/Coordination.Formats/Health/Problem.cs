@@ -59,4 +59,5 @@ internal enum Problem
     ApplicationIsOutdated,
     CertificateFilesAreUnusable,
     ReplicaHasNoRoom,
+    BudgetIsNearlyUsed,
 }

@@ -8,11 +8,12 @@ using Grpc.Core;
 
 namespace Coordination.Ctl.Applications;
 
-/// <summary>Finds applications whose permissions do not match their grants, and proposes grants for routes without an owner.</summary>
+/// <summary>Finds applications with full budgets or outdated permissions, and proposes grants for routes without an owner.</summary>
 internal static partial class ApplicationChecks
 {
     private const string Page = "operations/applications.md";
     private const int CommandsMax = 20;
+    private const double UsedPartMax = 0.9;
 
     public static async Task<Diagnosis> AddAsync(Diagnosis diagnosis, Invocation invocation)
     {
@@ -38,7 +39,7 @@ internal static partial class ApplicationChecks
         var applications = (await store.ListAsync()).Select(static application => application.Name).ToList();
         using var limit = new CancellationTokenSource(invocation.Connection.Timeout);
         var preview = new RoutePreview(await RoutingSources.ReadAsync(invocation.Client.Root, ProxyDocument.NameDefault, limit.Token));
-        List<Finding> findings = [];
+        List<Finding> findings = [.. CheckBudgets(await store.Budgets.FindUsageAsync(string.Empty))];
         foreach (var name in applications.Union(await store.ListPublishedAsync()))
         {
             if (await store.IsOutdatedAsync(name))
@@ -74,6 +75,18 @@ internal static partial class ApplicationChecks
 
         return findings;
     }
+
+    private static IEnumerable<Finding> CheckBudgets(Protocol.V1.ListUsageResponse? usage) =>
+        from application in usage?.Applications ?? []
+        from budget in application.Budgets
+        where !application.Evicted && budget is { Limited: true, Limit: > 0 } && budget.Used >= budget.Limit * UsedPartMax
+        select Finding.Warning(
+            Problem.BudgetIsNearlyUsed, application.Name,
+            $"The application {application.Name} uses {100 * budget.Used / budget.Limit}% of its budget '{budget.Name}'.",
+            $"At 100%, its requests are refused. Look for a leak, or raise the budget with 'coordctl app budget {application.Name}'.") with
+        {
+            Page = Page,
+        };
 
     /// <summary>Returns the command that gives a service an owner; null if no grant can have its name.</summary>
     private static string? Propose(IGrouping<string, RouteDeclaration> routes, List<string> applications, IReadOnlyList<string> users)

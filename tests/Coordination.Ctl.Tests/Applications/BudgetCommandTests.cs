@@ -31,6 +31,8 @@ public sealed class BudgetCommandTests(SharedCluster cluster) : IClassFixture<Sh
             .Single(static one => $"{one!["application"]}" == "shop")!;
         Assert.Equal("2 1 active 8", $"{listed["leases"]} {listed["refusals"]} {listed["state"]} {listed["grants"]!.AsArray().Count}");
         Assert.Contains("\nleases\t2\t2\t1\n", await cluster.Run("app show shop"), StringComparison.Ordinal);
+        var doctor = await CtlProgram.Try(CtlProgram.Path, cluster.RootUrl, ["doctor"]);
+        Assert.Contains("shop uses 100% of its budget 'leases'", doctor.Output, StringComparison.Ordinal);
     }
 
     [Fact]
