@@ -1,5 +1,6 @@
 using Coordination.Api.Applications;
 using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Admission;
@@ -57,6 +58,19 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
         }
 
         return _bytes > 0;
+    }
+
+    public override void HoldSmallRequest(long bytes)
+    {
+        // Like streams, costly transactions leave a part of the memory to ordinary calls.
+        if (!Memory.TryTake(bytes < ClientMemory.LargeBytesMin ? MemoryUse.Call : MemoryUse.Stream, bytes, SparedBytes))
+        {
+            Memory.ReportShortage();
+            throw new RefusedException(Refusals.TooManyRequests);
+        }
+
+        _bytes += (int)bytes;
+        _connection?.Add(bytes);
     }
 
     public override void OnReserved(bool isData, long growth)

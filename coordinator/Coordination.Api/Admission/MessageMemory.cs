@@ -1,6 +1,8 @@
 using System.Buffers;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
+using Coordination.Protocol.Etcd;
+using Coordination.Protocol.V1;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
@@ -12,8 +14,14 @@ internal static class MessageMemory
     /// <summary>The memory of a parsed field, and of what the services make of it.</summary>
     public const long FieldBytes = 160;
 
-    /// <summary>Shorter messages are not examined.</summary>
+    /// <summary>What an operation of a transaction takes beyond its fields: its copy from the log, its result and its response.</summary>
+    private const long OperationBytes = 640;
+
+    /// <summary>Shorter messages are a part of their call, so they still pass when large ones have used up their memory.</summary>
     private const int ExaminedBytesMin = 2048;
+
+    /// <summary>Transactions are examined from this length, because an operation needs only four bytes.</summary>
+    private const int ExaminedTxnBytesMin = 64;
 
     /// <summary>The parser rejects messages that are nested more deeply.</summary>
     private const int DepthMax = 100;
@@ -43,6 +51,11 @@ internal static class MessageMemory
             {
                 call?.HoldRequest(Estimate(message, parser.ParseFrom(ByteString.Empty).Descriptor, DepthMax));
             }
+            else if (message.Length >= ExaminedTxnBytesMin && (typeof(T) == typeof(TxnRequest) || typeof(T) == typeof(WriteBatchRequest)))
+            {
+                var type = typeof(T) == typeof(TxnRequest) ? TxnRequest.Descriptor : WriteBatchRequest.Descriptor;
+                call?.HoldSmallRequest(Estimate(message, type, DepthMax));
+            }
         }
         catch (RefusedException refused)
         {
@@ -54,7 +67,7 @@ internal static class MessageMemory
     private static long Estimate(in ReadOnlySequence<byte> message, MessageDescriptor type, int depth)
     {
         var reader = new SequenceReader<byte>(message);
-        var bytes = 0L;
+        var bytes = type.ClrType == typeof(RequestOp) ? OperationBytes : 0;
         while (depth >= 0 && !reader.End)
         {
             var tag = (uint)ReadVarint(ref reader);

@@ -61,6 +61,10 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
         }
     }
 
+    /// <summary>Holds the memory of the only request message, which was short before it was parsed.</summary>
+    /// <exception cref="RefusedException">It is not available.</exception>
+    public virtual void HoldSmallRequest(long bytes) => HoldRequest(bytes);
+
     /// <summary>Adds memory for a result, or returns false.</summary>
     public bool TryTake(long bytes)
     {

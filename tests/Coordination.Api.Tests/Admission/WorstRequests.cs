@@ -75,6 +75,8 @@ internal static class WorstRequests
         Call("KV/Txn", 16, Comparing(20, Put("a")), Served),
         Call("KV/Txn", 8, Always(Put("a"), new RequestOp { RequestRange = All("big/", limit: 12) }), Served),
         Call("KV/Txn", 4, new TxnRequest { Compare = { Enumerable.Repeat(new Compare(), 1_000_000) } }, TooLarge),
+        Call("KV/Txn", 2_000, new TxnRequest { Success = { Put("a"), Times(127, Range("b")) }, Failure = { Times(127, Range("b")) } }, ""),
+        Call("KV/Txn", 8, Always([Put("a"), .. Times(40, Nested(Always(Times(40, Nested(Always(Times(40, Range("a"))))))))]), ""),
         Call("KV/Put", 100, new PutRequest { Key = Key("big/79"), Value = Key(LargeText), PrevKv = true }, Served),
         Call("KV/Put", 100, new PutRequest { Key = Key("big/79"), IgnoreValue = true, PrevKv = true }, Served),
         Call("KV/Put", 200, new PutRequest { Key = Key("a"), Value = Key(LargeText) }, TooMany) with { Manner = Manner.NeverEnds },
@@ -231,6 +233,8 @@ internal static class WorstRequests
     ];
 
     private static RangeRequest All(string folder, long limit = 0) => new() { Key = Key(folder), RangeEnd = EndOf(folder), Limit = limit };
+
+    private static RequestOp[] Times(int count, RequestOp operation) => [.. Enumerable.Repeat(operation, count)];
 
     private static ByteString EndOf(string folder) => Key(folder[..^1] + "0");
 
