@@ -107,7 +107,8 @@ internal static class JsonCall
         }
         catch (BadHttpRequestException unreadable)
         {
-            var refusal = new Status(StatusCode.InvalidArgument, $"body: {unreadable.Message}");
+            var isBusy = unreadable.StatusCode == StatusCodes.Status429TooManyRequests;
+            var refusal = new Status(isBusy ? StatusCode.ResourceExhausted : StatusCode.InvalidArgument, $"body: {unreadable.Message}");
             await RefuseAsync(http, dialect, refusal, unreadable.StatusCode).ConfigureAwait(false);
         }
         catch (Exception left) when (http.RequestAborted.IsCancellationRequested && left is IOException or OperationCanceledException)
