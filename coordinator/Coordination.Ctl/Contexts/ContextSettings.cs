@@ -74,7 +74,10 @@ internal static class ContextSettings
         }
 
         var hasCertificate = parsed.Has("cert") || parsed.Has("key");
-        var hasUser = parsed.Has("user") || EndpointAddress.FindUser(parsed.Text("endpoints")) is not null;
+
+        // An application's setting must not act as the operator, even if it has no password.
+        var hasUser = parsed.Has("user") || EndpointAddress.FindUser(parsed.Text("endpoints")) is not null
+            || (!parsed.Has("context") && parsed.Text("endpoints").Contains(Client.EndpointAuthority.Mark, StringComparison.Ordinal));
         string[] replaced =
         [
             .. parsed.Has("endpoints") || parsed.Has("discovery-srv") ? Addresses : [],
