@@ -57,11 +57,13 @@ internal static class AppCommands
             new Command("list", "Lists the applications with their grants and usage", ListAsync) { ArgumentsMax = 0 },
             new Command("remove", "Deletes an application and its user, and ends its leases, registrations and streams", RemoveAsync)
             {
+                Flags = [BudgetCommands.EndLocks],
                 Arguments = "<name>",
                 ArgumentsMax = 1,
             },
-            new Command("revoke", "Removes grants, and ends the registrations and locks that needed them", RevokeAsync)
+            new Command("revoke", "Removes grants, and ends their registrations", RevokeAsync)
             {
+                Flags = [BudgetCommands.EndLocks],
                 Arguments = "<name> <grant>...",
             },
             new Command("show", "Shows the grants of an application, the keys that they permit, and its budgets", ShowAsync)
@@ -121,6 +123,7 @@ internal static class AppCommands
         {
             var missing = BudgetChanges.DefaultsFor(usage.CapacityBytes).Where(budget => application.FindLimit(budget.Key) is null);
             await store.SetBudgetsAsync(application, missing.ToDictionary());
+            await UsageReport.WarnOfOvercommitAsync(store, usage.CapacityBytes);
         }
 
         // The user comes last, so that a command that fails earlier can be repeated.
@@ -191,7 +194,8 @@ internal static class AppCommands
             throw new CommandException(ExitCode.Error, $"'{name}' has no grant '{absent}'.{synced} See 'coordctl app show {name}'.");
         }
 
-        invocation.Output.Line($"Revoked from {name}: {string.Join(", ", grants)}.{await store.RevokeAsync(application, grants)}");
+        var eviction = await store.RevokeAsync(application, grants, invocation.Parsed.Is("force"));
+        invocation.Output.Line($"Revoked from {name}: {string.Join(", ", grants)}.{eviction}");
         return ExitCode.Success;
     }
 
@@ -199,7 +203,8 @@ internal static class AppCommands
     {
         var name = NameOf(invocation);
         var store = new ApplicationStore(invocation);
-        invocation.Output.Line($"Application {name} removed.{await store.RemoveAsync(await store.GetAsync(name))}");
+        var eviction = await store.RemoveAsync(await store.GetAsync(name), invocation.Parsed.Is("force"));
+        invocation.Output.Line($"Application {name} removed.{eviction}");
         return ExitCode.Success;
     }
 

@@ -56,10 +56,13 @@ internal sealed class ApplicationStore(Invocation invocation)
         await SyncAsync(application.Name, leaving: []);
     }
 
-    public async Task<Eviction> RevokeAsync(Application application, IReadOnlyList<Grant> grants)
+    public async Task<Eviction> RevokeAsync(Application application, IReadOnlyList<Grant> grants, bool endsLocks)
     {
         await SyncAsync(application.Name, leaving: grants);
-        var eviction = await EndAsync(application, grants);
+        var own = await Budgets.FindLeasesAsync(application.Name) ?? [];
+        var holding = await OwnedLeases.ListHoldingAsync(invocation.Client, grants, own);
+        var (leases, kept) = await OwnedLeases.RevokeAsync(invocation.Client, application, holding, endsLocks);
+        var eviction = await EndAsync(application, grants) with { Leases = leases, Holding = kept };
         foreach (var grant in grants)
         {
             await Accounts.ForbidAsync(application.Role, Application.RecordOf(grant));
@@ -86,13 +89,13 @@ internal sealed class ApplicationStore(Invocation invocation)
         }
     }
 
-    public async Task<Eviction> EvictAsync(Application application)
+    public async Task<Eviction> EvictAsync(Application application, bool endsLocks)
     {
         await Accounts.PermitAsync(application.Role, Application.EvictedRecord);
-        return await EndAllAsync(application);
+        return await EndAllAsync(application, endsLocks);
     }
 
-    public async Task<Eviction> RemoveAsync(Application application)
+    public async Task<Eviction> RemoveAsync(Application application, bool endsLocks)
     {
         if ((await Accounts.FindRolesAsync(application.Name))?.Contains(application.Role) == true)
         {
@@ -105,7 +108,7 @@ internal sealed class ApplicationStore(Invocation invocation)
             await Accounts.ForbidAsync(application.Role, access);
         }
 
-        var eviction = await EndAllAsync(application);
+        var eviction = await EndAllAsync(application, endsLocks);
         await Keys.DeleteAsync(KeyOf(application.Name));
         await Accounts.DeleteRoleAsync(application.Role);
         return eviction;
@@ -136,21 +139,21 @@ internal sealed class ApplicationStore(Invocation invocation)
 
     private static string KeyOf(string name) => RouteOwner.KeyOf(ServiceRegistry.PrefixDefault, name);
 
-    private async Task<Eviction> EndAllAsync(Application application)
+    private async Task<Eviction> EndAllAsync(Application application, bool endsLocks)
     {
-        var leases = await OwnedLeases.RevokeAsync(invocation.Client, application, await Budgets.FindLeasesAsync(application.Name) ?? []);
+        var (leases, holding) = await OwnedLeases.RevokeAsync(
+            invocation.Client, application, await Budgets.FindLeasesAsync(application.Name) ?? [], endsLocks);
         var known = application.Grants.Where(static one => one.Error is null).ToList();
-        return await EndAsync(application, known, application.Role) with { Leases = leases };
+        return await EndAsync(application, known) with { Leases = leases, Holding = holding };
     }
 
     /// <summary>Two applications have a service while it is handed over. Only the lease then shows the owner of an instance.</summary>
-    private async Task<Eviction> EndAsync(Application application, IReadOnlyList<Grant> lost, string? evictedRole = null)
+    private async Task<Eviction> EndAsync(Application application, IReadOnlyList<Grant> lost)
     {
         var shared = (await ListAsync()).Where(other => other.Name != application.Name && !other.IsEvicted)
             .SelectMany(static other => other.Grants).ToHashSet();
         var own = (await Budgets.FindLeasesAsync(application.Name) ?? []).Select(static id => new LeaseId(id)).ToHashSet();
-        return await Eviction.RunAsync(
-            invocation.Client, Accounts, lost, (grant, key) => shared.Contains(grant) && !own.Contains(key.Lease), evictedRole);
+        return await Eviction.RunAsync(invocation.Client, lost, (grant, key) => shared.Contains(grant) && !own.Contains(key.Lease));
     }
 
     private async Task<List<Func<Task>>> FindStepsAsync(string name, IReadOnlyList<Grant> leaving)

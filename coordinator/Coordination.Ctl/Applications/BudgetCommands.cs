@@ -16,6 +16,8 @@ internal static class BudgetCommands
           routes=100       routes of its services
         """;
 
+    public static readonly Flag EndLocks = Flag.Switch("force", "end its locks now, although their holders may still work");
+
     public static readonly Command Budget = new("budget", "Shows or changes the budgets of an application", BudgetAsync)
     {
         Arguments = "<name> [budget=limit...]",
@@ -26,7 +28,9 @@ internal static class BudgetCommands
     {
         Arguments = "<name>",
         ArgumentsMax = 1,
-        Description = "Its streams, locks and registrations end. Its user, grants and data stay. 'coordctl app admit' ends the eviction.",
+        Description = "Its streams and registrations end, and its locks expire. Its user, grants and data stay. 'coordctl app admit' ends "
+            + "the eviction.",
+        Flags = [EndLocks],
     };
 
     public static readonly Command Admit = new("admit", "Accepts the requests of an evicted application again", AdmitAsync)
@@ -70,7 +74,7 @@ internal static class BudgetCommands
                 ExitCode.Error, "Users are disabled, so members cannot tell the application's requests. Run 'coordctl auth enable' first.");
         }
 
-        var eviction = await store.EvictAsync(application);
+        var eviction = await store.EvictAsync(application, invocation.Parsed.Is("force"));
         invocation.Output.Line($"Application {name} evicted.{eviction} To end this, run: coordctl app admit {name}");
         return ExitCode.Success;
     }

@@ -28,6 +28,19 @@ internal sealed class UsageReport(ListUsageResponse? response)
         return new UsageReport(found);
     }
 
+    /// <summary>Warns if the applications together can fill a member, because budgets reserve nothing.</summary>
+    public static async Task WarnOfOvercommitAsync(ApplicationStore store, long capacityBytes)
+    {
+        var sum = (await store.ListAsync()).SelectMany(static application => application.Budgets)
+            .Where(static budget => Budget.IsSize(budget.Kind)).Sum(static budget => (double)budget.Limit);
+        if (sum > capacityBytes)
+        {
+            await Console.Error.WriteLineAsync(
+                $"The budgets bytes and history add up to {sum / (1 << 20):0} MiB, and a member has {capacityBytes >> 20} MiB for keys. "
+                + "Several applications together can fill it. Lower their budgets, or raise the members' memory and quota.");
+        }
+    }
+
     public Cell[] Summarize(Application application)
     {
         var kinds = BudgetChanges.Defaults.Keys.Where(static kind => kind != BudgetKind.Routes).Order().ToList();

@@ -90,7 +90,7 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
         await using var invoice = await client.Locks.AcquireAsync("invoices/7", LongLock, Token);
         Assert.Contains("lock invoices/*\tlocks/invoices/*\t", await cluster.Run("app show tickets"), StringComparison.Ordinal);
 
-        await cluster.Run("app revoke tickets lock invoices/*");
+        await cluster.Run("app revoke tickets lock invoices/* --force");
         await using var root = Connect(cluster.RootUrl);
         Assert.Equal(0, await CountAsync(root, "locks/invoices/"));
         await LacksAsync("lock invoices/7", client.Locks.AcquireAsync("invoices/7", cancellationToken: Token));
@@ -112,9 +112,9 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
             .GetAsyncEnumerator(Token);
         Assert.True(await watch.MoveNextAsync());
 
-        var output = await cluster.Run("app remove leaving");
+        var output = await cluster.Run("app remove leaving --force");
 
-        Assert.Contains("elections: 1. Keys that other users may also hold: 1.", output, StringComparison.Ordinal);
+        Assert.Contains("Revoked leases: 1. Removed instances: 1.", output, StringComparison.Ordinal);
         Assert.Null(await root.Leases.FindAsync(lease, Token));
         Assert.Equal(0, await CountAsync(root, "services/leaving/") + await CountAsync(root, "services/.app-leaving"));
         Assert.Equal((1, 1), (await CountAsync(root, "locks/common/"), await CountAsync(root, "leaving/")));

@@ -36,7 +36,7 @@ public sealed class BudgetCommandTests(SharedCluster cluster) : IClassFixture<Sh
     }
 
     [Fact]
-    public async Task An_eviction_frees_shared_locks_and_leaked_leases_but_keeps_data_and_timers()
+    public async Task An_eviction_frees_leaked_leases_and_by_force_locks_but_keeps_data_and_timers()
     {
         await using var root = Connect(cluster.RootUrl);
         await using var rogue = Connect(await cluster.Run("app add rogue lock common"));
@@ -50,7 +50,9 @@ public sealed class BudgetCommandTests(SharedCluster cluster) : IClassFixture<Sh
         await rogue.Queues.EnqueueAsync("rogue", "later", new() { Delay = Hour }, Token);
         var clock = await rogue.KeyValues.GetAsync("queues/rogue/clock", cancellationToken: Token);
 
-        Assert.Contains("evicted. Revoked leases: 2.", await cluster.Run("app evict rogue"), StringComparison.Ordinal);
+        Assert.Matches("Revoked leases: 1. .* until they end: 1,", await cluster.Run("app evict rogue"));
+        Assert.False(waiting.IsCompleted);
+        Assert.Contains("evicted. Revoked leases: 1.", await cluster.Run("app evict rogue --force"), StringComparison.Ordinal);
 
         await (await waiting).DisposeAsync();
         Assert.Null(await root.Leases.FindAsync(leaked.Id, Token));
