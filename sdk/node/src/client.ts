@@ -91,6 +91,11 @@ export class Client implements AsyncDisposable {
   async register(service: string, instance: InstanceOptions): Promise<Registration> {
     this.#closed.signal.throwIfAborted();
     const { id = `${hostname()}-${randomUUID().slice(0, 8)}`, ...fields } = instance;
+    if ([fields.port, fields.weight].some(Number.isNaN)) {
+      // JSON would send null, which stands for the default.
+      throw new RangeError("The port or the weight of the instance is NaN. Give a number.");
+    }
+
     const path = `/v1/services/${segment(service)}/instances/${segment(id)}`;
     const registration = new Registration(this.#transport, path, id, fields, this.#ttlMs);
     this.#registrations.add(registration);

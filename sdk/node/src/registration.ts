@@ -1,4 +1,4 @@
-import { hasStatus } from "./errors.js";
+import { hasStatus, RefusedError } from "./errors.js";
 import { Session } from "./session.js";
 import { withAny } from "./signals.js";
 import { backoffMs, pause } from "./time.js";
@@ -23,6 +23,11 @@ export interface Instance {
 
 /** An instance to register. The default id is the host name with a random suffix. */
 export type InstanceOptions = Pick<Instance, "address"> & Partial<Instance>;
+
+interface StoredInstance {
+  lease_id?: string;
+  draining?: boolean;
+}
 
 /** Keeps an instance in the registry. It registers the instance again when its session was lost or its key was deleted. */
 export class Registration implements AsyncDisposable {
@@ -66,10 +71,14 @@ export class Registration implements AsyncDisposable {
     return this.close();
   }
 
-  async #register(): Promise<Session> {
+  async #register(draining = false): Promise<Session> {
     const session = await Session.open(this.#transport, this.#ttlMs, this.closed);
     try {
       await this.#transport.call({ method: "PUT", path: this.#path, body: { ...this.#fields, lease_id: session.id } }, this.closed);
+      if (draining) {
+        await this.#transport.call({ method: "POST", path: `${this.#path}/drain`, body: {} }, this.closed);
+      }
+
       return session;
     } catch (error) {
       await session.end();
@@ -83,8 +92,15 @@ export class Registration implements AsyncDisposable {
     while (!this.closed.aborted) {
       try {
         if (session.signal.aborted) {
+          const present = await this.#find(this.closed);
+          if (!["0", session.id].includes(present?.lease_id ?? "0")) {
+            // A successor has the id.
+            await pause(session.ttlMs / 3, this.closed);
+            continue;
+          }
+
           // The old lease may still have the instance. Replacing it first leaves no gap; the lease then expires.
-          session = await this.#register();
+          session = await this.#register(present?.draining);
         }
 
         const current = session;
@@ -101,14 +117,21 @@ export class Registration implements AsyncDisposable {
 
   async #check(session: Session, signal: AbortSignal): Promise<void> {
     await pause(session.ttlMs / 3, signal);
+    if (!(await this.#find(signal))) {
+      session.lose("the instance was removed");
+    }
+  }
+
+  async #find(signal: AbortSignal): Promise<StoredInstance | undefined> {
     try {
-      await this.#transport.send({ method: "GET", path: this.#path }, signal);
+      return (await this.#transport.send<{ instance: StoredInstance }>({ method: "GET", path: this.#path }, signal)).instance;
     } catch (error) {
-      if (hasStatus(error, 404)) {
-        session.lose("the instance was removed");
+      if (!(error instanceof RefusedError)) {
+        throw error;
       }
 
-      throw error;
+      // An instance that cannot be read exists, and has no known owner.
+      return hasStatus(error, 404) ? undefined : {};
     }
   }
 }

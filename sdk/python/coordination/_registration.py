@@ -49,10 +49,12 @@ class Registration:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _register(self, cancel: Cancellation) -> Session:
+    def _register(self, cancel: Cancellation, draining: bool = False) -> Session:
         session = Session(self._transport, self._ttl, cancel)
         try:
             self._transport.call(Request("PUT", self._path, {**self._fields, "lease_id": session.id}), cancel)
+            if draining:
+                self._transport.call(Request("POST", f"{self._path}/drain", {}), cancel)
         except BaseException:
             session.end()
             raise
@@ -63,8 +65,13 @@ class Registration:
         while not self._closed.is_cancelled:
             try:
                 if session.lost.is_cancelled:
+                    present = self._find(self._closed) or {}
+                    if present.get("lease_id", "0") not in ("0", session.id):
+                        # A successor has the id.
+                        self._closed.wait(session.ttl / 3)
+                        continue
                     # The old lease may still have the instance. Replacing it first leaves no gap; the lease then expires.
-                    session = self._register(self._closed)
+                    session = self._register(self._closed, present.get("draining", False))
                 self._check(session)
                 failures = 0
             except CoordinationError:
@@ -76,9 +83,13 @@ class Registration:
     def _check(self, session: Session) -> None:
         with any_of(self._closed, session.lost) as cancel:
             cancel.wait(session.ttl / 3)
-            try:
-                self._transport.send(Request("GET", self._path), cancel)
-            except RefusedError as refusal:
-                if refusal.status == 404:
-                    session.lost.cancel()
-                raise
+            if self._find(cancel) is None:
+                session.lost.cancel()
+
+    def _find(self, cancel: Cancellation) -> Json | None:
+        try:
+            instance: Json = self._transport.send(Request("GET", self._path), cancel)["instance"]
+            return instance
+        except RefusedError as refusal:
+            # An instance that cannot be read exists, and has no known owner.
+            return None if refusal.status == 404 else {}
