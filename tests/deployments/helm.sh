@@ -87,6 +87,7 @@ for n in 4 3; do
     eventually coordctl member remove "$(coordctl member list | grep -F "coordinator-$n" | cut -d , -f 1)"
 done
 upgrade --set members.replicas=3,members.shrinkTo=3
+! upgrade --set members.replicas=5 2> /dev/null || fail "A confirmation may outlast its use."
 eventually has statefulset/coordinator '{.status.replicas}' 3
 stop_writing coordctl
 [ "$(holder)" = "$held" ] || fail "The application has lost its lock: $(cat lock.log)"

@@ -5,8 +5,11 @@ metadata:
   name: coordinator
   {{- if .Values.restore.enabled }}
   annotations: { restoring: "true" }
-  {{- else if .Values.members.shrinkTo }}
-  annotations: { shrinkTo: {{ quote .Values.members.shrinkTo }} }
+  {{- else if or .Release.IsUpgrade .Values.members.shrinkTo }}
+  {{- if and .Values.members.shrinkTo (gt (int .Values.members.replicas) (int .Values.members.shrinkTo)) }}
+  {{- fail "members.shrinkTo must not be below members.replicas. Set it to 0 when you add members." }}
+  {{- end }}
+  annotations: { shrinkTo: {{ quote .Values.members.shrinkTo }}, revision: {{ quote .Release.Revision }} }
   {{- end }}
 spec:
   {{- if .Values.ownCertificates }}

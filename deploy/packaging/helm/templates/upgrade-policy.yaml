@@ -60,7 +60,11 @@ spec:
     - expression: >-
         variables.after == 0 || variables.after >= variables.before
         || object.metadata.?annotations.shrinkTo.orValue('') == string(variables.after)
-      message: Stopped pods would remain voters. Remove their members with coordctl, and then set members.replicas and members.shrinkTo.
+        && oldObject.metadata.?annotations.shrinkTo.orValue('') != string(variables.after)
+        && int(object.metadata.?annotations.revision.orValue('0')) >= int(oldObject.metadata.?annotations.revision.orValue('0'))
+      message: >-
+        Stopped pods would remain voters. Remove their members with coordctl, and then change members.replicas and members.shrinkTo
+        in one upgrade. If shrinkTo has that number already, first set it to 0.
     - expression: variables.before == 0 || !object.metadata.?annotations.restoring.hasValue()
       message: A restore would stop the running members. Uninstall the release first. Do not roll back to the revision of a restore.
 ---
