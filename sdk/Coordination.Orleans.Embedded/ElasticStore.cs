@@ -115,7 +115,9 @@ internal sealed partial class ElasticStore : IAsyncDisposable
             + "directory of one process")]
     private partial void LogNoCluster(string problem, string permit);
 
-    [LoggerMessage(EventId = 55, Level = LogLevel.Warning, Message = "waiting for a majority of the members of the store: {Members}")]
+    [LoggerMessage(
+        EventId = 55, Level = LogLevel.Warning,
+        Message = "waiting for a majority of the members of the store: {Members}. If the silos stopped in turn, start the last one, too")]
     private partial void LogNoMajority(string members);
 
     [LoggerMessage(
