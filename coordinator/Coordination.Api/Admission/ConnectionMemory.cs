@@ -1,5 +1,6 @@
 using Coordination.Partitioning.Memory;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace Coordination.Api.Admission;
 
@@ -8,7 +9,12 @@ internal sealed class ConnectionMemory
 {
     private const int ConnectionBytes = 16 << 10;
 
+    /// <summary>A member with more memory saves the cost of counting buffers.</summary>
+    private const long CountedCapacityMax = 4L << 30;
+
     private long _bytes;
+
+    public ConnectionBuffers? Buffers { get; private init; }
 
     public long Bytes => Volatile.Read(ref _bytes);
 
@@ -18,7 +24,12 @@ internal sealed class ConnectionMemory
         using var reserved = new Reservation(memory, MemoryUse.Stream);
         if (reserved.TryResize(ConnectionBytes))
         {
-            connection.Features.Set(new ConnectionMemory());
+            var pool = connection.Features.Get<IMemoryPoolFeature>();
+            using var buffers = pool is null || memory.Capacity > CountedCapacityMax
+                ? null
+                : new ConnectionBuffers(memory, pool.MemoryPool);
+            connection.Features.Set(buffers ?? pool);
+            connection.Features.Set(new ConnectionMemory { Buffers = buffers });
             await next(connection).ConfigureAwait(false);
         }
     }

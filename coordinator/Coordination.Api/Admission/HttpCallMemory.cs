@@ -14,7 +14,7 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     /// <summary>A connection leaves a third of what it has, so it gets at most three quarters of what the others leave.</summary>
     private const int SparedPart = 3;
 
-    private const int CallBytes = 6 << 10;
+    private const int CallBytes = 10 << 10;
     private const int StreamBytes = 12 << 10;
 
     /// <summary>The memory for ordinary headers, which is part of <see cref="StreamBytes"/>.</summary>
@@ -28,6 +28,8 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
 
     /// <remarks>An application leaves as much as it has, so it gets at most half of what the others leave.</remarks>
     public override long SparedBytes => Math.Max((_connection?.Bytes ?? 0) / SparedPart, _application?.WatchBytes ?? 0);
+
+    public override bool HasBacklog => _connection?.Buffers?.HasBacklog == true;
 
     /// <summary>Counts the watches and waits of this call for an application.</summary>
     public void ChargeTo(ApplicationAccount application)
@@ -49,8 +51,8 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
         _connection = features.Get<ConnectionMemory>();
 
         // Many connections can use up the memory for streams. A quiet one must still be able to renew its leases.
-        use = use == MemoryUse.Stream && _connection?.Bytes <= StreamBytes ? MemoryUse.Call : use;
-        _bytes = Memory.TryTake(use, bytes, SparedBytes) ? bytes : 0;
+        use = use == MemoryUse.Stream && _connection?.Bytes <= 2 * CallBytes ? MemoryUse.Call : use;
+        _bytes = !HasBacklog && Memory.TryTake(use, bytes, SparedBytes) ? bytes : 0;
         _connection?.Add(_bytes);
         if (_bytes == 0)
         {

@@ -21,6 +21,10 @@ namespace Coordination.Api.Unary;
 internal static class UnaryCall
 {
     private const int PrefixBytes = 5;
+
+    /// <summary>A shorter message is included in the memory of its call.</summary>
+    private const int CountedBytesMin = 512;
+
     private const string StatusHeader = "grpc-status";
     private const string MessageHeader = "grpc-message";
 
@@ -85,6 +89,11 @@ internal static class UnaryCall
         where T : class, IMessage<T>, IBufferMessage
     {
         var length = message.CalculateSize();
+        if (length is >= CountedBytesMin and < ClientMemory.LargeBytesMin && call.HasBacklog)
+        {
+            throw EtcdErrors.Refuse(MemoryRefusals.ResponseDropped);
+        }
+
         call.HoldResponse(message is RangeResponse && length > 4 * ReservingBody.PartBytes ? length : 2L * length);
         features.GetRequiredFeature<IHttpResponseFeature>().Headers.ContentType = ContentType;
         features.GetRequiredFeature<IHttpResponseTrailersFeature>().Trailers[StatusHeader] = Succeeded;
@@ -147,6 +156,11 @@ internal static class UnaryCall
         }
 
         counters.OnReceivedBytes(length);
+        if (length is >= CountedBytesMin and < ClientMemory.LargeBytesMin / CallMemory.BufferedCopies)
+        {
+            call.HoldSmallRequest(length * CallMemory.BufferedCopies);
+        }
+
         MessageMemory.Reserve(call, parser, buffer.Slice(PrefixBytes, length));
         var message = Parse(parser, buffer.Slice(PrefixBytes, length));
         body.AdvanceTo(buffer.End);

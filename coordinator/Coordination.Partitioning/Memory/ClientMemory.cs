@@ -42,6 +42,7 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     private long _warnAt;
     private long _openBytes;
     private long _dataBytes;
+    private long _bufferedBytes;
 
     /// <summary>Gets a last check under load. It gets the reserved data and the growth, and returns whether they fit.</summary>
     public Func<long, long, bool>? HasRoom { get; init; }
@@ -52,6 +53,9 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     public TimeProvider Time => time;
 
     public long UsedBytes => Volatile.Read(ref _openBytes) + Volatile.Read(ref _dataBytes);
+
+    /// <summary>Gets the size of the buffers in connections. It overlaps with the reservations.</summary>
+    public long BufferedBytes => Volatile.Read(ref _bufferedBytes);
 
     public long Capacity
     {
@@ -112,6 +116,8 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
 
         return false;
     }
+
+    public void AddBuffered(long bytes) => Interlocked.Add(ref _bufferedBytes, bytes);
 
     public void Return(MemoryUse use, long bytes)
     {

@@ -53,6 +53,24 @@ public sealed class ClientMemoryTests
     }
 
     [Fact]
+    public void Unread_responses_stop_only_their_own_connection_and_end_with_it()
+    {
+        var pool = System.Buffers.MemoryPool<byte>.Shared;
+        using ConnectionBuffers stalled = new(_memory, pool), quiet = new(_memory, pool);
+        using var small = quiet.Rent(4096);
+        stalled.Rent(16 << 20).Dispose();
+        Assert.False(stalled.HasBacklog);
+
+        using (stalled.Rent(16 << 20))
+        {
+            Assert.Equal((true, false), (stalled.HasBacklog, quiet.HasBacklog));
+            stalled.Dispose();
+        }
+
+        Assert.Equal(4096, _memory.BufferedBytes);
+    }
+
+    [Fact]
     public async Task A_wait_ends_with_the_request_timeout()
     {
         using var first = Holding(50);

@@ -80,6 +80,7 @@ internal static class WorstRequests
         Call("KV/Put", 100, new PutRequest { Key = Key("big/79"), Value = Key(LargeText), PrevKv = true }, Served),
         Call("KV/Put", 100, new PutRequest { Key = Key("big/79"), IgnoreValue = true, PrevKv = true }, Served),
         Call("KV/Put", 200, new PutRequest { Key = Key("a"), Value = Key(LargeText) }, TooMany) with { Manner = Manner.NeverEnds },
+        Call("KV/Put", 10_000, new PutRequest { Key = Key("a"), Value = Key(LargeText[..5_000]) }, Served) with { OpensConnections = true },
         Call("KV/DeleteRange", 16, new DeleteRangeRequest { Key = Key("big/"), RangeEnd = Key("big0"), PrevKv = true }, "smaller ranges"),
         Call("Batches/Write", 1, new WriteBatchRequest { Writes = { Enumerable.Repeat(Nested(Comparing(128, Put("a"))), 128) } }, Served),
     ];
