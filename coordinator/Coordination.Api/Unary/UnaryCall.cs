@@ -25,6 +25,9 @@ internal static class UnaryCall
     /// <summary>A shorter message is included in the memory of its call.</summary>
     private const int CountedBytesMin = 512;
 
+    /// <summary>More than its copies, so that such writes do not reach the log's limit, which also refuses those of locks.</summary>
+    private const int SmallRequestCopies = 6;
+
     private const string StatusHeader = "grpc-status";
     private const string MessageHeader = "grpc-message";
 
@@ -158,7 +161,7 @@ internal static class UnaryCall
         counters.OnReceivedBytes(length);
         if (length is >= CountedBytesMin and < ClientMemory.LargeBytesMin / CallMemory.BufferedCopies)
         {
-            call.HoldSmallRequest(length * CallMemory.BufferedCopies);
+            call.HoldSmallRequest(length * SmallRequestCopies);
         }
 
         MessageMemory.Reserve(call, parser, buffer.Slice(PrefixBytes, length));
