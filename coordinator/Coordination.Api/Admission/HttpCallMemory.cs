@@ -26,12 +26,14 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     private int _bytes;
     private long _watchBytes;
 
+    public override long SparedBytes => Math.Max((_connection?.Bytes ?? 0) / SparedPart, SparedDataBytes);
+
     /// <remarks>An application leaves as much as it has, so it gets at most half of what the others leave.</remarks>
-    public override long SparedBytes => Math.Max((_connection?.Bytes ?? 0) / SparedPart, _application?.WatchBytes ?? 0);
+    public override long SparedDataBytes => _application?.WatchBytes ?? 0;
 
     public override bool HasBacklog => _connection?.Buffers?.HasBacklog == true;
 
-    /// <summary>Counts the watches and waits of this call for an application.</summary>
+    /// <summary>Counts the watches and waits of this call, with their messages, for an application.</summary>
     public void ChargeTo(ApplicationAccount application)
     {
         lock (_lock)
@@ -78,14 +80,11 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     public override void OnReserved(bool isData, long growth)
     {
         base.OnReserved(isData, growth);
-        if (!isData)
+        _connection?.Add(isData ? 0 : growth);
+        lock (_lock)
         {
-            lock (_lock)
-            {
-                _watchBytes += growth;
-                _connection?.Add(growth);
-                _application?.AddWatchBytes(growth);
-            }
+            _watchBytes += growth;
+            _application?.AddWatchBytes(growth);
         }
     }
 

@@ -45,6 +45,9 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
     /// <summary>Gets the memory that the call must leave to other connections when it opens something.</summary>
     public virtual long SparedBytes => 0;
 
+    /// <summary>Gets the memory that it must leave to other applications when it holds a large message.</summary>
+    public virtual long SparedDataBytes => 0;
+
     /// <summary>Gets a value that indicates whether its connection has too much data that nobody has read yet.</summary>
     public virtual bool HasBacklog => false;
 

@@ -53,7 +53,7 @@ internal sealed class Reservation(ClientMemory memory, MemoryUse use, CallMemory
         {
             memory.Return(use, -growth);
         }
-        else if (!memory.TryTake(use, growth, isData ? 0 : call?.SparedBytes ?? 0))
+        else if (!memory.TryTake(use, growth, (isData ? call?.SparedDataBytes : call?.SparedBytes) ?? 0))
         {
             return false;
         }

@@ -50,6 +50,9 @@ public sealed class ClientMemoryTests
         }
 
         Assert.Equal(0, shop.WatchBytes);
+        first.HoldRequest(40 * Megabyte);
+        Assert.Throws<RefusedException>(() => second.HoldRequest(10 * Megabyte));
+        other.HoldRequest(40 * Megabyte);
     }
 
     [Fact]
