@@ -87,17 +87,17 @@ internal static class AppCommands
     {
         var (parsed, name) = (invocation.Parsed, NameOf(invocation));
         var grants = Grant.Parse(parsed.Arguments.Skip(1));
-        if (!parsed.Is("no-defaults") && !grants.Any(static grant => grant.Verb == "role"))
+        var store = new ApplicationStore(invocation);
+        var application = await store.FindAsync(name) ?? new Application(name, []);
+        var roles = await store.Accounts.FindRolesAsync(name);
+        var updates = parsed.Is("update") && roles?.Contains(application.Role) == true;
+        if (!updates && !parsed.Is("no-defaults") && !grants.Any(static grant => grant.Verb == "role"))
         {
             grants = Application.IsReserved(name)
                 ? throw CommandException.BadArguments($"the keys below {name}/ have another use; choose another name, or add --no-defaults")
                 : [.. Grant.DefaultsOf(name).Union(grants)];
         }
 
-        var store = new ApplicationStore(invocation);
-        var application = await store.FindAsync(name) ?? new Application(name, []);
-        var roles = await store.Accounts.FindRolesAsync(name);
-        var updates = parsed.Is("update") && roles?.Contains(application.Role) == true;
         if (!updates)
         {
             CheckUser(application, roles, parsed.Is("adopt"));

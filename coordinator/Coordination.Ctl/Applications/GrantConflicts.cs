@@ -43,6 +43,9 @@ internal static class GrantConflicts
             .. from grant in added
                where grant.Verb == "write" && Routing.Any(KeyAccess.Write(grant.Target).Overlaps)
                select $"'{grant}' would let it change the services and routes of others.",
+            .. from grant in added
+               where grant.Verb == "write" && KeyAccess.Write(grant.Target).Overlaps(KeyAccess.Write("coordination/*"))
+               select $"'{grant}' would let it change the cluster's own keys.",
         ];
         if (added.Exists(static grant => grant.Route is not null))
         {

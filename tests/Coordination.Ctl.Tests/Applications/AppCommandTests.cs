@@ -17,7 +17,7 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
     [Fact]
     public async Task An_addition_can_be_repeated_as_an_update_that_keeps_the_password_and_budgets()
     {
-        await using var client = Connect(await cluster.Run("app add repeated --update"));
+        await using var client = Connect(await cluster.Run("app add repeated --no-defaults --update"));
         await cluster.Run("app budget repeated leases=unlimited");
         var budgets = await cluster.Run("app budget repeated");
 
@@ -25,6 +25,8 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
 
         Assert.Equal(budgets, await cluster.Run("app budget repeated"));
         await client.KeyValues.PutAsync("added", "1", cancellationToken: Token);
+        Assert.DoesNotContain("register", await cluster.Run("app show repeated"), StringComparison.Ordinal);
+        Assert.Contains("own keys", await cluster.Fail("app grant repeated write coordination/*"), StringComparison.Ordinal);
         var refused = await cluster.Fail("app add repeated role backup --update");
         Assert.Contains("exists without 'role backup'", refused, StringComparison.Ordinal);
     }
