@@ -83,8 +83,9 @@ eventually are_voters 5
 is_rolled_out statefulset/coordinator
 ! upgrade --set members.replicas=3 2> /dev/null || fail "An upgrade may stop voters."
 ! kubectl scale statefulset/coordinator --replicas=3 2> /dev/null || fail "kubectl may stop voters."
+members=$(coordctl member list)
 for n in 4 3; do
-    eventually coordctl member remove "$(coordctl member list | grep -F "coordinator-$n" | cut -d , -f 1)"
+    eventually coordctl member remove "$(grep -F "coordinator-$n" <<< "$members" | cut -d , -f 1)"
 done
 upgrade --set members.replicas=3,members.shrinkTo=3
 ! upgrade --set members.replicas=5 2> /dev/null || fail "A confirmation may outlast its use."

@@ -52,8 +52,10 @@ resources: {{ toJson (index . 1).resources }}
 {{- define "coordination.settings" -}}
 {{- if not (index . 0).Values.kustomize }}
 {{- range $name, $value := (index . 1).settings }}
+{{- if not (kindIs "invalid" $value) }}
 {{- $text := kindIs "string" $value | ternary $value (toJson $value) }}
 - { name: {{ quote $name }}, value: {{ replace "$" "$$" $text | toJson }} }
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
