@@ -10,7 +10,7 @@ namespace Coordination.Orleans;
 internal sealed partial class MembershipWatch(
     ProviderStore store, SiloAddress self, IClusterMembershipService membership, IFatalErrorHandler fatal, ILogger logger)
 {
-    /// <summary>Stays false if the application has replaced the membership table with another one.</summary>
+    /// <summary>Whether the store has listed this silo. It stays false with a different clustering provider.</summary>
     private bool _wasListed;
 
     /// <summary>Gets the pause after which an interrupted watch is started again.</summary>

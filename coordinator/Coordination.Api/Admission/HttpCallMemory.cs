@@ -28,7 +28,7 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
 
     public override long SparedBytes => Math.Max((_connection?.Bytes ?? 0) / SparedPart, SparedDataBytes);
 
-    /// <remarks>An application leaves as much as it has, so it gets at most half of what the others leave.</remarks>
+    /// <remarks>Limits an application to half of the memory that other clients are not using.</remarks>
     public override long SparedDataBytes => _application?.WatchBytes ?? 0;
 
     public override bool HasBacklog => _connection?.Buffers?.HasBacklog == true;

@@ -26,7 +26,7 @@ internal sealed class BulkWrites(TimeProvider time)
     private readonly long _began = time.GetTimestamp();
     private TimeSpan _freeAt;
 
-    /// <summary>Waits until the earlier writes have had their time. A single write never waits, whatever its size.</summary>
+    /// <summary>Delays a write to keep the rate limit. The delay depends only on the size of earlier writes.</summary>
     /// <param name="bytes">The size of the write.</param>
     /// <param name="historyBytes">The budget <c>history</c>.</param>
     /// <exception cref="RefusedException">The wait would be too long.</exception>

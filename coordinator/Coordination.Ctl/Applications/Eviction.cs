@@ -3,8 +3,8 @@ using Coordination.Client;
 namespace Coordination.Ctl.Applications;
 
 /// <summary>
-/// Ends the registrations of grants that an application has lost. Its locks are left to expire: a holder that is paused or cut off would
-/// otherwise work beside its successor.
+/// Ends the registrations of grants that an application has lost. It does not release locks, because a paused holder and the
+/// next holder could then run at the same time.
 /// </summary>
 /// <param name="Ended">The number of instances that it has removed.</param>
 internal sealed record Eviction(int Ended)

@@ -48,7 +48,7 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
     /// <summary>Gets the memory that it must leave to other applications when it holds a large message.</summary>
     public virtual long SparedDataBytes => 0;
 
-    /// <summary>Gets a value that indicates whether its connection has too much data that nobody has read yet.</summary>
+    /// <summary>Gets a value that indicates whether the call's connection buffers too much unread data.</summary>
     public virtual bool HasBacklog => false;
 
     protected bool IsDisposed => Volatile.Read(ref _isDisposed) != 0;
