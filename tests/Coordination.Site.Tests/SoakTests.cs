@@ -26,9 +26,10 @@ public sealed class SoakTests
 
         await site.Run("compact");
 
-        // Memory rises and falls with garbage collections and flushes, so the peaks of the last two thirds are compared.
+        // Memory and disk use rise and fall with garbage collections and flushes, so the peaks of the last two thirds are compared.
         var (middle, last) = (history[(minutes / 3)..(minutes * 2 / 3)], history[(minutes * 2 / 3)..]);
         Assert.InRange(last.Max(static usage => usage.ResidentMiB), 0, middle.Max(static usage => usage.ResidentMiB) * GrowthMax);
+        Assert.InRange(last.Max(static usage => usage.DiskMiB), 0, middle.Max(static usage => usage.DiskMiB) * GrowthMax);
 
         // Connections come and go, but leaked ones raise the minimum.
         Assert.InRange(last.Min(static usage => usage.OpenFiles), 0, middle.Min(static usage => usage.OpenFiles) * GrowthMax);

@@ -32,6 +32,15 @@ internal sealed class Machine : IAsyncDisposable
 
     public string DataFolder => Path.Combine(_disk.Folder.FullName, "data");
 
+    public int UsedDiskMiB
+    {
+        get
+        {
+            var drive = new DriveInfo(_disk.Folder.FullName);
+            return (int)((drive.TotalSize - drive.AvailableFreeSpace) >> 20);
+        }
+    }
+
     /// <summary>Gets the folder with the files of the built-in CA.</summary>
     public string TrustFolder => Path.Combine(DataFolder, "pki");
 
@@ -68,11 +77,7 @@ internal sealed class Machine : IAsyncDisposable
     }
 
     /// <summary>Makes the disk so small that less is free than a member leaves to the writes of clients.</summary>
-    public Task FillDisk()
-    {
-        var drive = new DriveInfo(_disk.Folder.FullName);
-        return _disk.Resize((int)((drive.TotalSize - drive.AvailableFreeSpace) >> 20) + 7);
-    }
+    public Task FillDisk() => _disk.Resize(UsedDiskMiB + 7);
 
     public Task EnlargeDisk() => _disk.Resize(DiskMegabytes);
 

@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace Coordination.Site.Tests.Deployment;
 
-/// <summary>The resources of a member, from its metrics.</summary>
-internal sealed record Usage(double ResidentMiB, double StateMiB, double StoreMiB, double OpenFiles)
+/// <summary>The resources of a member, from its metrics and its disk.</summary>
+internal sealed record Usage(double ResidentMiB, double StateMiB, double StoreMiB, double OpenFiles, int DiskMiB)
 {
     public static async Task<Usage> OfLargestMember(Cluster cluster)
     {
         var pages = await cluster.ReadMetrics();
         return new Usage(
             MiB("process_resident_memory_bytes"), MiB("coordination_state_memory_bytes"), MiB("coordination_store_memory_bytes"),
-            Largest("process_open_fds"));
+            Largest("process_open_fds"), cluster.Machines.Max(static machine => machine.UsedDiskMiB));
 
         double MiB(string metric) => Math.Round(Largest(metric) / (1 << 20), 1);
 
