@@ -97,7 +97,8 @@ internal static class ClientHandshake
         SslClientAuthenticationOptions options, string host, SslApplicationProtocol protocol)
     {
         var copy = Copy(options);
-        (copy.TargetHost, copy.ApplicationProtocols) = (host, [protocol]);
+        copy.TargetHost = host;
+        copy.ApplicationProtocols = [protocol, .. options.ApplicationProtocols?.Where(ProxyCertificate.Offer.Equals) ?? []];
         return copy;
     }
 

@@ -105,6 +105,9 @@ public sealed class CoordinationProxyOptions
     /// <value>The default is null.</value>
     public TlsFiles? CoordinatorTls { get; set; }
 
+    /// <summary>Gets or sets the TLS options of a joined proxy. They apply only to its own cluster.</summary>
+    internal System.Net.Security.SslClientAuthenticationOptions? JoinedTls { get; set; }
+
     /// <summary>Gets or sets the TLS files for instances with <c>proxy.scheme</c> <c>https</c>; null for the system's defaults.</summary>
     /// <value>The default is null.</value>
     public TlsFiles? UpstreamTls { get; set; }

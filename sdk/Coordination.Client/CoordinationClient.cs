@@ -81,6 +81,9 @@ public sealed class CoordinationClient : IAsyncDisposable
     /// <summary>Gets the client for partitions.</summary>
     internal PartitionClient Partitions => new(_connections.UnaryCaller);
 
+    /// <summary>Gets the caller for methods that have no client of their own.</summary>
+    internal UnaryCaller UnaryCaller => _connections.UnaryCaller;
+
     /// <summary>Returns a namespace within the one of the options. It shares the connections of this client.</summary>
     /// <param name="prefix">The prefix of every key in it, such as <c>app/</c>.</param>
     public CoordinationNamespace InNamespace(Key prefix) => _root.InNamespace(prefix);

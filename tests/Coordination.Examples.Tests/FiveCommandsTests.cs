@@ -9,13 +9,13 @@ public sealed class FiveCommandsTests
         cd "$(mktemp -d)"
         export HOME=$PWD XDG_CONFIG_HOME= no_proxy='*' ETCDCTL_DIAL_TIMEOUT=30s ETCDCTL_COMMAND_TIMEOUT=60s
         for machine in 1 2 3; do ip address add 10.0.0.$machine/32 dev lo; done
-        ln -s 10.0.0.1.etcd/pki/join-token join-token
+        ln -s 10.0.0.1.etcd/pki/{join,proxy}-token .
         coordinator() {
             env coordinator "$@" > "${1#*=}.log" 2>&1 &
             expect "grep -c 'ready to serve' ${1#*=}.log" 1
             if [ "${1#*=}" = 10.0.0.3 ]; then expect 'cat 10.*.log | grep -c "no longer a learner"' 2; fi
         }
-        coordination-proxy() { env coordination-proxy "$@" > proxy.log 2>&1 & }
+        coordination-proxy() { env coordination-proxy "$@" > proxy.log 2>&1 & expect "grep -c 'ready to serve' proxy.log" 1; }
         coordctl() { if [ "$1 $2" = 'backup save' ]; then env coordctl "$@" > backup.log 2>&1 & else env coordctl "$@"; fi; }
         """;
 

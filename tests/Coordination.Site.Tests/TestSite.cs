@@ -163,12 +163,15 @@ internal sealed class TestSite : IAsyncDisposable
         if (Certificates.IsBuiltIn)
         {
             await Adoption.Run(this);
-            store = [$"--coordinators={(await Operator.Run("app", "add", "edge", "role", "proxy")).Trim()}"];
+            store = [$"--join={Machines[0].TrustFolder}/proxy-token"];
             Backups.Setting = (await Operator.Run("app", "add", "backups", "role", "backup")).Trim();
         }
 
         await Workload.Register();
         _proxy.Start(new ServerCommand(Build.Named.Proxy), [.. store, .. await _acme.Start(), "--admin=", "--startup-wait=60s"]);
+
+        // Only a full backup contains users, so the first backup must follow the proxy's join.
+        await Wait.While(() => _proxy.Log.Contains("ready to serve", StringComparison.Ordinal) ? null : _proxy.Log);
         Backups.StartWorker();
         await Workload.Start(_acme.Http);
         await Backups.Saved();

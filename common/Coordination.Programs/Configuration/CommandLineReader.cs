@@ -91,7 +91,7 @@ internal sealed class CommandLineReader<TOptions>(SettingTable table, Func<Setti
 
         foreach (var setting in table.All.Where(static setting => setting.Requirement is not null))
         {
-            if (!given.Exists(value => value.Name == setting.Name && value.Text.Length > 0))
+            if (!given.Exists(value => (value.Name == setting.Name && value.Text.Length > 0) || value.Name == setting.Alternative))
             {
                 report.Refuse($"--{setting.Name} is missing: {setting.Requirement}.");
             }

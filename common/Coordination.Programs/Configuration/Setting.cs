@@ -20,6 +20,9 @@ internal abstract class Setting(string name, bool isBoolean)
     /// <summary>Gets what to do if the setting is missing; null if it can be.</summary>
     public string? Requirement { get; init; }
 
+    /// <summary>Gets the name of a setting that makes this one optional; null for none.</summary>
+    public string? Alternative { get; init; }
+
     /// <summary>Reads a value that was given.</summary>
     /// <param name="given">The value and where it comes from.</param>
     /// <param name="values">Receives the value.</param>

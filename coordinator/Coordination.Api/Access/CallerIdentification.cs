@@ -11,12 +11,17 @@ namespace Coordination.Api.Access;
 /// <param name="access">The rules that this member knows.</param>
 /// <param name="users">The users of tokens and certificates.</param>
 /// <param name="confirmUsers">Asks other members whether they are current: <see cref="PartitionStores.ConfirmUsersAsync"/>.</param>
-internal sealed class CallerIdentification(AccessControl access, SignedInUsers users, Func<ValueTask> confirmUsers)
+/// <param name="catchUp">Waits until this member has applied all acknowledged changes of users.</param>
+internal sealed class CallerIdentification(AccessControl access, SignedInUsers users, Func<ValueTask> confirmUsers, Func<Task> catchUp)
 {
     /// <summary>The header of etcd's own clients.</summary>
     public const string TokenHeader = "token";
 
     private const string Scheme = "Bearer ";
+
+    private static readonly Grpc.Core.Status UnknownProxy = new(
+        Grpc.Core.StatusCode.Unauthenticated,
+        "coordination: this proxy's user does not exist; start it with --join and a new token from 'coordctl token create --proxy'");
 
     private readonly Caller _anonymous = new(access, null);
 
@@ -66,9 +71,20 @@ internal sealed class CallerIdentification(AccessControl access, SignedInUsers u
             return users.FindAsync(token.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? token[Scheme.Length..] : token);
         }
 
-        return new ValueTask<Caller>(
-            features.Get<CertificateUser>() is { } certificate && !IsFromOtherSite(headers)
-                ? users.FindByCertificate(certificate.Name)
-                : _anonymous);
+        if (features.Get<CertificateUser>() is not { } certificate || IsFromOtherSite(headers))
+        {
+            return new ValueTask<Caller>(_anonymous);
+        }
+
+        return certificate.IsSelfSigned && access.Rules.FindUser(certificate.Name) is null
+            ? FindNewProxyAsync(certificate.Name)
+            : new ValueTask<Caller>(users.FindByCertificate(certificate.Name));
+    }
+
+    /// <summary>The proxy may have just joined through another member.</summary>
+    private async ValueTask<Caller> FindNewProxyAsync(string name)
+    {
+        await catchUp().ConfigureAwait(false);
+        return access.Rules.FindUser(name) is null ? throw EtcdErrors.Refuse(UnknownProxy) : users.FindByCertificate(name);
     }
 }

@@ -65,6 +65,10 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
     public Task RestrictAsync(Caller caller, Func<MetadataSnapshot, IReadOnlyList<MetadataWrite>> change) => ChangeAsync(
         caller, change, static status => status with { Revision = status.Revision + 1 }, RecordBytesMax);
 
+    /// <summary>Changes users and roles for a request that a join token has authorized.</summary>
+    public Task ChangeWithoutUserAsync(Func<MetadataSnapshot, IReadOnlyList<MetadataWrite>> change) => ChangeAsync(
+        caller: null, change, static status => status with { Revision = status.Revision + 1 });
+
     /// <summary>Enables access control, if it is disabled.</summary>
     /// <exception cref="Grpc.Core.RpcException">
     /// The caller is no administrator, no user root with the role root exists, or a member runs a release without access control.
@@ -86,12 +90,13 @@ internal sealed class UserDirectory(ClusterMetadata metadata, ClusterMembers mem
         static status => status.IsEnabled ? status with { IsEnabled = false, Revision = status.Revision + 1 } : status);
 
     private async Task ChangeAsync(
-        Caller caller, Func<MetadataSnapshot, IReadOnlyList<MetadataWrite>> change, Func<AccessStatus, AccessStatus> next,
+        Caller? caller, Func<MetadataSnapshot, IReadOnlyList<MetadataWrite>> change, Func<AccessStatus, AccessStatus> next,
         int freeBytes = FreeGrowthBytes)
     {
         while (true)
         {
-            var current = await ReadAsync(caller).ConfigureAwait(false);
+            var current = await ReadAsync().ConfigureAwait(false);
+            caller?.CheckRoot();
 
             // With a built-in CA all members support users, including those that are still joining.
             if (!current.Rows.ContainsKey(AuthorityRow))

@@ -1,4 +1,5 @@
 using Coordination.Applications;
+using Coordination.Certificates;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Proxy;
@@ -97,9 +98,13 @@ internal sealed class ApplicationStore(Invocation invocation)
 
     public async Task<Eviction> RemoveAsync(Application application, bool endsLocks)
     {
-        if ((await Accounts.FindRolesAsync(application.Name))?.Contains(application.Role) == true)
+        var proxies = application.Name == ProxyRole.JoinedApplication ? await Accounts.ListUsersAsync() : [];
+        foreach (var user in proxies.Where(ProxyCertificate.IsUser).Append(application.Name))
         {
-            await Accounts.DeleteUserAsync(application.Name);
+            if ((await Accounts.FindRolesAsync(user))?.Contains(application.Role) == true)
+            {
+                await Accounts.DeleteUserAsync(user);
+            }
         }
 
         // Other users can have the role, too.

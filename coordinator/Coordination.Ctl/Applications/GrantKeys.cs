@@ -23,11 +23,7 @@ internal static class GrantKeys
             [Read(Below(NamedConfiguration.Prefix, name)), Write(Below($"config-readers/{NamedConfiguration.Prefix}", name))],
         ("read", var pattern) => [Read(pattern)],
         ("write", var pattern) => [Write(pattern)],
-        ("role", "proxy") =>
-        [
-            Read($"{Services}*"), Read($"{NamedConfiguration.Prefix}proxy/*"), Read("proxy/*"), Write("services-*"),
-            Write($"{Services}.protected-proxy"),
-        ],
+        ("role", "proxy") => [.. ProxyRole.Reads.Select(Read), .. ProxyRole.Writes.Select(Write)],
         ("role", "backup") => [Read("*"), Write(BackupState.Key), Write($"{ShortNames.Elections}backup-*")],
         _ => [],
     };

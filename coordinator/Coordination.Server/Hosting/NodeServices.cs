@@ -101,7 +101,8 @@ internal static class NodeServices
         services.AddSingleton<AccessControl>();
         services.AddSingleton(static provider => new CallerIdentification(
             provider.GetRequiredService<AccessControl>(), provider.GetRequiredService<SignedInUsers>(),
-            () => provider.GetRequiredService<PartitionStores>().ConfirmUsersAsync()));
+            () => provider.GetRequiredService<PartitionStores>().ConfirmUsersAsync(),
+            () => provider.GetRequiredService<UserDirectory>().ReadAsync()));
         services.AddSingleton<SignedInUsers>();
         services.AddSingleton<Passwords>();
         services.AddSingleton<SignInDelays>();
@@ -261,6 +262,8 @@ internal static class NodeServices
         AddService<DocumentService, DocumentMethods>(services);
         AddService<AuditService, AuditMethods>(services);
         services.AddSingleton<JoinService>();
+        services.AddSingleton<ProxyJoinService>();
+        services.AddSingleton<TokenCheck>();
         AddService<TrustService, TrustMethods>(services);
         services.AddSingleton<ReflectionService>();
         services.AddSingleton<IServiceMethods, GeneratedMethods>();

@@ -1,4 +1,5 @@
 using Coordination.Server.Trust;
+using Coordination.Tokens;
 
 namespace Coordination.Server.Kubernetes;
 

@@ -2,6 +2,7 @@ using Coordination.Client;
 using Coordination.Replication;
 using Coordination.Server.Trust;
 using Coordination.StateMachine.Metadata;
+using Coordination.Tokens;
 
 namespace Coordination.Server.Kubernetes;
 
@@ -74,7 +75,7 @@ internal sealed partial class SecretPublisher : IAsyncDisposable
 
         if (!stored.ContainsKey(ClusterSecret.TokenKey) && File.Exists(_folder.TokenFile)
             && JoinToken.Parse(await File.ReadAllTextAsync(_folder.TokenFile, stopping)) is { } token
-            && TrustRows.FindExpiry(metadata, token.Id, token.Secret) is not null)
+            && TrustRows.FindExpiry(metadata, token.Id, token.Secret, isForProxies: false) is not null)
         {
             changes[ClusterSecret.TokenKey] = token.Format();
         }

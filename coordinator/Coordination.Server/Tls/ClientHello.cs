@@ -7,6 +7,7 @@ namespace Coordination.Server.Tls;
 internal static class ClientHello
 {
     private const ushort SignatureAlgorithms = 13;
+    private const ushort ApplicationProtocols = 16;
     private const ushort EcdsaWithP521 = 0x0603;
 
     /// <summary>
@@ -17,6 +18,15 @@ internal static class ClientHello
     public static async ValueTask<bool> AcceptsP521Async(PipeReader input, CancellationToken cancellationToken) =>
         FindSignatureAlgorithms(await ClientHelloReader.PeekAsync(input, cancellationToken)) is not { } algorithms
         || algorithms.Contains(EcdsaWithP521);
+
+    /// <summary>Returns whether the client offers a <see cref="ProxyCertificate"/>.</summary>
+    /// <exception cref="OperationCanceledException">The token was cancelled first.</exception>
+    public static async ValueTask<bool> IsFromProxyAsync(PipeReader input, CancellationToken cancellationToken)
+    {
+        var message = await ClientHelloReader.PeekAsync(input, cancellationToken);
+        return ClientHelloReader.TryFindExtension(message, ApplicationProtocols, out var protocols)
+            && protocols.IndexOf(ProxyCertificate.Offer.Protocol.Span) >= 0;
+    }
 
     /// <summary>Returns the accepted signature algorithms; null if the message has none, or is malformed.</summary>
     public static ushort[]? FindSignatureAlgorithms(ReadOnlySpan<byte> message) =>

@@ -63,7 +63,10 @@ internal sealed class NodeTls : IAsyncDisposable
         if (clientUrls.Length > 0)
         {
             var settings = Complete(options.ClientTls, dataDirectory, "client", clientUrls, time);
-            client = new PortTls(settings, Read(settings, TlsFlags.Client), RejectionsOf("client"), isForMembers: false);
+            client = new PortTls(settings, Read(settings, TlsFlags.Client), RejectionsOf("client"), isForMembers: false)
+            {
+                AcceptsProxies = options.Trust is not null,
+            };
         }
 
         PortTls? peer = null;

@@ -24,6 +24,9 @@ internal sealed class PortTls(TlsOptions options, PortCertificates certificates,
     /// <summary>As in etcd, authorities alone make client certificates mandatory.</summary>
     private readonly bool _needsClientCertificate = options.RequireClientCertificate || options.AuthorityFile is not null;
 
+    /// <summary>Gets a value that indicates whether joined proxies can sign in with their certificates.</summary>
+    public bool AcceptsProxies { get; init; }
+
     /// <summary>Runs the handshake on a connection, from which nothing has been consumed.</summary>
     /// <param name="connection">The connection. The result owns it; after an exception, the caller does.</param>
     /// <param name="servesHttp2">Whether the port serves HTTP/2.</param>
@@ -43,6 +46,10 @@ internal sealed class PortTls(TlsOptions options, PortCertificates certificates,
             {
                 handshake.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
                     (problem = _check.FindClientProblem(certificate as X509Certificate2, chain)) is null;
+            }
+            else if (AcceptsProxies && await ClientHello.IsFromProxyAsync(connection.Transport.Input, cancellationToken))
+            {
+                RequestProxyCertificate(handshake);
             }
 
             await stream.AuthenticateAsServerAsync(handshake, cancellationToken);
@@ -72,6 +79,18 @@ internal sealed class PortTls(TlsOptions options, PortCertificates certificates,
     public void OnPlainConnection(ConnectionContext connection) =>
         rejections.Add(connection.RemoteEndPoint, string.Empty, "tls: first record does not look like a TLS handshake");
 
+    /// <summary>
+    /// The handshake proves that the client has the key. Each request then checks that the key has a user. Other clients get no certificate
+    /// request, because browsers would show a dialog.
+    /// </summary>
+    private static void RequestProxyCertificate(SslServerAuthenticationOptions handshake)
+    {
+        (handshake.ClientCertificateRequired, handshake.AllowTlsResume) = (true, false);
+        handshake.CertificateChainPolicy = CertificateTrust.PolicyFor([], CertificateTrust.ClientAuthentication);
+        handshake.RemoteCertificateValidationCallback = static (_, certificate, _, _) =>
+            certificate is X509Certificate2 shown && ProxyCertificate.FindUser(shown) is not null;
+    }
+
     private SslServerAuthenticationOptions OptionsFor(OwnCertificate own, bool servesHttp2) => new()
     {
         ServerCertificateContext = own.Context,
@@ -94,10 +113,18 @@ internal sealed class PortTls(TlsOptions options, PortCertificates certificates,
 
     private void IdentifyUser(ConnectionContext connection, SslStream stream)
     {
-        if (!isForMembers && options.RequireClientCertificate && stream.RemoteCertificate is X509Certificate2 certificate
-            && RemoteCertificateCheck.FindCommonName(certificate) is { } name)
+        if (isForMembers || stream.RemoteCertificate is not X509Certificate2 certificate)
+        {
+            return;
+        }
+
+        if (options.RequireClientCertificate && RemoteCertificateCheck.FindCommonName(certificate) is { } name)
         {
             connection.Features.Set(new CertificateUser(name));
+        }
+        else if (AcceptsProxies && !_needsClientCertificate && ProxyCertificate.FindUser(certificate) is { } proxy)
+        {
+            connection.Features.Set(new CertificateUser(proxy, IsSelfSigned: true));
         }
     }
 }

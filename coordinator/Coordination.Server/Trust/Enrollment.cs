@@ -3,6 +3,7 @@ using Coordination.Server.Cluster;
 using Coordination.Server.Identity;
 using Coordination.Server.Kubernetes;
 using Coordination.Storage.Files;
+using Coordination.Tokens;
 
 namespace Coordination.Server.Trust;
 
@@ -44,7 +45,7 @@ internal static class Enrollment
             }
 
             CheckLogFolder(options, path);
-            var token = trust.Join is null ? null : JoinToken.Read(trust.Join);
+            var token = trust.Join is null ? null : JoinToken.Read(trust.Join, isForProxies: false);
             await using var probe = new PeerProbe(options.ListenPeerUrls);
             token = pods is null ? token : await pods.FindTokenAsync(cancellationToken);
             var client = token is null ? null : new JoinClient(options, token, loggers.CreateLogger<JoinClient>());

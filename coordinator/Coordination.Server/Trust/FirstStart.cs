@@ -6,11 +6,12 @@ using Coordination.Replication;
 using Coordination.Server.Identity;
 using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Metadata;
+using Coordination.Tokens;
 
 namespace Coordination.Server.Trust;
 
 /// <summary>
-/// Secures a new or restored cluster before its client port opens. One write stores the CA, the user root and the first join token, and
+/// Secures a new or restored cluster before its client port opens. One write stores the CA, the user root and the first join tokens, and
 /// enables users. The secrets are saved before it, and a start that was interrupted creates new ones.
 /// </summary>
 internal sealed class FirstStart(NodeOptions options, MemberCertificate certificate, PartitionReplica home, Passwords passwords)
@@ -34,14 +35,17 @@ internal sealed class FirstStart(NodeOptions options, MemberCertificate certific
         var folder = new TrustFolder(Path.GetFullPath(options.DataDirectory));
         var password = RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true);
         var pod = options.Trust?.Pod;
-        var urls = pod is null ? options.AdvertiseClientUrls : [pod.Service];
-        var token = JoinToken.Create(urls.Select(static url => url.OriginalString), certificate.Authority);
+        var urls = (pod is null ? options.AdvertiseClientUrls : [pod.Service]).Select(static url => url.OriginalString).ToList();
+        var token = JoinToken.Create(urls, certificate.Authority.Root, isForProxies: false);
+
+        // Proxies in pods sign in with their service account.
+        JoinToken[] tokens = pod is null ? [token, JoinToken.Create(urls, certificate.Authority.Root, isForProxies: true)] : [token];
         var expires = options.TimeProvider.GetUtcNow() + (pod is null ? TokenLifetime : PodTokenLifetime);
-        Save(folder, token, password);
+        Save(folder, tokens, password);
         var context = pod is null ? OperatorContext.Save(options, token, password) : null;
         await WriteAsync(
         [
-            TrustRows.Write(known, certificate.Authority), TrustRows.Write(token, expires),
+            TrustRows.Write(known, certificate.Authority), .. tokens.Select(each => TrustRows.Write(each, expires)),
             .. EnableUsers(known, await passwords.HashAsync(password)),
         ]);
         if (pod is not null)
@@ -55,6 +59,7 @@ internal sealed class FirstStart(NodeOptions options, MemberCertificate certific
             The connection setting of the user root is in {folder.RootFile}
             A join token for 24 hours is in {folder.TokenFile}
             On each further machine, run: coordinator --address=HOST --join={(Console.IsOutputRedirected ? "TOKEN" : token.Format())}
+            For a proxy, copy {folder.ProxyTokenFile} to its machine, and run: coordination-proxy --join=proxy-token
             """);
     }
 
@@ -67,13 +72,16 @@ internal sealed class FirstStart(NodeOptions options, MemberCertificate certific
         return [AccessRows.Write(known, status), AccessRows.Write(root)];
     }
 
-    private void Save(TrustFolder folder, JoinToken token, string password)
+    private void Save(TrustFolder folder, JoinToken[] tokens, string password)
     {
         try
         {
-            var urls = token.ClientUrls.Select(url => url.Replace("://", $"://root:{password}@", StringComparison.Ordinal));
-            folder.Write(folder.RootFile, $"{string.Join(',', urls)}{EndpointAuthority.Mark}{token.Root}\n");
-            folder.Write(folder.TokenFile, $"{token.Format()}\n");
+            var urls = tokens[0].ClientUrls.Select(url => url.Replace("://", $"://root:{password}@", StringComparison.Ordinal));
+            folder.Write(folder.RootFile, $"{string.Join(',', urls)}{EndpointAuthority.Mark}{tokens[0].Root}\n");
+            foreach (var token in tokens)
+            {
+                folder.Write(token.IsForProxies ? folder.ProxyTokenFile : folder.TokenFile, $"{token.Format()}\n");
+            }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -1,6 +1,7 @@
 using System.Security.Authentication;
 using Coordination.Client;
 using Coordination.Protocol.V1;
+using Coordination.Tokens;
 using Google.Protobuf;
 using Grpc.Core;
 using TrustClient = Coordination.Protocol.V1.Trust.TrustClient;

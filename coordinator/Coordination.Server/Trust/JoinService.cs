@@ -13,7 +13,8 @@ namespace Coordination.Server.Trust;
 /// Adds a machine with a valid token as a learner, and gives it the CA. No user or certificate can take the place of the token. The
 /// changes follow the rules of <c>member add</c> and <c>member remove</c>, which protect the quorum. Thread-safe.
 /// </summary>
-internal sealed class JoinService(UserDirectory directory, ClusterMembers members, ClusterService cluster, TimeProvider time)
+internal sealed class JoinService(
+    UserDirectory directory, ClusterMembers members, ClusterService cluster, TokenCheck tokens, TimeProvider time)
 {
     private const int UrlsMax = 8;
     private static readonly TimeSpan ClockDifferenceMax = TimeSpan.FromMinutes(5);
@@ -77,16 +78,8 @@ internal sealed class JoinService(UserDirectory directory, ClusterMembers member
         }
     }
 
-    private void CheckToken(JoinRequest request, MetadataSnapshot known)
-    {
-        const string Advice = "Create another one: coordctl token create";
-        var expires = TrustRows.FindExpiry(known, request.Id, request.Secret.Span)
-            ?? throw Refuse(StatusCode.Unauthenticated, $"the join token is wrong, was revoked, or has expired. {Advice}");
-        if (time.GetUtcNow() is var now && now >= expires)
-        {
-            throw Refuse(StatusCode.Unauthenticated, $"the join token expired at {expires:u}, and the cluster's time is {now:u}. {Advice}");
-        }
-    }
+    private void CheckToken(JoinRequest request, MetadataSnapshot known) =>
+        tokens.Check(known, request.Id, request.Secret.Span, isForProxies: false);
 
     /// <summary>Members reject each other's certificates if their clocks drift far apart.</summary>
     private void CheckClock(long seconds)

@@ -1,3 +1,5 @@
+using Coordination.Tokens;
+
 namespace Coordination.Server.Trust;
 
 /// <summary>The context of <c>coordctl</c> that <c>--init</c> saves for the user who runs it. It is named after the client URL.</summary>

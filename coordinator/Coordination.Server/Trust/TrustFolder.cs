@@ -20,6 +20,9 @@ internal sealed class TrustFolder(string dataDirectory)
     /// <summary>Gets the file with the first join token, on the member that created the cluster.</summary>
     public string TokenFile => Path.Combine(_path, "join-token");
 
+    /// <summary>Gets the file with the first token for proxies, on the member that created the cluster.</summary>
+    public string ProxyTokenFile => Path.Combine(_path, "proxy-token");
+
     /// <summary>Gets the file with the connection setting of the user root, on the member that created the cluster.</summary>
     public string RootFile => Path.Combine(_path, "root-endpoints");
 

@@ -6,7 +6,7 @@ using Grpc.AspNetCore.Server.Model;
 namespace Coordination.Server.Trust;
 
 /// <summary>The Trust service's methods by their names in the protocol. They have no HTTP routes.</summary>
-internal sealed class TrustMethods(TrustService service, JoinService joins, CallSetup calls) : IServiceMethods
+internal sealed class TrustMethods(TrustService service, JoinService joins, ProxyJoinService proxies, CallSetup calls) : IServiceMethods
 {
     public void Bind(ServiceMethodProviderContext<ApiService> context)
     {
@@ -18,5 +18,6 @@ internal sealed class TrustMethods(TrustService service, JoinService joins, Call
         methods.Unary(
             "GetAuthority", GetAuthorityRequest.Parser, GetAuthorityResponse.Parser, MethodAccess.User, service.GetAuthorityAsync);
         methods.SignIn("Join", JoinRequest.Parser, JoinResponse.Parser, joins.JoinAsync);
+        methods.SignIn("JoinProxy", JoinProxyRequest.Parser, JoinProxyResponse.Parser, proxies.JoinAsync);
     }
 }

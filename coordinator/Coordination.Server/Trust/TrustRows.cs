@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Coordination.Api.Access;
 using Coordination.StateMachine.Metadata;
+using Coordination.Tokens;
 
 namespace Coordination.Server.Trust;
 
@@ -32,24 +33,27 @@ internal static class TrustRows
 
     public static MetadataWrite WriteVersion(ulong member, long version) => new(KeyOf(member), MetadataCondition.None, BytesOf(version));
 
-    /// <summary>Returns the ids of all tokens, and when they expire.</summary>
-    public static IEnumerable<(string Id, DateTimeOffset Expires)> GetTokens(MetadataSnapshot known) =>
+    public static IEnumerable<(string Id, DateTimeOffset Expires, bool IsForProxies)> GetTokens(MetadataSnapshot known) =>
         from row in known.Rows
         where row.Key.StartsWith(TokensBegin, StringComparison.Ordinal)
-        select (row.Key[TokensBegin.Length..], ExpiryOf(row.Value));
+        select (row.Key[TokensBegin.Length..], ExpiryOf(row.Value), row.Value.Value.Length > sizeof(long) + SHA256.HashSizeInBytes);
 
-    /// <summary>Returns when a token expires; null if it does not exist, or has another secret.</summary>
-    public static DateTimeOffset? FindExpiry(MetadataSnapshot known, string id, ReadOnlySpan<byte> secret) =>
+    /// <summary>Returns when a token expires; null if it does not exist, has another secret, or is of the other kind.</summary>
+    public static DateTimeOffset? FindExpiry(MetadataSnapshot known, string id, ReadOnlySpan<byte> secret, bool isForProxies) =>
         known.Rows.TryGetValue(TokensBegin + id, out var row)
-        && CryptographicOperations.FixedTimeEquals(row.Value.Span[sizeof(long)..], SHA256.HashData(secret))
+        && CryptographicOperations.FixedTimeEquals(row.Value.Span[sizeof(long)..], HashOf(secret, isForProxies))
             ? ExpiryOf(row)
             : null;
 
     public static MetadataWrite Write(JoinToken token, DateTimeOffset expires) => new(
         TokensBegin + token.Id, MetadataCondition.Absent,
-        (byte[])[.. BytesOf(expires.ToUnixTimeSeconds()), .. SHA256.HashData(token.Secret)]);
+        (byte[])[.. BytesOf(expires.ToUnixTimeSeconds()), .. HashOf(token.Secret, token.IsForProxies)]);
 
     public static MetadataWrite DeleteToken(string id) => new(TokensBegin + id, MetadataCondition.None, null);
+
+    /// <summary>The kind is compared with the hash, so a member that knows only one kind also rejects a proxy's token.</summary>
+    private static byte[] HashOf(ReadOnlySpan<byte> secret, bool isForProxies) =>
+        isForProxies ? [.. SHA256.HashData(secret), 1] : SHA256.HashData(secret);
 
     private static DateTimeOffset ExpiryOf(MetadataRow token) =>
         DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(token.Value.Span));

@@ -4,6 +4,7 @@ using Coordination.Partitioning.Requests;
 using Coordination.Protocol.V1;
 using Coordination.Replication;
 using Coordination.StateMachine.Metadata;
+using Coordination.Tokens;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -31,9 +32,10 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
         }
 
         var expires = now.AddSeconds(request.TtlSeconds);
-        var token = JoinToken.Create(members.Read(known).SelectMany(static member => member.EndpointUrls), authority);
+        var token = JoinToken.Create(
+            members.Read(known).SelectMany(static member => member.EndpointUrls), authority.Root, request.IsForProxies);
         return await home.Metadata.WriteAsync([TrustRows.Write(token, expires), .. tokens[false].Select(TrustRows.DeleteToken)])
-            ? new CreateJoinTokenResponse { Info = Describe((token.Id, expires)), Token = token.Format() }
+            ? new CreateJoinTokenResponse { Info = Describe((token.Id, expires, token.IsForProxies)), Token = token.Format() }
             : throw Refuse(StatusCode.Aborted, "another token has the same id; try again");
     }
 
@@ -83,8 +85,8 @@ internal sealed class TrustService(UserDirectory directory, PartitionReplica hom
         return new RotateAuthorityResponse();
     }
 
-    private static JoinTokenInfo Describe((string Id, DateTimeOffset Expires) token) =>
-        new() { Id = token.Id, Expires = token.Expires.ToUnixTimeSeconds() };
+    private static JoinTokenInfo Describe((string Id, DateTimeOffset Expires, bool IsForProxies) token) =>
+        new() { Id = token.Id, Expires = token.Expires.ToUnixTimeSeconds(), IsForProxies = token.IsForProxies };
 
     private static RpcException Refuse(StatusCode code, string reason) => new(new Status(code, $"coordination: {reason}"));
 

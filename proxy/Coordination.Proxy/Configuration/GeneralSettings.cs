@@ -11,11 +11,18 @@ internal static class GeneralSettings
     public static IReadOnlyList<Setting> All { get; } =
     [
         ProxySetting.List(
-            "coordinators", "URL", "Client URLs of the members of the cluster with the registry; required.",
+            "coordinators", "URL", "Client URLs of the members of the cluster with the registry; required without --join.",
             "is not a list of http or https URLs such as http://127.0.0.1:2379",
             text => Uri.TryCreate(text, UriKind.Absolute, out var url) && IsHttp(url) ? url : null,
             (settings, urls) => ProxySetting.Replace(settings.Proxy.Coordinators, urls),
-            requirement: "give the client URL of at least one member, such as http://127.0.0.1:2379"),
+            requirement: ("give the client URL of at least one member, such as http://127.0.0.1:2379", Alternative: "join")),
+        ProxySetting.Text(
+            "join", "TOKEN", "A token from 'coordctl token create --proxy', or a file with it. The proxy joins its cluster once, and then "
+                + "signs in with a client certificate.",
+            (settings, text) => settings.Join = text.Trim()),
+        ProxySetting.Create(
+            "identity-file", "FILE", $"With --join, the file for the proxy's key; {ProxySettings.IdentityFileDefault} by default.",
+            SettingForms.RequiredText.Parse, (settings, text) => settings.IdentityFile = text),
         Addresses(
             "listen", $"URLs for HTTP/1.1 and, with https, also HTTP/2; {ProxySettings.ListenDefault} by default, "
                 + "empty for none.",

@@ -33,16 +33,18 @@ internal static class ProxySetting
     /// <param name="help">A sentence about its effect and default.</param>
     /// <param name="parser">Parses a value.</param>
     /// <param name="set">Stores a value in the settings.</param>
-    /// <param name="requirement">What to do if the setting is missing; null if it can be.</param>
+    /// <param name="requirement">What to do if the setting and its alternative are missing; null if it is optional.</param>
     public static Setting Create<T>(
-        string name, string form, string help, SettingParser<T> parser, Action<ProxySettings, T> set, string? requirement = null) =>
+        string name, string form, string help, SettingParser<T> parser, Action<ProxySettings, T> set,
+        (string Advice, string Alternative)? requirement = null) =>
         new ProxySetting<T>(name, parser, set)
         {
             Group = "Settings",
             DefaultText = form,
             Help = help,
             IsJoined = form.EndsWith(",...", StringComparison.Ordinal),
-            Requirement = requirement,
+            Requirement = requirement?.Advice,
+            Alternative = requirement?.Alternative,
         };
 
     /// <summary>Creates a setting that accepts any text.</summary>
@@ -73,7 +75,7 @@ internal static class ProxySetting
     /// <summary>Creates a setting that is a list; the first invalid member is reported.</summary>
     public static Setting List<T>(
         string name, string form, string help, string problem, Func<string, T?> parse, Action<ProxySettings, IReadOnlyList<T>> set,
-        string? requirement = null)
+        (string Advice, string Alternative)? requirement = null)
         where T : class => Create(
         name, $"{form},...", help,
         (GivenSetting given, out IReadOnlyList<T> value) =>

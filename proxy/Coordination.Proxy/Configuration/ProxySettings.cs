@@ -9,9 +9,18 @@ internal sealed class ProxySettings
 
     public static readonly Uri AdminDefault = new("http://127.0.0.1:8081");
     public const string StateFileDefault = "coordination-proxy.state";
+    public const string IdentityFileDefault = "coordination-proxy.identity";
     public const int Http2StreamsDefault = 1_000;
 
     public CoordinationProxyOptions Proxy { get; } = new() { StateFile = StateFileDefault };
+
+    /// <summary>Gets or sets the join token or the path of its file; null without <c>--join</c>.</summary>
+    public string? Join { get; set; }
+
+    public string IdentityFile { get; set; } = IdentityFileDefault;
+
+    /// <summary>Gets or sets the identity with which a joined proxy has started.</summary>
+    public JoinedIdentity? Identity { get; set; }
 
     /// <summary>Gets or sets the URLs for HTTP/1.1 and, with TLS, HTTP/2.</summary>
     public IReadOnlyList<Uri> Listen { get; set; } = [ListenDefault];

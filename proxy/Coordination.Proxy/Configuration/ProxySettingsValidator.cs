@@ -8,7 +8,7 @@ internal sealed class ProxySettingsValidator : IValidateOptions<ProxySettings>
     /// <inheritdoc/>
     public ValidateOptionsResult Validate(string? name, ProxySettings options)
     {
-        // Missing coordinators were reported already.
+        // Missing coordinators were reported already. With --join, the settings are validated again when the members are known.
         List<string> errors = options.Proxy.Coordinators.Count > 0 ? [.. options.Proxy.FindErrors().Select(FlagNames.Translate)] : [];
         var others = options.Proxy.TcpRoutes.Count + options.Proxy.StoreListen.Count + options.Proxy.Dns.Listen.Count
             + options.Proxy.ListsListen.Count + options.Proxy.ConsulListen.Count;
@@ -17,6 +17,12 @@ internal sealed class ProxySettingsValidator : IValidateOptions<ProxySettings>
             errors.Add(
                 "--listen, --listen-http2, --tcp, --store-listen, --dns-listen, --lists-listen and --consul-listen are all empty: the "
                     + "proxy needs at least one port.");
+        }
+
+        if (options.Join is not null && (!string.IsNullOrEmpty(options.Proxy.UserName)
+            || options.Proxy.Coordinators.Any(static url => url.Scheme != Uri.UriSchemeHttps || url.UserInfo.Length > 0)))
+        {
+            errors.Add("--join uses TLS and its own user: remove --user and --coordinators, or give only https URLs without a password.");
         }
 
         if (options.TakeoverSocket is not null && !OperatingSystem.IsLinux())

@@ -37,6 +37,10 @@ internal static class ProxyApplication
         builder.Services.AddCoordinationProxy(static _ => { });
         builder.Services.AddSingleton<EdgeErrorResponses>();
         AcmeService.AddTo(builder.Services, settings);
+        if (settings.Identity is not null)
+        {
+            builder.Services.AddHostedService<IdentityKeeper>();
+        }
 
         // YARP registers authorization, and ASP.NET Core would then add its middleware. No route of the program has a policy.
         builder.Services.RemoveAll<IAuthorizationHandlerProvider>();

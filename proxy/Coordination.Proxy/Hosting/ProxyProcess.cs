@@ -17,6 +17,17 @@ internal static partial class ProxyProcess
 
     private static async Task<int> RunAsync(CommandLineResult<ProxySettings>.Run run)
     {
+        if (run.Options.Join is { } join)
+        {
+            var enrollment = new Enrollment(run.Options, join);
+            if (await enrollment.PrepareAsync() is { } problem)
+            {
+                return await FailAsync(problem);
+            }
+
+            run = run with { Notices = [.. run.Notices, .. enrollment.Notices] };
+        }
+
         if (run.Options.TakeoverSocket is not { } path || !OperatingSystem.IsLinux())
         {
             return await ServeAsync(run, takeover: null);

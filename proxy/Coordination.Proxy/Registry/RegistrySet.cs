@@ -54,7 +54,7 @@ internal sealed class RegistrySet : IAsyncDisposable
             UserName = registry.UserName ?? (isSameCluster ? first.UserName : null),
             Password = registry.Password ?? (isSameCluster ? first.Password : null),
             Zone = isSameCluster ? first.Zone : null,
-            Tls = tls,
+            Tls = (isSameCluster ? first.JoinedTls : null) ?? tls,
             LoggerFactory = loggers,
             MeterFactory = meters,
 

@@ -123,6 +123,7 @@ internal static class MethodTable
         Row(Trust.Descriptor, "GetAuthority", new GetAuthorityRequest(), MethodNeed.User),
         Row(Trust.Descriptor, "RotateAuthority", new RotateAuthorityRequest()),
         Row(Trust.Descriptor, "Join", new JoinRequest { Id = "1", Name = Name }, MethodNeed.JoinToken),
+        Row(Trust.Descriptor, "JoinProxy", new JoinProxyRequest { Id = "1", User = Name }, MethodNeed.JoinToken),
         Row(Folders.Descriptor, "ListFolder", new ListFolderRequest { Prefix = Key }, "GET /v1/keys"),
         Row(Folders.Descriptor, "ListParts", new ListPartsRequest(), MethodNeed.User, "GET /v1/keys/parts"),
         Row(Folders.Descriptor, "GetRevisions", new GetRevisionsRequest { Key = Key }, "GET /v1/keys/revisions"),

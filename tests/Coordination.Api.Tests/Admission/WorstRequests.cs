@@ -44,7 +44,7 @@ internal static class WorstRequests
         "Services/Heartbeat,Drain,UpdateInstance,Deregister", "Configuration/Rollback,SetGrayRelease,PromoteGrayRelease,ClearGrayRelease",
         "Queues/Acknowledge,Release,Extend,GiveUp,Count,ListQueues,RequeueAll,Requeue,DeleteDeadLetter",
         "Sessions/OpenSession,RenewSession,EndSession", "Locks/ReleaseLock", "Elections/Resign", "Budgets/ListUsage,ListOwnedLeases",
-        "Trust/CreateJoinToken,ListJoinTokens,RevokeJoinToken,GetAuthority,RotateAuthority,Join",
+        "Trust/CreateJoinToken,ListJoinTokens,RevokeJoinToken,GetAuthority,RotateAuthority,Join,JoinProxy",
     ];
 
     public static IEnumerable<Load> Rows =>

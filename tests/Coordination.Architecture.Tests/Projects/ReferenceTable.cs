@@ -110,6 +110,7 @@ internal static class ReferenceTable
                 "Coordination.Recipes", "Coordination.Metrics", "Coordination.Certificates", "Coordination.Snapshots",
                 "Coordination.WebConsole.Hosting", "Coordination.Discovery", "Coordination.Programs", "Coordination.Consul",
                 "Coordination.Formats", "Coordination.Silo.Contracts", "Coordination.Proxy.Declarations", "Coordination.Tokens",
+                "Coordination.Primitives",
             ],
 
             // The project references Microsoft.CodeAnalysis only to exclude it from published output. Its package contains the projects
@@ -151,7 +152,7 @@ internal static class ReferenceTable
         ["Coordination.Metrics"] = new("common", [], []),
 
         // Verifies the JWTs of other issuers, for the server and the proxy.
-        ["Coordination.Tokens"] = new("common", [], ["Microsoft.IdentityModel.JsonWebTokens"]),
+        ["Coordination.Tokens"] = new("common", ["Coordination.Certificates"], ["Microsoft.IdentityModel.JsonWebTokens"]),
 
         // Reads and verifies certificates, for the client and this repository's programs. Applications do not use it either.
         ["Coordination.Certificates"] = new("common", [], []),

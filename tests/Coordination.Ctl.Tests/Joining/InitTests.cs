@@ -62,7 +62,8 @@ public sealed class InitTests : IAsyncDisposable
         Assert.Contains(revoked.Split('.')[1], await _site.RunAsync("token", "list"), StringComparison.Ordinal);
         await _site.RunAsync("token", "revoke", revoked.Split('.')[1]);
         var expired = await _site.RunAsync("token", "create", "--ttl=1s");
-        await Eventually.Returns(() => _site.RunAsync("token", "list"), static list => !list.Contains('\n', StringComparison.Ordinal));
+        await Eventually.Returns(
+            () => _site.RunAsync("token", "list"), list => !list.Contains(expired.Split('.')[1], StringComparison.Ordinal));
 
         await machine.ExpectRefusalAsync("the join token expired at", $"--join={expired}");
         await machine.ExpectRefusalAsync("was revoked", $"--join={revoked}");

@@ -2,6 +2,7 @@ using System.Text;
 using Coordination.Processes;
 using Coordination.Server.Trust;
 using Coordination.StateMachine.Metadata;
+using Coordination.Tokens;
 
 namespace Coordination.Server.Tests.Trust;
 
@@ -37,6 +38,8 @@ public sealed class TrustFormatTests
         Assert.Equal(
             "trust/tokens/0a0b0c0d 0000000000000102ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad",
             Describe(TrustRows.Write(token, DateTimeOffset.FromUnixTimeSeconds(258))));
+        Assert.EndsWith(
+            "15ad01", Describe(TrustRows.Write(token with { IsForProxies = true }, DateTimeOffset.UnixEpoch)), StringComparison.Ordinal);
         Assert.Equal("trust/members/00000000000000ab 0000000000000003", Describe(TrustRows.WriteVersion(0xab, 3)));
         Assert.Equal("trust/authority", TrustRows.Write(MetadataSnapshot.Empty, Parse(Golden)).Key);
 
@@ -48,11 +51,11 @@ public sealed class TrustFormatTests
     [InlineData("utf-16")]
     public void A_token_is_read_from_a_file_as_an_editor_saves_it(string encoding)
     {
-        var token = JoinToken.Create(["https://a:2379", "https://[::1]:2379"], Parse(Golden)).Format();
+        var token = JoinToken.Create(["https://a:2379", "https://[::1]:2379"], Parse(Golden).Root, isForProxies: false).Format();
         var file = Path.GetTempFileName();
         File.WriteAllText(file, $" {token[..80]}\r\n{token[80..]} \r\n", Encoding.GetEncoding(encoding));
 
-        var read = JoinToken.Read(file);
+        var read = JoinToken.Read(file, isForProxies: false);
         File.Delete(file);
 
         Assert.Equal(token, read.Format());
@@ -61,11 +64,11 @@ public sealed class TrustFormatTests
     [Fact]
     public void No_part_of_a_token_is_accepted_or_repeated_in_the_error()
     {
-        var token = JoinToken.Create(["https://a:2379"], Parse(Golden)).Format();
+        var token = JoinToken.Create(["https://a:2379"], Parse(Golden).Root, isForProxies: false).Format();
 
         for (var length = 0; length < token.Length; length++)
         {
-            var refusal = Assert.Throws<NodeStartException>(() => JoinToken.Read(token[..length]));
+            var refusal = Assert.Throws<InvalidDataException>(() => JoinToken.Read(token[..length], isForProxies: false));
             Assert.DoesNotContain(token.Split('.')[2], refusal.Message, StringComparison.Ordinal);
         }
     }
