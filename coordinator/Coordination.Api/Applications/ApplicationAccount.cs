@@ -33,6 +33,8 @@ internal sealed partial class ApplicationAccount(string name, ILogger logger)
     /// <summary>Gets the pace of its large writes. It uses the system's clock, because tests can stop the injected one.</summary>
     public BulkWrites Bulk { get; } = new(TimeProvider.System);
 
+    public NewStreams NewStreams { get; } = new(TimeProvider.System);
+
     public long Requests => Volatile.Read(ref _requests);
 
     /// <summary>Gets a token that ends the streams which are open now.</summary>

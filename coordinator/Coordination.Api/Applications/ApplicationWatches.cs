@@ -1,3 +1,4 @@
+using Coordination.Applications;
 using Grpc.Core;
 
 namespace Coordination.Api.Applications;
@@ -12,7 +13,15 @@ internal sealed class ApplicationWatches(ApplicationAccounts accounts, Applicati
         accounts.Find(user) is { } found ? new ApplicationWatches(accounts, found, user!) : null;
 
     /// <inheritdoc cref="ApplicationAccounts.OpenStream"/>
-    public StreamPermit? OpenStream() => accounts.OpenStream(user);
+    public async Task<StreamPermit?> OpenStreamAsync()
+    {
+        if (accounts.FindApplication(user)?.FindLimit(BudgetKind.Streams) is not null)
+        {
+            await account.NewStreams.WaitAsync(account.CountOpen(ApplicationAccount.Pool.Streams)).ConfigureAwait(false);
+        }
+
+        return accounts.OpenStream(user);
+    }
 
     /// <summary>Counts a watch. Returns the refusal if the budget is used up.</summary>
     public Status? Open()

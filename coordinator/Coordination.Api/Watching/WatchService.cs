@@ -125,7 +125,7 @@ internal sealed class WatchService(
         }
 
         // The call of a client in this process has been counted as a stream.
-        using var budget = client.IsInProcess ? null : client.Budget?.OpenStream();
+        using var budget = client is { IsInProcess: false, Budget: { } own } ? await own.OpenStreamAsync().ConfigureAwait(false) : null;
         var evicted = budget?.Ended ?? CancellationToken.None;
         using var permit = client.Limits?.OpenStream();
         using var memory = !client.IsInProcess && CallMemory.Current is { } call ? new SessionMemory(call) : null;
