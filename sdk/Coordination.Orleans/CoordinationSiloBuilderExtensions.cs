@@ -67,10 +67,11 @@ public static class CoordinationSiloBuilderExtensions
             var options = services.GetRequiredService<IOptionsMonitor<CoordinationGrainStorageOptions>>().Get(name);
             var keys = ProviderStore.OfService(services, options, ProviderStore.States);
             var shared = services.GetRequiredService<SharedStateKeys>();
+            shared.AddStorage(keys);
             return new CoordinationGrainStorage(
                 new StateStore(keys), options.GrainStorageSerializer, services.GetRequiredService<IActivatorProvider>(), options.SpaceWait)
             {
-                Reading = (type, state) => shared.OnRead(name, keys, type, state),
+                CheckUse = (grain, state, isChange) => shared.Check(name, keys, grain, state, isChange),
             };
         });
         return builder;

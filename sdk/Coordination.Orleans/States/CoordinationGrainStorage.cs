@@ -15,8 +15,8 @@ internal sealed class CoordinationGrainStorage(
 {
     private static readonly TimeSpan SpacePause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Gets the action that receives the grain type and the name of each state that is read.</summary>
-    public Action<GrainType, string>? Reading { get; init; }
+    /// <summary>Gets the action that receives the grain and the state's name before each call, and whether the call is a change.</summary>
+    public Action<GrainId, string, bool>? CheckUse { get; init; }
 
     /// <inheritdoc/>
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
@@ -34,7 +34,7 @@ internal sealed class CoordinationGrainStorage(
     public async Task ReadStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        Reading?.Invoke(grainId.Type, stateName);
+        CheckUse?.Invoke(grainId, stateName, false);
         if (await store.FindAsync(grainId, stateName, cancellationToken).ConfigureAwait(false) is not var (value, version))
         {
             Reset(grainState);
@@ -52,6 +52,7 @@ internal sealed class CoordinationGrainStorage(
     public async Task WriteStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
+        CheckUse?.Invoke(grainId, stateName, true);
         var value = serializer.Serialize(grainState.State).ToMemory();
         var version = VersionOf(stateName, grainId, grainState);
         try
@@ -76,6 +77,7 @@ internal sealed class CoordinationGrainStorage(
     public async Task ClearStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
+        CheckUse?.Invoke(grainId, stateName, true);
         var version = VersionOf(stateName, grainId, grainState);
         if (!await store.TryClearAsync(grainId, stateName, version, cancellationToken).ConfigureAwait(false))
         {

@@ -1,36 +1,39 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Logging;
 using Orleans.Runtime;
 
 namespace Coordination.Orleans;
 
 /// <summary>
-/// Reports a state that a grain type has in two storages with the same keys. Storages can share a prefix otherwise, and adding their names
-/// to the keys would hide existing states. Thread-safe.
+/// Stops a grain from overwriting its own state through a second storage with the same keys. Storages can share a prefix otherwise, and
+/// adding their names to the keys would hide existing states. Thread-safe.
 /// </summary>
-internal sealed partial class SharedStateKeys(ILogger<SharedStateKeys> logger)
+internal sealed class SharedStateKeys(IGrainContextAccessor grains)
 {
-    /// <summary>Limits the memory if a program makes up names of states.</summary>
-    private const int StatesMax = 10_000;
+    private readonly ConcurrentDictionary<ProviderStore, int> _storages = new();
 
-    /// <summary>The first storage of each state; null once it was reported.</summary>
-    private readonly ConcurrentDictionary<(ProviderStore, GrainType, string), string?> _storages = new();
-    private int _count;
+    public void AddStorage(ProviderStore keys) => _storages.AddOrUpdate(keys, 1, static (_, count) => count + 1);
 
-    public void OnRead(string storage, ProviderStore keys, GrainType type, string state)
+    /// <summary>Records that the current activation uses a state. Only the storage that uses it first may change it.</summary>
+    /// <exception cref="OrleansException">Another storage has the state.</exception>
+    public void Check(string storage, ProviderStore keys, GrainId grain, string state, bool isChange)
     {
-        var key = (keys, type, state);
-        if (Volatile.Read(ref _count) < StatesMax && !_storages.ContainsKey(key) && _storages.TryAdd(key, storage))
+        if (_storages[keys] == 1 || grains.GrainContext is not { } activation || activation.GrainId != grain)
         {
-            Interlocked.Increment(ref _count);
+            return;
         }
-        else if (_storages.GetValueOrDefault(key) is { } first && first != storage && _storages.TryUpdate(key, null, first))
+
+        if (activation.GetComponent(typeof(Owners)) is not Owners owners)
         {
-            LogShared(logger, first, storage, state, type);
+            activation.SetComponent(owners = []);
+        }
+
+        if (!owners.TryAdd((keys, state), storage) && isChange && owners[(keys, state)] != storage)
+        {
+            throw new OrleansException(
+                $"The storage '{storage}' would overwrite the state '{state}' that grain {grain} has in '{owners[(keys, state)]}'. "
+                + "Give one storage another Prefix, or one state another name.");
         }
     }
 
-    [LoggerMessage(45, LogLevel.Error,
-        "the grain storages '{First}' and '{Second}' overwrite each other's state '{State}' of {GrainType}; give one another Prefix")]
-    private static partial void LogShared(ILogger logger, string first, string second, string state, GrainType grainType);
+    private sealed class Owners : Dictionary<(ProviderStore Keys, string State), string>;
 }

@@ -1,47 +1,29 @@
+using Coordination.Orleans.Tests.Embedded;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Orleans;
 using Orleans.Hosting;
 using Orleans.Runtime;
-using Orleans.Storage;
 
 namespace Coordination.Orleans.Tests.States;
 
-public sealed class SharedStateKeysTests(Stores stores)
+public sealed class SharedStateKeysTests
 {
     [Fact]
-    public async Task Only_a_state_with_one_key_in_two_storages_is_reported_and_only_once()
+    public async Task A_grain_cannot_overwrite_or_clear_its_state_through_a_second_storage()
     {
-        using var log = new Log();
-        using var host = stores.BuildSilo(ServerKind.Coordinator, stores.NewName(), configure: silo => silo
+        await using var silos = new LocalSilos();
+        var host = await LocalSilos.StartAsync(silos.BuildMember(0, silos.AddSeed(), after: static silo => silo
             .AddCoordinationGrainStorage("live").AddCoordinationGrainStorage("old")
-            .AddCoordinationGrainStorage("apart", static options => options.Prefix = "apart/")
-            .Services.AddSingleton<ILoggerProvider>(log));
+            .AddCoordinationGrainStorage("apart", static options => options.Prefix = "orleans/apart/")));
+        var grain = host.Services.GetRequiredService<IGrainFactory>().GetGrain<ITwoCartsGrain>("1");
+        await Task.WhenAll(grain.Store(0, 10), grain.Store(2, 12), grain.Store(3, 13));
 
-        foreach (var (name, state) in new[] { ("live", "cart"), ("apart", "cart"), ("old", "bill"), ("old", "cart"), ("old", "cart") })
+        foreach (var items in (int[])[11, 0])
         {
-            await host.Services.GetRequiredKeyedService<IGrainStorage>(name)
-                .ReadStateAsync(state, GrainId.Create("basket", "1"), new GrainState<Basket>(new Basket("", 0)), Stores.Token);
+            var refusal = await Assert.ThrowsAsync<OrleansException>(() => grain.Store(1, items));
+            Assert.Contains("'old' would overwrite the state 'cart'", $"{refusal}", StringComparison.Ordinal);
         }
 
-        Assert.Contains("'live' and 'old' overwrite each other's state 'cart'", Assert.Single(log), StringComparison.Ordinal);
-    }
-
-    private sealed class Log : List<string>, ILoggerProvider, ILogger
-    {
-        public ILogger CreateLogger(string categoryName) =>
-            categoryName == "Coordination.Orleans.SharedStateKeys" ? this : NullLogger.Instance;
-
-        public void Dispose() => Clear();
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        void ILogger.Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Add(formatter(state, exception));
+        Assert.Equal((10, 12, 13), (await grain.Read(0), await grain.Read(2), await grain.Read(3)));
     }
 }

@@ -1,0 +1,15 @@
+using Orleans;
+
+namespace Coordination.Orleans.Tests.States;
+
+/// <summary>A grain with states of the same name in several storages.</summary>
+[Alias("coordination.tests.ITwoCartsGrain")]
+public interface ITwoCartsGrain : IGrainWithStringKey
+{
+    /// <summary>Writes the state with this position in the constructor, or clears it if there are no items.</summary>
+    [Alias("Store")]
+    Task Store(int position, int items);
+
+    [Alias("Read")]
+    Task<int> Read(int position);
+}
