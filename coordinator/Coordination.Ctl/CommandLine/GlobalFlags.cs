@@ -56,6 +56,12 @@ internal static class GlobalFlags
             }
         }
 
+        // A failed 'app add' leaves the variable empty. The application must not run with the operator's context then.
+        if (variables.GetValueOrDefault("ETCDCTL_ENDPOINTS") is "")
+        {
+            values.TryAdd("context", string.Empty);
+        }
+
         return parsed with { Values = values };
     }
 

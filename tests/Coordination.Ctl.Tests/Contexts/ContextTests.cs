@@ -17,6 +17,7 @@ public sealed class ContextTests
     [InlineData("--discovery-srv=other.test", "127.0.0.1:2379    ")]
     [InlineData("--endpoints=other:1 --context=prod", "other:1 ca root.pem root secret")]
     [InlineData("--endpoints=https://shop:x@a:1", "https://shop:x@a:1 ca root.pem  ")]
+    [InlineData("--endpoints=https://a:1#ca=x", "https://a:1#ca=x ca root.pem  ")]
     [InlineData("--user=shop", "a:1,b:1 ca root.pem shop ")]
     [InlineData("--cert=shop.pem --cacert=new", "a:1,b:1 new shop.pem  ")]
     [InlineData("--context=", "127.0.0.1:2379    ")]
@@ -29,6 +30,19 @@ public sealed class ContextTests
         var applied = ContextSettings.Apply(given, new ContextFile("prod", new() { ["prod"] = saved }));
 
         Assert.Equal(expected, string.Join(' ', flags.Select(applied.Text)));
+    }
+
+    [Theory]
+    [InlineData("--debug", "")]
+    [InlineData("--context=prod", "root")]
+    public void An_empty_variable_for_the_endpoints_does_not_select_the_current_context(string flag, string user)
+    {
+        var given = GlobalFlags.AddVariables(
+            ArgumentParser.Parse([flag], GlobalFlags.All), new Dictionary<string, string> { ["ETCDCTL_ENDPOINTS"] = "" }, Assert.Fail);
+
+        var applied = ContextSettings.Apply(given, new ContextFile("prod", new() { ["prod"] = new() { ["user"] = "root" } }));
+
+        Assert.Equal(user, applied.Text("user"));
     }
 
     [Fact]
