@@ -13,6 +13,9 @@ internal static class SpaceChecks
     /// <summary>The same share if nothing has ever been compacted, and no member will do it.</summary>
     private const double EndlessHistory = 0.01;
 
+    /// <summary>With less free space, a disk alternates between full and free as the member flushes and deletes files.</summary>
+    private const long LowDiskBytes = 64 << 20;
+
     private const string FullDisk = "runbooks/full-disk.md";
     private const string Disarm = "coordctl alarm disarm";
     private const string Defragment = "coordctl defrag --cluster --command-timeout=10m";
@@ -62,9 +65,28 @@ internal static class SpaceChecks
             .. shortages.Select(shortage => WaitsForDisk(
                 cluster.NameOf(shortage["member"]), shortage["partition"], shortage["for"], ByteSize.Format((long)shortage.Value))),
             .. from member in cluster.Responding
-               where member.Now.Find("coordination_disk_full") > 0 && !shortages.Exists(shortage => shortage["member"] == member.Id)
-               select ClusterRules.DiskIsFull(member.Name) with { Page = FullDisk },
+               let finding = FindLowDisk(member)
+               where finding is not null && !shortages.Exists(shortage => shortage["member"] == member.Id)
+               let largest = member.Now["coordination_partition_size_bytes"].MaxBy(static size => size.Value)
+               select finding with
+               {
+                   Advice = $"{ClusterRules.MoreDisk} Or delete keys, and remove the history:",
+                   Commands = [Compact(largest?["partition"] ?? "0")],
+                   Page = FullDisk,
+               },
         ];
+    }
+
+    private static Finding? FindLowDisk(ObservedServer member)
+    {
+        if (member.Now.Find("coordination_disk_full") > 0)
+        {
+            return ClusterRules.DiskIsFull(member.Name);
+        }
+
+        return member.Now.Find("coordination_disk_free_bytes") is not ({ } free and < LowDiskBytes) ? null : Finding.Warning(
+            Problem.CoordinatorWillBeFull, member.Name,
+            $"The disk of {member.Name} has only {ByteSize.Format((long)free)} left, so writes can fail.", ClusterRules.MoreDisk);
     }
 
     private static Finding WaitsForDisk(string member, string partition, string purpose, string missing) => purpose == "snapshot"

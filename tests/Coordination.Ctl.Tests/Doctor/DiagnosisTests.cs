@@ -72,6 +72,19 @@ public sealed partial class DiagnosisTests
     }
 
     [Theory]
+    [InlineData("coordination_disk_full 1", "The disk of a is full")]
+    [InlineData("coordination_disk_free_bytes 20000000", "The disk of a has only")]
+    public void The_advice_for_a_full_or_nearly_full_disk_compacts_the_largest_partition(string metric, string cause)
+    {
+        var metrics = $"{metric}\ncoordination_partition_size_bytes{{partition=\"2\"}} 9000000";
+
+        var finding = Assert.Single(Diagnosis.Of(new Examination([Member(1, metrics), Member(2), Member(3)])).Findings);
+
+        Assert.StartsWith(cause, finding.Summary, StringComparison.Ordinal);
+        Assert.Equal(["coordctl partitions compact 2"], finding.Commands);
+    }
+
+    [Theory]
     [InlineData("snapshot", "a cannot catch up in partition 2. Its disk lacks", "coordctl partitions compact 2")]
     [InlineData("entry", "a has stopped applying the log of partition 2. Its disk lacks", "Make the disk larger")]
     public void A_replica_that_waits_for_disk_space_is_named(string purpose, string cause, string remedy)
