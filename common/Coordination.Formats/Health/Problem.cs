@@ -60,4 +60,5 @@ internal enum Problem
     CertificateFilesAreUnusable,
     ReplicaHasNoRoom,
     BudgetIsNearlyUsed,
+    ProxiesAreEvicted,
 }

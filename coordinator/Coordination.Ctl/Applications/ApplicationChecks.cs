@@ -36,10 +36,11 @@ internal static partial class ApplicationChecks
     private static async Task<List<Finding>> RunAsync(Invocation invocation)
     {
         var store = new ApplicationStore(invocation);
-        var applications = (await store.ListAsync()).Select(static application => application.Name).ToList();
+        var all = await store.ListAsync();
+        var applications = all.Select(static application => application.Name).ToList();
         using var limit = new CancellationTokenSource(invocation.Connection.Timeout);
         var preview = new RoutePreview(await RoutingSources.ReadAsync(invocation.Client.Root, ProxyDocument.NameDefault, limit.Token));
-        List<Finding> findings = [.. CheckBudgets(await store.Budgets.FindUsageAsync(string.Empty))];
+        List<Finding> findings = [.. CheckBudgets(await store.Budgets.FindUsageAsync(string.Empty)), .. FindEvictedProxies(all)];
         foreach (var name in applications.Union(await store.ListPublishedAsync()))
         {
             if (await store.IsOutdatedAsync(name))
@@ -75,6 +76,18 @@ internal static partial class ApplicationChecks
 
         return findings;
     }
+
+    /// <summary>Evicted proxies keep serving their last routes, and cannot report that.</summary>
+    private static IEnumerable<Finding> FindEvictedProxies(IEnumerable<Application> all) =>
+        from application in all
+        where application.IsEvicted && application.Grants.Any(static grant => $"{grant}" == ProxyRole.Grant)
+        select Finding.Warning(
+            Problem.ProxiesAreEvicted, application.Name,
+            $"The application {application.Name} is evicted, so its proxies serve outdated routes.", "Remove it, or admit it again:") with
+        {
+            Commands = [$"coordctl app admit {application.Name}"],
+            Page = Page,
+        };
 
     private static IEnumerable<Finding> CheckBudgets(Protocol.V1.ListUsageResponse? usage) =>
         from application in usage?.Applications ?? []

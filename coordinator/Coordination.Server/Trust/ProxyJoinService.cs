@@ -18,6 +18,7 @@ internal sealed class ProxyJoinService(UserDirectory directory, ClusterMembers m
     private const string Role = ApplicationRole.NamePrefix + Application;
 
     private static readonly KeyPermission Grant = Permit(PermissionKind.Read, ApplicationRole.RecordPrefix + ProxyRole.Grant);
+    private static readonly byte[] Evicted = Encoding.UTF8.GetBytes(ApplicationRole.EvictedKey);
 
     public async ValueTask<JoinProxyResponse> JoinAsync(JoinProxyRequest request, Caller caller)
     {
@@ -30,6 +31,11 @@ internal sealed class ProxyJoinService(UserDirectory directory, ClusterMembers m
     private static MetadataWrite[] AddApplication(MetadataSnapshot known)
     {
         var role = AccessRows.FindRole(known, Role);
+        if (role?.Permissions.Any(static permission => permission.IsFor(Evicted, [])) == true)
+        {
+            throw Refuse(StatusCode.FailedPrecondition, $"all joined proxies are evicted. Admit them: coordctl app admit {Application}");
+        }
+
         if (role is not null || AccessRows.FindUser(known, Application) is not null)
         {
             // An operator has removed the grant, or uses the name for something else.

@@ -19,12 +19,6 @@ internal sealed class ProxySettingsValidator : IValidateOptions<ProxySettings>
                     + "proxy needs at least one port.");
         }
 
-        if (options.Join is not null && (!string.IsNullOrEmpty(options.Proxy.UserName)
-            || options.Proxy.Coordinators.Any(static url => url.Scheme != Uri.UriSchemeHttps || url.UserInfo.Length > 0)))
-        {
-            errors.Add("--join uses TLS and its own user: remove --user and --coordinators, or give only https URLs without a password.");
-        }
-
         if (options.TakeoverSocket is not null && !OperatingSystem.IsLinux())
         {
             errors.Add("--takeover-socket works only on Linux: remove it.");
@@ -39,6 +33,7 @@ internal sealed class ProxySettingsValidator : IValidateOptions<ProxySettings>
             .Concat(options.Proxy.TcpRoutes.Select(route => route.Listen.Port));
         errors.AddRange(options.ProxyProtocolPorts.Except(ports)
             .Select(port => $"--proxy-protocol-ports has {port}, which is not a port of --listen, --listen-http2 or --tcp."));
+        errors.AddRange(JoinRules.FindErrors(options));
         errors.AddRange(ServerTlsRules.FindErrors(options));
         return errors.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(errors);
     }

@@ -63,6 +63,7 @@ internal sealed class Enrollment(ProxySettings settings, string join)
         catch (Exception failure) when (Describe(failure) is { } problem)
         {
             Notices.Add($"ignoring --join, and keeping the identity in {_file}. {problem}");
+            return saved;
         }
 
         try
@@ -79,6 +80,7 @@ internal sealed class Enrollment(ProxySettings settings, string join)
     /// <summary>A new token has the current CA and addresses, which a restore can have changed.</summary>
     private async Task<JoinedIdentity> RejoinAsync(JoinedIdentity saved, JoinToken token)
     {
+        await Console.Error.WriteLineAsync($"Checking the new token {token.Id}");
         try
         {
             var identity = await RefreshAsync(IdentityOf(token, saved.Pem), JoinTimeout);
@@ -116,7 +118,7 @@ internal sealed class Enrollment(ProxySettings settings, string join)
         InvalidDataException => failure.Message,
         RequestRefusedException => $"The cluster refuses it: {failure.Message}",
         CoordinationException => $"{failure.Message.TrimEnd('.')}. Check that the members run, that the token is for this cluster, and "
-            + $"that this machine's clock is right. It shows {DateTimeOffset.UtcNow:u}.",
+            + $"that this machine's clock is right. It shows {DateTimeOffset.UtcNow:u}. --coordinators can name other members.",
         IOException or UnauthorizedAccessException => $"--identity-file={_file} cannot be used: {failure.Message}",
         _ => null,
     };

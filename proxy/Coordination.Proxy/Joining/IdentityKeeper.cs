@@ -14,7 +14,7 @@ internal sealed partial class IdentityKeeper(ProxySettings settings, StoreClient
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        LogUser(_identity);
+        LogUser(_identity, _identity.TokenId);
         return _retries.RunAsync(FollowAsync, stoppingToken);
     }
 
@@ -22,17 +22,29 @@ internal sealed partial class IdentityKeeper(ProxySettings settings, StoreClient
     {
         while (true)
         {
-            Use(await TrustCalls.RefreshAsync(store.Client, _identity, stopping));
+            Use(await RefreshAsync(stopping));
 
             // A process that takes over can have saved another key or token.
-            if (JoinedIdentity.Find(settings.IdentityFile) is { } saved && saved != _identity
-                && (saved.Pem, saved.TokenId) == (_identity.Pem, _identity.TokenId))
+            if (JoinedIdentity.Find(settings.IdentityFile) is not { } saved
+                || (saved != _identity && (saved.Pem, saved.TokenId) == (_identity.Pem, _identity.TokenId)))
             {
                 _identity.Write(settings.IdentityFile);
             }
 
             _retries.Reset();
             await Task.Delay(Interval, time, stopping);
+        }
+    }
+
+    private async Task<JoinedIdentity> RefreshAsync(CancellationToken stopping)
+    {
+        try
+        {
+            return await TrustCalls.RefreshAsync(store.Client, _identity, stopping);
+        }
+        catch (UnavailableException failure)
+        {
+            throw new IOException("No member can be used. If the cluster was restored, start this proxy with a new token.", failure);
         }
     }
 
@@ -52,8 +64,8 @@ internal sealed partial class IdentityKeeper(ProxySettings settings, StoreClient
         _identity = current;
     }
 
-    [LoggerMessage(7810, LogLevel.Information, "signing in to the cluster with a client certificate, as the user {User}")]
-    private partial void LogUser(JoinedIdentity user);
+    [LoggerMessage(7810, LogLevel.Information, "signing in to the cluster with a client certificate, as the user {User} (token {TokenId})")]
+    private partial void LogUser(JoinedIdentity user, string tokenId);
 
     [LoggerMessage(7811, LogLevel.Information, "the cluster has rotated its CA; trusting only the new CA")]
     private partial void LogRotated();

@@ -325,6 +325,11 @@ internal static class ReferenceTable
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Yarp.", .. Grpc]),
 
+        // Also starts the proxy as a program, to let it join.
+        ["Coordination.Ctl.Tests"] = new(
+            "tests", ["Coordination.Ctl", "Coordination.Proxy", .. Product["Coordination.Ctl"].Projects, .. TestLibraries],
+            ["xunit.v3", .. Product["Coordination.Ctl"].Packages]),
+
         // Uses the web console in a browser, while other clients use the same server.
         ["Coordination.WebConsole.Tests"] = new(
             "tests", ["Coordination.Server", "Coordination.Proxy", "Coordination.Client", "Coordination.Recipes", "Coordination.Processes"],

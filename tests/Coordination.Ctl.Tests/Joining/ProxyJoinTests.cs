@@ -36,6 +36,10 @@ public sealed class ProxyJoinTests : IAsyncDisposable
         Assert.Equal("Application joined-proxies is up to date.", await _site.RunAsync("app", "sync"));
         Assert.True(OperatingSystem.IsLinux() && (int)File.GetUnixFileMode(_proxy.IdentityFile) == 0b110_000_000);
 
+        await _site.RunAsync("app", "evict", "joined-proxies");
+        Assert.Contains("coordctl app admit joined-proxies", (await _site.TryAsync("doctor")).Output, StringComparison.Ordinal);
+        await _proxy.ExpectRefusalAsync("are evicted", Join, "--identity-file=second");
+        await _proxy.ExpectRefusalAsync("keep --join", $"--coordinators={_site.First.ClientUrl}");
         await _site.RunAsync("app", "remove", "joined-proxies");
 
         Assert.Equal(CoordinationError.Unauthenticated, await ErrorOf(client.ListMembersAsync(Cancelled)));
@@ -55,6 +59,7 @@ public sealed class ProxyJoinTests : IAsyncDisposable
         await _proxy.ExpectRefusalAsync("neither a join token nor an existing file", "--join=");
         await _proxy.ExpectRefusalAsync("--identity-file=missing/identity cannot be used", Join, "--identity-file=missing/identity");
         await _proxy.ExpectRefusalAsync("--join uses TLS", Join, $"--coordinators=http://127.0.0.1:{_site.First.Ports.Client}");
+        await _proxy.ExpectRefusalAsync("must be different files", Join, "--identity-file=s", "--state-file=./s");
         await _site.Add().ExpectRefusalAsync("is for proxies", Join);
         await _site.Add().ExpectRefusalAsync("the join token is wrong", Relabel("proxy-token", "coordjoin1"));
         await File.WriteAllTextAsync(_proxy.IdentityFile, "coordination proxy identity, format 1\n", Cancelled);
@@ -109,6 +114,27 @@ public sealed class ProxyJoinTests : IAsyncDisposable
         await _proxy.WaitForServiceAsync("tickets");
         await Task.WhenAll(_site.Machines.Skip(1).Select(static machine => machine.StartAsync()));
         await ExpectServiceAsync("payments");
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task A_proxy_follows_another_document_with_the_documented_grants_and_rewrites_a_deleted_identity_file()
+    {
+        await StartAsync(1);
+        var grant = RepositoryFile.Read("docs/operations/built-in-ca.md").Split('\n')
+            .Single(static line => line.StartsWith("coordctl app grant", StringComparison.Ordinal));
+        await _site.RunAsync([.. grant.Split(' ').Skip(1).Select(static word => word.Trim('\''))]);
+        var document = _site.PathOf("edge.json");
+        await File.WriteAllTextAsync(document, """{"routes":[{"name":"shop","service":"tickets","path":"/buy"}]}""", Cancelled);
+        await _site.RunAsync("config", "edge", "--publish", document);
+
+        await _proxy.StartAsync(Join, "--configuration=edge");
+        var identity = _proxy.Identity;
+        File.Delete(_proxy.IdentityFile);
+
+        await _proxy.WaitForReportAsync("/buy");
+        await Eventually.Holds(() => File.Exists(_proxy.IdentityFile));
+        Assert.Equal(identity, _proxy.Identity);
     }
 
     public async ValueTask DisposeAsync()

@@ -39,9 +39,11 @@ internal sealed class ProxyMachine : IAsyncDisposable
 
     public Task WaitForLogAsync(string text) => Eventually.Holds(() => Output.Contains(text, StringComparison.Ordinal), () => Output);
 
-    public Task WaitForServiceAsync(string service) => Eventually.Returns(
+    public Task WaitForServiceAsync(string service) => WaitForReportAsync($"\"{service}\"");
+
+    public Task WaitForReportAsync(string text) => Eventually.Returns(
         () => _http.GetStringAsync(new Uri(_ports.PeerUrl, "/admin"), Cancelled),
-        report => report.Contains($"\"{service}\"", StringComparison.Ordinal), () => Output);
+        report => report.Contains(text, StringComparison.Ordinal), () => Output);
 
     /// <summary>Sends a request without a token to Consul's API.</summary>
     public Task<HttpResponseMessage> GetFromConsulAsync(string path) =>
