@@ -27,6 +27,11 @@ internal sealed class UnappliedWork
 
     private const int BytesPerKey = 256;
 
+    /// <summary>The limit for all large results together. It equals that of one write, which takes about a second to load.</summary>
+    private const long ResultBytesMax = 256 << 20;
+
+    private const long LargeResultBytesMin = 16 << 20;
+
     private readonly Queue<(ulong Index, Work Work)> _entries = new();
     private Work _total;
     private ulong _term;
@@ -37,7 +42,7 @@ internal sealed class UnappliedWork
         while (_entries.TryPeek(out var oldest) && (oldest.Index <= applied || term != _term))
         {
             _entries.Dequeue();
-            _total = new Work(_total.Steps - oldest.Work.Steps, _total.Keys - oldest.Work.Keys);
+            _total = new Work(_total.Steps - oldest.Work.Steps, _total.Keys - oldest.Work.Keys, _total.Bytes - oldest.Work.Bytes);
         }
 
         _term = term;
@@ -59,13 +64,19 @@ internal sealed class UnappliedWork
             _ => Changing(1),
         };
 
+        var bytes = work.ResultBytes < LargeResultBytesMin ? 0 : Math.Min(work.ResultBytes, Math.Min(state.ResultBytesMax, ResultBytesMax));
+        if (_total.Bytes + bytes > ResultBytesMax)
+        {
+            return null;
+        }
+
         // Other entries are those of earlier leaders, or end expired leases. They can change any key.
         var keys = work.Scans > ManyScans && node.Unapplied.Length > _entries.Count ? _total.Keys + view.IndexedKeys : _total.Keys;
 
         // The estimate stops at the limit of one write, so a larger result says nothing about the real work.
         var steps = work.Steps + (work.Scans > FewScans ? work.Scans * keys : 0);
         return steps <= FewSteps || (work.Steps <= view.WriteStepsMax && _total.Steps + steps <= WritesMax * view.WriteStepsMax)
-            ? new Work(steps, work.ChangedKeys + (command.Bytes.Length / BytesPerKey))
+            ? new Work(steps, work.ChangedKeys + (command.Bytes.Length / BytesPerKey), bytes)
             : null;
     }
 
@@ -73,11 +84,11 @@ internal sealed class UnappliedWork
     public void Add(ulong index, Work work)
     {
         _entries.Enqueue((index, work));
-        _total = new Work(_total.Steps + work.Steps, _total.Keys + work.Keys);
+        _total = new Work(_total.Steps + work.Steps, _total.Keys + work.Keys, _total.Bytes + work.Bytes);
     }
 
     private static WriteWork Changing(long keys) => new(Steps: 0, Scans: 0, keys);
 
-    /// <summary>The steps to apply commands, and those that they add to each later scan.</summary>
-    public readonly record struct Work(long Steps, long Keys);
+    /// <summary>The steps to apply commands, those that they add to each later scan, and the size of their large results.</summary>
+    public readonly record struct Work(long Steps, long Keys, long Bytes);
 }

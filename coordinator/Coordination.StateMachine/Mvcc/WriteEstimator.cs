@@ -15,6 +15,9 @@ internal struct WriteEstimator(StoreView view)
     /// <summary>The assumed size of a key with a superseded value, whose length the index does not know.</summary>
     private const long UnknownBytes = 2 << 20;
 
+    /// <summary>Limits the compared and sorted values to about 32 MB. They can come from disk, and renewals wait for the write.</summary>
+    private const int ValueWeight = 8;
+
     private long _steps;
     private long _puts;
     private long _deleted;
@@ -30,8 +33,8 @@ internal struct WriteEstimator(StoreView view)
 
     public WriteWork EstimateWork(Operation operation)
     {
-        Add(operation);
-        return new WriteWork(_steps, _scans, _puts + _deleted);
+        var bytes = Add(operation);
+        return new WriteWork(_steps, _scans, _puts + _deleted) { ResultBytes = bytes };
     }
 
     /// <summary>Counts the steps of an operation, and returns its bytes.</summary>
@@ -76,9 +79,13 @@ internal struct WriteEstimator(StoreView view)
         _scans += comparison.Target == CompareTarget.Value ? 1 : 0;
         if (Scan(comparison.Range, comparison.Target == CompareTarget.Value).Bytes is > 0 and var bytes)
         {
-            _steps += WriteCost.StepsToLoad(comparison.Range.IsSingleKey ? 1 : view.Index.CountLive(comparison.Range), bytes);
+            _steps += StepsToCompare(comparison.Range.IsSingleKey ? 1 : view.Index.CountLive(comparison.Range), bytes);
         }
     }
+
+    /// <summary>The size includes the objects of each key, which are not loaded.</summary>
+    private static long StepsToCompare(long keys, long bytes) =>
+        WriteCost.StepsToLoad(keys, Math.Max(bytes, ValueWeight * (bytes - (keys * ResultBudget.ItemBytes))));
 
     private long AddRange(RangeOperation range)
     {
@@ -93,7 +100,7 @@ internal struct WriteEstimator(StoreView view)
         if (Sorter.NeedsValues(range) && !range.CountOnly)
         {
             // Sorting loads all values, whatever the limit is, and compares them.
-            _steps += WriteCost.StepsToLoad(size.Entries, 2 * size.Bytes);
+            _steps += StepsToCompare(size.Entries, size.Bytes);
         }
 
         var keys = range.CountOnly ? 0 : range.Limit > 0 && !Sorter.NeedsValues(range) ? Math.Min(range.Limit, size.Entries) : size.Entries;

@@ -46,6 +46,21 @@ public sealed class UnappliedWorkTests
         Assert.Equal(ProposalEnd.Applied, (await fixture.Replica.ProposeAsync(Scans(100))).End);
     }
 
+    [Fact]
+    public async Task The_leader_limits_the_large_results_of_all_members_together()
+    {
+        await using var fixture = new HostFixture();
+        await fixture.OpenAsync();
+        await fixture.ApplyAsync(HostFixture.Put("k/large", new string('v', 1_000_000)));
+
+        var position = await fixture.Host.AcceptAsync(
+            Partition, [Encode(Scans(128)), Encode(Scans(128)), Encode(Scans(15)), Encode(Scans(128))]);
+
+        Assert.Equal((ForwardEnd.TooManyRequests, 3), (position.End, position.Count));
+        await fixture.ApplyAsync(HostFixture.Put("key", "value"));
+        Assert.Equal(ProposalEnd.Applied, (await fixture.Replica.ProposeAsync(Scans(128))).End);
+    }
+
     /// <summary>The scans are in the branch that is not taken, so the test does not spend their time.</summary>
     private static TxnCommand Scans(int count) =>
         new(new TxnOperation([], [], [.. Enumerable.Repeat(new RangeOperation(KeyRange.OfPrefix("k/"u8)), count)]));

@@ -62,6 +62,24 @@ public sealed class RequestCostTests
         Assert.Equal(isExceeded, budget.IsExceeded);
     }
 
+    [Theory]
+    [InlineData(30, true)]
+    [InlineData(40, false)]
+    public void A_write_may_compare_or_sort_about_32_megabytes(int megabytes, bool isAllowed)
+    {
+        Apply(new PutOperation("large"u8.ToArray(), new byte[1_000_000]));
+        Assert.All([KeyRange.OfKey("large"u8), KeyRange.OfPrefix("large"u8)], range =>
+        {
+            var comparisons = Enumerable.Repeat(new Comparison(range, CompareTarget.Value, CompareResult.NotEqual, 0, default), megabytes);
+            var sorts = Enumerable.Repeat(new RangeOperation(range) { Limit = 1, KeysOnly = true, Target = SortTarget.Value }, megabytes);
+
+            Assert.Equal(isAllowed, IsAllowed(new TxnOperation([.. comparisons], [], [])));
+            Assert.Equal(isAllowed, IsAllowed(new TxnOperation([], [.. sorts], [])));
+        });
+
+        bool IsAllowed(Operation write) => _state.View.EstimateCost(write).Steps <= _state.View.WriteStepsMax;
+    }
+
     [Fact]
     public void Sorting_a_few_large_values_counts_their_bytes()
     {
