@@ -61,4 +61,5 @@ internal enum Problem
     ReplicaHasNoRoom,
     BudgetIsNearlyUsed,
     ProxiesAreEvicted,
+    ClientMemoryIsShort,
 }

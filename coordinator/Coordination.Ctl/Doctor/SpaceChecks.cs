@@ -16,6 +16,9 @@ internal static class SpaceChecks
     /// <summary>With less free space, a disk alternates between full and free as the member flushes and deletes files.</summary>
     private const long LowDiskBytes = 64 << 20;
 
+    /// <summary>The share of the memory for clients from which it is reported. Watches are refused at 60%.</summary>
+    private const double MuchClientMemory = 0.5;
+
     private const string FullDisk = "runbooks/full-disk.md";
     private const string Disarm = "coordctl alarm disarm";
     private const string Defragment = "coordctl defrag --cluster --command-timeout=10m";
@@ -36,6 +39,7 @@ internal static class SpaceChecks
             .. FindFullDisks(cluster),
             .. shortOfMemory.Select(MemoryIsNearlyFull),
             .. alarms.Select(alarm => Describe(alarm.Item1, alarm.Item2, isMemoryShort: shortOfMemory.Length > 0)),
+            .. FindShortClientMemory(cluster),
             .. FindNearQuota(cluster),
             .. cluster.Responding.SelectMany(Predict),
             .. FindGrowingHistory(cluster),
@@ -107,6 +111,18 @@ internal static class SpaceChecks
     {
         Page = FullDisk,
     };
+
+    /// <summary>Both samples must show it, because one large response also takes much memory for a moment.</summary>
+    private static IEnumerable<Finding> FindShortClientMemory(Examination cluster) =>
+        from member in cluster.Responding
+        let used = Math.Min(
+            member.Before.Find("coordination_client_memory_bytes") ?? 0, member.Now.Find("coordination_client_memory_bytes") ?? 0)
+        let share = used / member.Now.Find("coordination_client_memory_limit_bytes")
+        where share >= MuchClientMemory
+        select Finding.Warning(
+            Problem.ClientMemoryIsShort, member.Name,
+            $"Clients use {Percent(share)} of the memory that {member.Name} has for them. At 60%, it refuses watches and lock waiters.",
+            "Look for leaked watches with 'coordctl app list', or give the member more memory.") with { Page = "operations/nodes.md" };
 
     private static Finding Describe(string partition, string alarm, bool isMemoryShort)
     {

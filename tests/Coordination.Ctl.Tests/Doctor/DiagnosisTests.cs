@@ -100,6 +100,7 @@ public sealed partial class DiagnosisTests
 
     [Theory]
     [InlineData("coordination_unusable_certificate_files 1", nameof(Problem.CertificateFilesAreUnusable))]
+    [InlineData("coordination_client_memory_bytes 55\ncoordination_client_memory_limit_bytes 92", nameof(Problem.ClientMemoryIsShort))]
     [InlineData("coordination_replicas_without_room 1", nameof(Problem.ReplicaHasNoRoom))]
     public void A_failure_that_a_member_only_logs_is_named(string metric, string problem) =>
         Assert.Equal([Enum.Parse<Problem>(problem)], ProblemsOf(Member(1, metric), Member(2), Member(3)));
