@@ -38,11 +38,12 @@ namespace Coordination.Api.Requests;
 /// <param name="pending">Limits the memory of large writes until they are applied, in all partitions together.</param>
 /// <param name="shown">The revisions that clients have seen.</param>
 /// <param name="reads">Executes reads.</param>
+/// <param name="checks">Checks the cost of writes.</param>
 /// <param name="memory">The memory for clients.</param>
 /// <param name="options">The limits of requests.</param>
 internal sealed class LocalPartition(
     PartitionReplica replica, PartitionReplica first, NodeIdentity identity, SpaceGuard space, ByteBudgets budgets,
-    QuotaExemption exemption, RequestMemory pending, ShownRevisions shown, BoundedReads reads, ClientMemory memory,
+    QuotaExemption exemption, RequestMemory pending, ShownRevisions shown, BoundedReads reads, WriteChecks checks, ClientMemory memory,
     EtcdServiceOptions options) : ILocalPartition
 {
     private const int PartKeysMax = 1000;
@@ -367,14 +368,7 @@ internal sealed class LocalPartition(
     /// <summary>Refuses a write that needs too much work or memory, and lets an expensive one wait. Returns null for a cheap one.</summary>
     private async ValueTask<IDisposable?> AdmitAsync(Operation operation)
     {
-        var view = replica.View;
-        var cost = view.EstimateCost(operation);
-        if (cost.Steps > view.WriteStepsMax)
-        {
-            throw new RefusedException(RequestRefusals.TooMuchWork);
-        }
-
-        space.CheckMemory(operation);
+        var cost = await checks.CheckAsync(replica.View, operation, space).ConfigureAwait(false);
         return ExpensiveWrites.IsCheap(cost) ? null : await _expensive.AdmitAsync(cost).ConfigureAwait(false);
     }
 

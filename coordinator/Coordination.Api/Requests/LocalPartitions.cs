@@ -18,6 +18,7 @@ internal sealed class LocalPartitions(
 {
     private readonly RequestMemory _pending = new(options.PendingRequestBytesMax);
     private readonly BoundedReads _reads = new(memory, options);
+    private readonly WriteChecks _checks = new(options);
     private readonly QuotaExemption _exemption = new(options, members);
 
     /// <inheritdoc/>
@@ -25,6 +26,7 @@ internal sealed class LocalPartitions(
     {
         var quota = new SpaceQuota(options.QuotaBytes, () => replica.SizeBytes, time);
         var space = new SpaceGuard(replica, quota, host, time, logger);
-        return new LocalPartition(replica, host.Default, identity, space, budgets, _exemption, _pending, shown, _reads, memory, options);
+        return new LocalPartition(
+            replica, host.Default, identity, space, budgets, _exemption, _pending, shown, _reads, _checks, memory, options);
     }
 }

@@ -15,7 +15,6 @@ public class ResultBudget
     /// <summary>What each additional copy of a key takes, without the bytes of key and value.</summary>
     private const int CopyBytes = 64;
 
-    private long _steps;
     private long _comparedBytes;
 
     /// <summary>Gets or sets the limit in bytes.</summary>
@@ -30,6 +29,9 @@ public class ResultBudget
     /// <summary>Gets how many times each key and value is in memory until the response is sent.</summary>
     public int Copies { get; init; } = 1;
 
+    /// <summary>Gets the work that the request has done.</summary>
+    public long Steps { get; private set; }
+
     /// <summary>Gets the memory that the request has asked for.</summary>
     public long Bytes { get; private set; }
 
@@ -37,7 +39,7 @@ public class ResultBudget
     public bool IsExceeded => Bytes > BytesMax || IsOutOfSteps;
 
     /// <summary>Gets a value that indicates whether the request needs more work than its limits allow.</summary>
-    public bool IsOutOfSteps => _steps > StepsMax || _comparedBytes > ComparedBytesMax;
+    public bool IsOutOfSteps => Steps > StepsMax || _comparedBytes > ComparedBytesMax;
 
     /// <summary>Estimates the bytes that a write loads, from the index alone. It leaves out sorted, filtered and past ranges.</summary>
     internal static long Estimate(KeyTreeSnapshot index, Operation operation) => operation switch
@@ -51,7 +53,7 @@ public class ResultBudget
     };
 
     /// <summary>Starts to count for the next write.</summary>
-    internal void Reset() => (Bytes, _steps, _comparedBytes) = (0, 0, 0);
+    internal void Reset() => (Bytes, Steps, _comparedBytes) = (0, 0, 0);
 
     /// <summary>Counts a key that is loaded. Returns false if the limit is exceeded.</summary>
     internal bool TryTake(int keyBytes, int valueBytes) => TryTakeAll(1, (long)keyBytes + valueBytes);
@@ -70,7 +72,7 @@ public class ResultBudget
     /// <summary>Counts work. Returns false if a limit is exceeded.</summary>
     internal bool TrySpend(long steps)
     {
-        _steps += steps;
+        Steps += steps;
         return !IsExceeded;
     }
 

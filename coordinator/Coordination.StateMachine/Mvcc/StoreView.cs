@@ -118,6 +118,9 @@ public sealed class StoreView
     /// <summary>Estimates what it takes at most to apply a write to this state.</summary>
     public WriteCost EstimateCost(Operation operation) => new WriteEstimator(this).Estimate(operation);
 
+    /// <summary>Counts the keys in the ranges of a write, including deleted ones, without a scan. It stops above a limit.</summary>
+    public long CountScannedKeys(Operation operation, long limit) => WriteEstimator.CountScannedKeys(_index, operation, limit);
+
     /// <summary>Estimates the work of a write that follows others, which are not in this view yet.</summary>
     public WriteWork EstimateWork(Operation operation) => new WriteEstimator(this).EstimateWork(operation);
 

@@ -25,6 +25,20 @@ internal struct WriteEstimator(StoreView view)
 
     private readonly bool HasStopped => _steps > view.WriteStepsMax;
 
+    public static long CountScannedKeys(KeyTreeSnapshot index, Operation operation, long limit)
+    {
+        return RangesOf(operation).Where(static range => !range.IsSingleKey)
+            .Aggregate(0L, (keys, range) => keys > limit ? keys : keys + index.Measure(range, needsBytes: false).Entries);
+
+        static IEnumerable<KeyRange> RangesOf(Operation operation) => operation switch
+        {
+            DeleteRangeOperation delete => [delete.Range],
+            RangeOperation range => [range.Range],
+            TxnOperation txn => txn.Success.Concat(txn.Failure).SelectMany(RangesOf).Concat(txn.Comparisons.Select(each => each.Range)),
+            _ => [],
+        };
+    }
+
     public WriteCost Estimate(Operation operation)
     {
         var bytes = Add(operation);

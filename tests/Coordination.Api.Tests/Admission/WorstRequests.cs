@@ -57,6 +57,7 @@ internal static class WorstRequests
         Call("KV/Range", 200, new RangeRequest { Key = Key("big/00") }, Served) with { Manner = Manner.Stalls },
         Call("KV/Range", 16, new RangeRequest(All("big/", limit: 1)) { SortTarget = RangeRequest.Types.SortTarget.Value }, TooLarge),
         Call("KV/Range", 4, new RangeRequest(All("many/")) { SortTarget = RangeRequest.Types.SortTarget.Mod }, Served),
+        Call("KV/Range", 300, new RangeRequest(All("many/1", limit: 1)) { SortTarget = RangeRequest.Types.SortTarget.Mod }, Served),
         Call("KV/RangeStream", 1, All("big/"), Served),
         Call("KV/Txn", 1, Always([.. Enumerable.Repeat(new RequestOp { RequestRange = All("big/", limit: 1) }, 128)]), TooLarge),
         Call("KV/Txn", 1, Comparing(128, Range("a")), Served),

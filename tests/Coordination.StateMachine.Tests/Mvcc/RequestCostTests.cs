@@ -40,6 +40,10 @@ public sealed class RequestCostTests
         Assert.InRange(_state.LastResultBytes, 0, cost.Bytes);
     }
 
+    [Theory, MemberData(nameof(Scans))]
+    public void The_count_of_scanned_keys_stops_above_its_limit(string kind) => Assert.Equal(
+        2 * Keys, _state.View.CountScannedKeys(new TxnOperation([], [], [.. Enumerable.Repeat(ScanOf(kind), 128)]), limit: Keys));
+
     [Fact]
     public void A_read_of_the_first_key_counts_the_keys_that_its_transaction_deletes()
     {

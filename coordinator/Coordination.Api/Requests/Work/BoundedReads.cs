@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Coordination.Api.Requests.Checks;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
@@ -13,7 +12,6 @@ namespace Coordination.Api.Requests.Work;
 /// needs more memory than is free, it waits and starts again. If it needs much work, it starts again on a separate thread, because replicas
 /// need the thread pool. Thread-safe.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle, and calls can outlive the node.")]
 internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions options)
 {
     /// <summary>The work that a read can do on the thread pool: some milliseconds.</summary>
@@ -22,10 +20,13 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
     /// <summary>The size of the values that it can compare there.</summary>
     private const long ShortComparedBytesMax = 256 << 10;
 
+    /// <summary>The limit while many scans use the pool: about as much work as the call itself.</summary>
+    private const long BusyStepsMax = 1024;
+
     /// <summary>A read can take the work of this many writes, since it does not delay them.</summary>
     private const int WritesPerRead = 16;
 
-    private readonly SemaphoreSlim _cores = new(Math.Max(1, Environment.ProcessorCount / 2));
+    private readonly ScanThreads _threads = new(Environment.ProcessorCount, options.RequestTimeout, TimeProvider.System);
 
     /// <summary>Reads a range, or executes a read-only transaction.</summary>
     /// <exception cref="RefusedException">The read needs too much memory or work.</exception>
@@ -37,7 +38,10 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
         var (reserved, isLong) = (0L, false);
         while (true)
         {
-            var steps = isLong ? WritesPerRead * view.WriteStepsMax : ShortStepsMax;
+            var began = _threads.Now;
+            var isBusy = _threads.IsPoolBusy(began) && operation is not RangeOperation { Range.IsSingleKey: true };
+            isLong |= isBusy && CountsPastKeys(operation);
+            var steps = isLong ? WritesPerRead * view.WriteStepsMax : isBusy ? BusyStepsMax : ShortStepsMax;
             var budget = new ReadBudget(call)
             {
                 BytesMax = reserved,
@@ -46,6 +50,11 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
                 Copies = call.Copies,
             };
             var read = isLong ? await ReadLongAsync(view, operation, budget).ConfigureAwait(false) : Read(view, operation, budget);
+            if (!isLong && budget.Steps > BusyStepsMax)
+            {
+                _threads.OnPoolScan(began);
+            }
+
             if (!budget.IsExceeded)
             {
                 call.Return(budget.BytesMax - (read.Error == ApplyError.None ? budget.Bytes : 0));
@@ -74,23 +83,10 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
         return budget.IsExceeded ? default : read;
     }
 
-    private async Task<(ApplyError Error, OperationResult? Result)> ReadLongAsync(StoreView view, Operation operation, ResultBudget budget)
-    {
-        if (!await _cores.WaitAsync(options.RequestTimeout).ConfigureAwait(false))
-        {
-            throw new RefusedException(Refusals.TooManyRequests);
-        }
+    /// <summary>The work of such a count is only known afterwards, so a budget cannot stop it.</summary>
+    private static bool CountsPastKeys(Operation operation) => operation is RangeOperation { Revision: > 0, Range.IsSingleKey: false }
+        || (operation is TxnOperation txn && (txn.Success.Any(CountsPastKeys) || txn.Failure.Any(CountsPastKeys)));
 
-        try
-        {
-            return await Task.Factory.StartNew(
-                () => Read(view, operation, budget), CancellationToken.None,
-                TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default)
-                .ConfigureAwait(false);
-        }
-        finally
-        {
-            _cores.Release();
-        }
-    }
+    private Task<(ApplyError Error, OperationResult? Result)> ReadLongAsync(StoreView view, Operation operation, ResultBudget budget) =>
+        _threads.RunAsync(() => Read(view, operation, budget));
 }
