@@ -122,7 +122,10 @@ internal static class SpaceChecks
         select Finding.Warning(
             Problem.ClientMemoryIsShort, member.Name,
             $"Clients use {Percent(share)} of the memory that {member.Name} has for them. At 60%, it refuses watches and lock waiters.",
-            "Look for leaked watches with 'coordctl app list', or give the member more memory.") with { Page = "operations/nodes.md" };
+            "Look for leaked watches with 'coordctl app list', or give the member more memory.") with
+        {
+            Page = "operations/nodes.md",
+        };
 
     private static Finding Describe(string partition, string alarm, bool isMemoryShort)
     {
