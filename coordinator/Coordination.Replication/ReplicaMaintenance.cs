@@ -133,7 +133,7 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
         LogBytes = node.LogBytes;
     }
 
-    /// <summary>Called repeatedly while the logs of all partitions take too much memory, and this is one of the largest.</summary>
+    /// <summary>Called repeatedly while this log takes too much of the shared memory, or keeps an old segment on disk.</summary>
     /// <param name="node">The core.</param>
     /// <param name="applier">The applier.</param>
     /// <param name="isUrgent">Whether to remove entries that followers still lack. They then need a snapshot.</param>

@@ -31,7 +31,7 @@ internal sealed class HostDisk : IDisposable
         Members = new MemberDisks(options.MemberId, space, options.Network, time) { MayHaveShortage = () => activity.HasShortage };
         space.Changed = Members.Report;
         _sampler = new DiskSampler(committer, _freeSpace, options.DataDirectory);
-        _logSize = new LogSizeLimit(committer, space, time);
+        _logSize = new LogSizeLimit(committer, space, options.Replica.IsWitness, time);
     }
 
     /// <summary>Gets the disks of all members.</summary>

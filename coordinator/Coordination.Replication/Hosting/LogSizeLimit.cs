@@ -6,7 +6,7 @@ namespace Coordination.Replication.Hosting;
 /// Limits the write-ahead log that several partitions share. A replica cuts its log after many entries, so a quiet one would keep the
 /// oldest segment, and with it all later ones. Only the host's ticks use it.
 /// </summary>
-internal sealed class LogSizeLimit(GroupCommitter committer, DiskSpace disk, TimeProvider time)
+internal sealed class LogSizeLimit(GroupCommitter committer, DiskSpace disk, bool isWitness, TimeProvider time)
 {
     private const long LogBytesMax = 512L << 20;
 
@@ -15,6 +15,10 @@ internal sealed class LogSizeLimit(GroupCommitter committer, DiskSpace disk, Tim
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Below the limit, old segments are trimmed so rarely that busy replicas get few additional flushes.</summary>
+    private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(30);
+
+    private long _trimmedAt = time.GetTimestamp();
     private long _checkedAt = time.GetTimestamp();
     private Task _submitted = Task.CompletedTask;
 
@@ -26,21 +30,30 @@ internal sealed class LogSizeLimit(GroupCommitter committer, DiskSpace disk, Tim
         }
 
         _checkedAt = time.GetTimestamp();
-        if (committer.GetStatus() is { Segments: > 1 } log && log.SegmentBytes > Math.Min(LogBytesMax, disk.UsableBytes))
+        var log = committer.GetStatus();
+        if (log.Segments > 1 && log.SegmentBytes > Math.Min(LogBytesMax, disk.UsableBytes))
         {
-            _submitted = ReleaseAsync(hosted);
+            _submitted = ReleaseAsync(hosted, static loop => loop.ReleaseLog());
+        }
+        else if (log.Segments > 2 && !isWitness && time.GetElapsedTime(_trimmedAt) >= TrimInterval)
+        {
+            _trimmedAt = _checkedAt;
+            _submitted = ReleaseAsync(hosted, static loop => loop.ShrinkLog(isUrgent: false));
         }
     }
 
     /// <summary>Leaves the thread of the ticks, because the committer's queue can be full. A log that has failed stops the host.</summary>
-    private async Task ReleaseAsync(HostedPartitions hosted) =>
-        await Task.Run(() => Release(hosted)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private async Task ReleaseAsync(HostedPartitions hosted, Action<ReplicaLoop> cut) =>
+        await Task.Run(() => Release(hosted, cut)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private void Release(HostedPartitions hosted) => committer.Purge(result =>
+    private void Release(HostedPartitions hosted, Action<ReplicaLoop> cut) => committer.Purge(result =>
     {
         foreach (var partition in result.PinningOldestSegment.Take(ReplicasMax))
         {
-            hosted.Find(partition)?.Loop.ReleaseLog();
+            if (hosted.Find(partition) is { } replica)
+            {
+                cut(replica.Loop);
+            }
         }
     });
 }
