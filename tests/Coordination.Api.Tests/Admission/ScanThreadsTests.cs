@@ -32,6 +32,18 @@ public sealed class ScanThreadsTests
     }
 
     [Fact]
+    public void Work_on_a_result_makes_the_pool_busy_before_it_runs_and_for_at_most_a_second()
+    {
+        var threads = new ScanThreads(cores: 2, TimeSpan.Zero, _time);
+
+        threads.OnPoolWork(TimeSpan.FromMinutes(1));
+
+        Assert.True(threads.IsPoolBusy(threads.Now));
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.False(threads.IsPoolBusy(threads.Now));
+    }
+
+    [Fact]
     public async Task Other_scans_run_outside_of_the_pool_and_are_refused_if_they_wait_too_long()
     {
         var threads = new ScanThreads(cores: 2, TimeSpan.Zero, _time);

@@ -26,6 +26,9 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
     /// <summary>A read can take the work of this many writes, since it does not delay them.</summary>
     private const int WritesPerRead = 16;
 
+    /// <summary>A generous estimate of the time to convert a result from or to JSON. A key takes 17 steps or more.</summary>
+    private static readonly TimeSpan ConversionPerStep = TimeSpan.FromMicroseconds(2);
+
     private readonly ScanThreads _threads = new(Environment.ProcessorCount, options.RequestTimeout, TimeProvider.System);
 
     /// <summary>Reads a range, or executes a read-only transaction.</summary>
@@ -50,11 +53,7 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
                 Copies = call.Copies,
             };
             var read = isLong ? await ReadLongAsync(view, operation, budget).ConfigureAwait(false) : Read(view, operation, budget);
-            if (!isLong && budget.Steps > BusyStepsMax)
-            {
-                _threads.OnPoolScan(began);
-            }
-
+            CountPoolTime(budget, isLong ? null : began);
             if (!budget.IsExceeded)
             {
                 call.Return(budget.BytesMax - (read.Error == ApplyError.None ? budget.Bytes : 0));
@@ -86,6 +85,25 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
     /// <summary>The work of such a count is only known afterwards, so a budget cannot stop it.</summary>
     private static bool CountsPastKeys(Operation operation) => operation is RangeOperation { Revision: > 0, Range.IsSingleKey: false }
         || (operation is TxnOperation txn && (txn.Success.Any(CountsPastKeys) || txn.Failure.Any(CountsPastKeys)));
+
+    private void CountPoolTime(ResultBudget budget, long? beganOnPool)
+    {
+        if (budget.Steps <= BusyStepsMax)
+        {
+            return;
+        }
+
+        if (beganOnPool is { } began)
+        {
+            _threads.OnPoolScan(began);
+        }
+
+        // Recipes and the JSON APIs convert each value, which takes much longer than the read.
+        if (budget is { IsExceeded: false, Copies: > CallMemory.BufferedCopies })
+        {
+            _threads.OnPoolWork(budget.Steps * ConversionPerStep);
+        }
+    }
 
     private Task<(ApplyError Error, OperationResult? Result)> ReadLongAsync(StoreView view, Operation operation, ResultBudget budget) =>
         _threads.RunAsync(() => Read(view, operation, budget));

@@ -28,17 +28,12 @@ internal sealed class ScanThreads(int cores, TimeSpan timeout, TimeProvider time
     public bool IsPoolBusy(long now) => Volatile.Read(ref _usedUntil) > now + _burst;
 
     /// <summary>Counts a scan that has just ended on the pool.</summary>
-    public void OnPoolScan(long began)
-    {
-        var now = Now;
-        lock (_lock)
-        {
-            var until = Math.Max(_usedUntil, began) + ((now - began) * CoresPerPoolScan / cores);
-            Volatile.Write(ref _usedUntil, Math.Min(until, now + time.TimestampFrequency));
-        }
-    }
+    public void OnPoolScan(long began) => Count(began, Now - began);
 
-    /// <summary>Runs a scan on a separate thread.</summary>
+    /// <summary>Counts work on the result of a scan that is about to run on the pool.</summary>
+    public void OnPoolWork(TimeSpan estimate) => Count(Now, (long)(estimate.TotalSeconds * time.TimestampFrequency));
+
+    /// <summary>Runs a scan on a separate thread. The next scan starts through the pool, so results cannot pile up there.</summary>
     /// <exception cref="RefusedException">The wait has timed out.</exception>
     public async Task<T> RunAsync<T>(Func<T> scan)
     {
@@ -56,6 +51,15 @@ internal sealed class ScanThreads(int cores, TimeSpan timeout, TimeProvider time
         finally
         {
             _threads.Release();
+        }
+    }
+
+    private void Count(long began, long duration)
+    {
+        var latest = Now + time.TimestampFrequency;
+        lock (_lock)
+        {
+            Volatile.Write(ref _usedUntil, Math.Min(Math.Max(_usedUntil, began) + (duration * CoresPerPoolScan / cores), latest));
         }
     }
 }
