@@ -57,6 +57,14 @@ internal sealed class PartitionMaps
         return Current;
     }
 
+    /// <summary>Returns the map with all acknowledged changes, or the current one if the leader does not respond in time.</summary>
+    public async Task<PartitionMap> CatchUpAsync(TimeSpan timeout)
+    {
+        Task read = _metadata.ReadAsync();
+        await read.WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return Current;
+    }
+
     /// <summary>Returns the map in the metadata.</summary>
     public PartitionMap Of(MetadataSnapshot metadata) => Current is var known && known.Version == metadata.Version ? known : Make(metadata);
 

@@ -67,6 +67,8 @@ internal static class Refusals
         RefusalKind.FailedPrecondition,
         $"coordination: {what} cannot span partitions; the keys of this one are in partitions {string.Join(", ", partitions)}");
 
+    public static bool IsSpanning(Refusal refusal) => refusal.Text.Contains(" cannot span partitions;", StringComparison.Ordinal);
+
     /// <summary>The error of a request that a replica cannot serve, because it lacks entries or disk space.</summary>
     public static Refusal OfLagging(PartitionReplica replica) =>
         replica.IsBypassedForStall ? DiskStalled

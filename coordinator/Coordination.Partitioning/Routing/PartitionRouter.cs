@@ -21,6 +21,7 @@ namespace Coordination.Partitioning.Routing;
 internal sealed class PartitionRouter
 {
     private static readonly TimeSpan AccessRetryDelay = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan CatchUpMax = TimeSpan.FromSeconds(2);
 
     private readonly PartitionMaps _maps;
     private readonly PartitionStores _stores;
@@ -98,6 +99,7 @@ internal sealed class PartitionRouter
         TRequest request, ICaller caller, Func<PartitionRouter, PartitionMap, TRequest, CommandCaller?, ValueTask<TResponse>> route)
     {
         var began = _time.GetTimestamp();
+        var hasCaughtUp = false;
         while (true)
         {
             var map = _maps.Current;
@@ -109,6 +111,15 @@ internal sealed class PartitionRouter
             catch (RefusedException refusal) when (refusal.Refusal == Refusals.WrongPartition)
             {
                 await AwaitChangeAsync(map, _requestTimeout - _time.GetElapsedTime(began)).ConfigureAwait(false);
+            }
+            catch (RefusedException refusal) when (Refusals.IsSpanning(refusal.Refusal) && !hasCaughtUp)
+            {
+                // The client may have just joined or dropped a partition through another member.
+                hasCaughtUp = true;
+                if ((await _maps.CatchUpAsync(CatchUpMax).ConfigureAwait(false)).Version == map.Version)
+                {
+                    throw;
+                }
             }
             catch (RefusedException refusal) when (
                 refusal.Refusal == Refusals.AccessChanged && _time.GetElapsedTime(began) < _requestTimeout)
