@@ -45,6 +45,13 @@ def call(path: str, method: str = 'GET', body: Any = None) -> Any:
         raise
 
 
+def require(path: str, method: str = 'GET', body: Any = None) -> Any:
+    """Calls the API server, and raises KeyError if the object does not exist."""
+    if (found := call(path, method, body)) is None:
+        raise KeyError(path)
+    return found
+
+
 def run(command: str) -> None:
     subprocess.run(command.split(), check=True)
 
@@ -69,9 +76,7 @@ class Pod:
 
     def read(self, kind: str, name: str) -> dict[str, str]:
         """Returns the data of a secret or config map. Raises KeyError while it is missing."""
-        found = call(f'{self.space}/{kind}/{name}')
-        if found is None:
-            raise KeyError(name)
+        found = require(f'{self.space}/{kind}/{name}')
         return {key: base64.b64decode(text).decode() if kind == 'secrets' else text for key, text in found.get('data', {}).items()}
 
     def variables(self) -> dict[str, str]:
@@ -96,14 +101,14 @@ class Pod:
         """Fills a volume, and returns its folder."""
         folder, files = self.folder / volume['name'], {}
         if claim := volume.get('persistentVolumeClaim'):
-            folder = WORK / 'volumes' / call(f'{self.space}/persistentvolumeclaims/{claim["claimName"]}')['spec']['volumeName']
+            folder = WORK / 'volumes' / require(f'{self.space}/persistentvolumeclaims/{claim["claimName"]}')['spec']['volumeName']
         if secret := volume.get('secret'):
             with contextlib.suppress(*[KeyError] if secret.get('optional') else []):
                 files = self.read('secrets', secret['secretName'])
         for source in volume.get('projected', {}).get('sources', []):
             if token := source.get('serviceAccountToken'):
                 request = {'spec': {'audiences': [token['audience']] if 'audience' in token else [], 'expirationSeconds': 86400}}
-                issued = call(f'{self.space}/serviceaccounts/{self.spec["serviceAccountName"]}/token', 'POST', request)
+                issued = require(f'{self.space}/serviceaccounts/{self.spec["serviceAccountName"]}/token', 'POST', request)
                 files[token['path']] = issued['status']['token']
             elif 'configMap' in source:
                 files |= self.read('configmaps', source['configMap']['name'])
@@ -151,7 +156,7 @@ class Pod:
             self.is_stopping = True
             self.process.terminate()
         elif not is_deleted and not self.process and self.phase in ('Pending', 'Running') and time.monotonic() > self.next_start:
-            # Like a kubelet, it waits for missing secrets and keys.
+            # Like a kubelet, it waits for missing secrets, keys, claims and service accounts.
             with contextlib.suppress(KeyError):
                 self.start()
         self.is_ready = self.process is not None and not is_deleted and self.probe()
