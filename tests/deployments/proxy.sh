@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the proxy's Debian package on a new Debian system with systemd: installation, an upgrade and reloads under load, invalid settings,
-# a crash, a start without the store, and the removal.
+# a crash, a start without the store, a join, and the removal.
 set -euo pipefail
 if [ $# -ne 1 ]; then echo "usage: proxy.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -18,6 +18,7 @@ is_alone() { [ "$(remote 'grep -lx coordination-pr /proc/[0-9]*/comm' | wc -l)" 
 coordinator --data-dir=store --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://10.77.0.254:2379 &> store.log &
 store=$!
 start_instance coordctl
+instance=$(coordctl get --prefix services/web/ --print-value-only)
 
 echo "== The installation"
 "$packaging/certificates.sh" certificates site 10.77.0.1 > /dev/null
@@ -80,6 +81,22 @@ eventually is_served http
 [ "$(unit show --value --property=NRestarts)" = 1 ] || fail "systemd has not restarted the proxy."
 remote journalctl --unit=coordination-proxy --output=cat > journal
 ! grep 'not our child\|reception only permitted\|is not a setting\|Unhandled' journal || fail "The journal has these warnings."
+
+echo "== The proxy joins a cluster, and restarts without its token"
+HOME=$work/home coordinator --init --address=10.77.0.254 --data-dir=secure &> secure.log &
+as_root() { HOME=$work/home coordctl "$@"; }
+eventually as_root member list
+eventually as_root put services/joined/1 "$instance"
+as_root token create --proxy | remote install -m 640 -g coordination-proxy /dev/stdin /etc/coordination-proxy/proxy-token
+remote sed -i -E "'s/^#(.*_JOIN)/\1/; /_COORDINATORS=/d'" /etc/default/coordination-proxy
+serves() { [ "$(curl --silent --noproxy '*' "http://10.77.0.1/$1/")" = hello ]; }
+unit restart
+eventually serves joined
+remote rm /etc/coordination-proxy/proxy-token
+replaces_process unit reload
+unit restart
+as_root put services/later/1 "$instance"
+eventually serves later
 
 echo "== The removal"
 remote 'dpkg --remove coordination-proxy; ! systemctl is-active coordination-proxy && test -e /etc/default/coordination-proxy'
