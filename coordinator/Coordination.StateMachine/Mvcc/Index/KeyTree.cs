@@ -58,8 +58,8 @@ internal sealed class KeyTree
         if (grown.Right is { } right)
         {
             var root = new KeyTreeBranch(_epoch);
-            root.Insert(0, [], grown.Node);
-            root.Insert(1, grown.Separator, right);
+            root.Insert(0, grown.Node);
+            root.Insert(1, right);
             _root = root;
         }
     }
@@ -68,7 +68,7 @@ internal sealed class KeyTree
     public void Remove(ReadOnlySpan<byte> key)
     {
         _root = Remove(_root, key);
-        if (_root is KeyTreeBranch { Count: 1 } branch)
+        while (_root is KeyTreeBranch { Count: 1 } branch)
         {
             _root = branch.Children[0];
         }
@@ -107,7 +107,7 @@ internal sealed class KeyTree
             leaf.Insert(place, version);
         }
 
-        return new ChangedNode(leaf, right, right.Versions[0].Key);
+        return new ChangedNode(leaf, right);
     }
 
     private ChangedNode SetInBranch(KeyTreeBranch branch, KeyVersion version)
@@ -125,22 +125,21 @@ internal sealed class KeyTree
         var place = child + 1;
         if (branch.Count < KeyTreeNode.Capacity)
         {
-            branch.Insert(place, grown.Separator, newChild);
+            branch.Insert(place, newChild);
             return new ChangedNode(branch);
         }
 
         var right = branch.SplitAt(place == branch.Count ? branch.Count - 1 : branch.Count / 2);
-        var separator = right.SeparatorOf(0);
         if (place > branch.Count)
         {
-            right.Insert(place - branch.Count, grown.Separator, newChild);
+            right.Insert(place - branch.Count, newChild);
         }
         else
         {
-            branch.Insert(place, grown.Separator, newChild);
+            branch.Insert(place, newChild);
         }
 
-        return new ChangedNode(branch, right, separator);
+        return new ChangedNode(branch, right);
     }
 
     private KeyTreeNode Remove(KeyTreeNode node, ReadOnlySpan<byte> key)
@@ -171,10 +170,17 @@ internal sealed class KeyTree
         }
 
         branch = GetWritable(branch);
-        branch.SetChild(child, after);
-        if (after.Count < KeyTreeNode.LowWater)
+        if (after.Count == 0)
         {
-            MergeWithNeighbour(branch, child);
+            branch.RemoveAt(child);
+        }
+        else
+        {
+            branch.SetChild(child, after);
+            if (after.Count < KeyTreeNode.LowWater)
+            {
+                MergeWithNeighbour(branch, child);
+            }
         }
 
         branch.Recount();
@@ -183,7 +189,6 @@ internal sealed class KeyTree
 
     /// <summary>
     /// Merges an underfull child with a neighbour if both fit into one node. Otherwise the child stays underfull, which is still correct.
-    /// An empty child always fits.
     /// </summary>
     private void MergeWithNeighbour(KeyTreeBranch branch, int child)
     {
@@ -194,7 +199,6 @@ internal sealed class KeyTree
                 continue;
             }
 
-            var separator = branch.SeparatorOf(left + 1);
             if (branch.Children[left] is KeyTreeLeaf leaf)
             {
                 leaf = GetWritable(leaf);
@@ -204,7 +208,7 @@ internal sealed class KeyTree
             else
             {
                 var inner = GetWritable((KeyTreeBranch)branch.Children[left]);
-                inner.Append(separator, (KeyTreeBranch)branch.Children[left + 1]);
+                inner.Append((KeyTreeBranch)branch.Children[left + 1]);
                 branch.SetChild(left, inner);
             }
 
@@ -220,12 +224,10 @@ internal sealed class KeyTree
     private KeyTreeBranch GetWritable(KeyTreeBranch branch) => branch.Epoch == _epoch ? branch : branch.Copy(_epoch);
 
     /// <summary>A node after a change, and the new node to its right if it was split.</summary>
-    private readonly struct ChangedNode(KeyTreeNode node, KeyTreeNode? right = null, byte[]? separator = null)
+    private readonly struct ChangedNode(KeyTreeNode node, KeyTreeNode? right = null)
     {
         public KeyTreeNode Node { get; } = node;
 
         public KeyTreeNode? Right { get; } = right;
-
-        public byte[] Separator { get; } = separator ?? [];
     }
 }

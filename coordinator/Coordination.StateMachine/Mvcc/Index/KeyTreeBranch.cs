@@ -1,8 +1,8 @@
 namespace Coordination.StateMachine.Mvcc.Index;
 
 /// <summary>
-/// An inner node of <see cref="KeyTree"/>: its children in order, with a separator for each, which is not greater than any key below the
-/// child. Separators stay valid when keys are removed.
+/// An inner node of <see cref="KeyTree"/>: its children in order, none of them empty. The separator of a child is always its first key,
+/// so a branch never keeps the name of a removed key in memory.
 /// </summary>
 internal sealed class KeyTreeBranch(long epoch) : KeyTreeNode(epoch)
 {
@@ -12,8 +12,7 @@ internal sealed class KeyTreeBranch(long epoch) : KeyTreeNode(epoch)
     /// <summary>Gets the children in key order.</summary>
     public ReadOnlySpan<KeyTreeNode> Children => _children.AsSpan(0, Count);
 
-    /// <summary>Returns a lower bound for the keys below a child. It is empty for the first child.</summary>
-    public byte[] SeparatorOf(int child) => _separators[child];
+    public override byte[] FirstKey => _separators[0];
 
     /// <summary>Returns the child that contains <paramref name="key"/>, if the index does.</summary>
     public int ChildOf(ReadOnlySpan<byte> key)
@@ -48,20 +47,19 @@ internal sealed class KeyTreeBranch(long epoch) : KeyTreeNode(epoch)
         return live;
     }
 
-    public void Insert(int place, byte[] separator, KeyTreeNode child)
+    public void Insert(int place, KeyTreeNode child)
     {
         Invariant.Check(Count < Capacity, $"A branch holds {Capacity} children and cannot take another.");
         Array.Copy(_children, place, _children, place + 1, Count - place);
         Array.Copy(_separators, place, _separators, place + 1, Count - place);
-        _children[place] = child;
-        _separators[place] = separator;
+        SetChild(place, child);
         Count++;
         Live += child.Live;
         LiveSince = Math.Max(LiveSince, child.LiveSince);
     }
 
     /// <summary>Replaces a child.</summary>
-    public void SetChild(int place, KeyTreeNode child) => _children[place] = child;
+    public void SetChild(int place, KeyTreeNode child) => (_children[place], _separators[place]) = (child, child.FirstKey);
 
     public void RemoveAt(int place)
     {
@@ -97,7 +95,7 @@ internal sealed class KeyTreeBranch(long epoch) : KeyTreeNode(epoch)
         var right = new KeyTreeBranch(Epoch);
         for (var i = place; i < Count; i++)
         {
-            right.Insert(right.Count, _separators[i], _children[i]);
+            right.Insert(right.Count, _children[i]);
         }
 
         Live -= right.Live;
@@ -107,12 +105,12 @@ internal sealed class KeyTreeBranch(long epoch) : KeyTreeNode(epoch)
         return right;
     }
 
-    /// <summary>Appends all children of the branch to the right, whose own separator is <paramref name="separator"/>.</summary>
-    public void Append(byte[] separator, KeyTreeBranch right)
+    /// <summary>Appends all children of the branch to the right.</summary>
+    public void Append(KeyTreeBranch right)
     {
         for (var i = 0; i < right.Count; i++)
         {
-            Insert(Count, i == 0 ? separator : right._separators[i], right._children[i]);
+            Insert(Count, right._children[i]);
         }
     }
 }

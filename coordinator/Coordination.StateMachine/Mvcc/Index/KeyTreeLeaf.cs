@@ -8,6 +8,8 @@ internal sealed class KeyTreeLeaf(long epoch) : KeyTreeNode(epoch)
     /// <summary>Gets the newest versions of the keys, in key order.</summary>
     public ReadOnlySpan<KeyVersion> Versions => _versions.AsSpan(0, Count);
 
+    public override byte[] FirstKey => _versions[0].Key;
+
     /// <summary>Returns the position of the first key that is not less than <paramref name="key"/>.</summary>
     public int LowerBound(ReadOnlySpan<byte> key)
     {

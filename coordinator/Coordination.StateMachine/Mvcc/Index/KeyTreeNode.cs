@@ -18,6 +18,9 @@ internal abstract class KeyTreeNode(long epoch)
     /// <summary>Gets the number of keys (leaf) or children (branch).</summary>
     public int Count { get; protected set; }
 
+    /// <summary>Gets the first key in the subtree, which must not be empty.</summary>
+    public abstract byte[] FirstKey { get; }
+
     /// <summary>Gets the number of existing keys in the subtree, without tombstones.</summary>
     public long Live { get; protected set; }
 

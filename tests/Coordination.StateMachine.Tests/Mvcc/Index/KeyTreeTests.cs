@@ -71,6 +71,29 @@ public sealed class KeyTreeTests
         Assert.False(tree.View().Scan(Everything).MoveNext());
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 40)]
+    [InlineData(3, 1500)]
+    public void The_names_of_removed_keys_are_freed(int seed, int runLength)
+    {
+        const int Keys = 40_000;
+        var (tree, random) = (new KeyTree(), new Random(seed));
+        var names = Enumerable.Range(0, Keys).Select(number => Add(tree, number)).ToList();
+        var removed = Enumerable.Range(0, Keys).Chunk(runLength).OrderBy(_ => random.Next()).SelectMany(run => run).Take(Keys / 2).ToList();
+
+        foreach (var number in removed)
+        {
+            tree.Remove(Key(number));
+        }
+
+        GC.Collect();
+        Assert.DoesNotContain(removed, number => names[number].IsAlive);
+        Assert.Equal(Keys / 2, Enumerable.Range(0, Keys).Count(number => tree.View().Find(Key(number)) is not null));
+        removed.ForEach(number => Add(tree, number));
+        Assert.Equal(Enumerable.Range(0, Keys).Select(Key), Scan(tree.View(), Everything, long.MaxValue).Select(version => version!.Key));
+    }
+
     [Fact]
     public void Empty_range_has_no_keys_and_counts_nothing()
     {
@@ -118,6 +141,13 @@ public sealed class KeyTreeTests
     private static byte[] RandomKey(Random random, int keySpace) => Key(random.Next(keySpace));
 
     private static byte[] Key(int number) => Encoding.UTF8.GetBytes($"k{number:D6}");
+
+    private WeakReference Add(KeyTree tree, int number)
+    {
+        var key = Key(number);
+        tree.Set(default, Version(key, number + 2, isTombstone: false, null));
+        return new WeakReference(key);
+    }
 
     private KeyVersion Version(byte[] key, long revision, bool isTombstone, KeyVersion? previous) =>
         new(key, new Revision(revision, 0), isTombstone ? 0 : revision, isTombstone ? 0 : 1, 0, previous, value: default, _archive);
