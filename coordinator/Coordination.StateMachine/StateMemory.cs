@@ -42,7 +42,7 @@ internal static class StateMemory
     {
         var superseded = Math.Max(0, versions - index.KeyCount);
         var deleted = index.KeyCount - index.View().LiveCount;
-        return (deleted * (KeyOverheadBytes + (index.KeyBytes / Math.Max(1, index.KeyCount))))
+        return (deleted * KeyOverheadBytes) + index.KeyBytes - index.LiveKeyBytes
             + (Math.Min(superseded, index.KeyCount) * HistoryOverheadBytes) + (superseded * VersionBytes);
     }
 }
