@@ -78,6 +78,7 @@ internal static class WorstRequests
         Call("KV/Txn", 4, new TxnRequest { Compare = { Enumerable.Repeat(new Compare(), 1_000_000) } }, TooLarge),
         Call("KV/Txn", 2_000, new TxnRequest { Success = { Put("a"), Times(127, Range("b")) }, Failure = { Times(127, Range("b")) } }, ""),
         Call("KV/Txn", 8, Always([Put("a"), .. Times(40, Nested(Always(Times(40, Nested(Always(Times(40, Range("a"))))))))]), ""),
+        Call("KV/Txn", 100, DeepDeletions(), Served),
         Call("KV/Put", 100, new PutRequest { Key = Key("big/79"), Value = Key(LargeText), PrevKv = true }, Served),
         Call("KV/Put", 100, new PutRequest { Key = Key("big/79"), IgnoreValue = true, PrevKv = true }, Served),
         Call("KV/Put", 200, new PutRequest { Key = Key("a"), Value = Key(LargeText) }, TooMany) with { Manner = Manner.NeverEnds },
@@ -85,6 +86,13 @@ internal static class WorstRequests
         Call("KV/DeleteRange", 16, new DeleteRangeRequest { Key = Key("big/"), RangeEnd = Key("big0"), PrevKv = true }, "smaller ranges"),
         Call("Batches/Write", 1, new WriteBatchRequest { Writes = { Enumerable.Repeat(Nested(Comparing(128, Put("a"))), 128) } }, Served),
     ];
+
+    private static TxnRequest DeepDeletions()
+    {
+        var lists = Enumerable.Range(0, 1600).Select(static i => Delete($"absent/{i}")).Chunk(40);
+        var request = Always([.. lists.Select(static list => Nested(Always(list)))]);
+        return Enumerable.Range(0, 45).Aggregate(request, static (inner, _) => Always(Nested(inner)));
+    }
 
     private static IEnumerable<Load> Streams() =>
     [

@@ -1,5 +1,4 @@
 using Coordination.Partitioning.Requests;
-using Coordination.Partitioning.Routing;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
@@ -14,66 +13,49 @@ namespace Coordination.Api.Requests.Checks;
 internal static class DuplicateKeys
 {
     /// <summary>Refuses a branch that breaks the rule.</summary>
-    public static void Check(RepeatedField<RequestOp> branch) => Collect(branch, new KeyIntervals());
+    public static void Check(RepeatedField<RequestOp> branch) => Collect(branch);
 
-    /// <summary>The keys that a branch puts; what it deletes goes to <paramref name="deleted"/>.</summary>
-    private static HashSet<ByteString> Collect(RepeatedField<RequestOp> branch, KeyIntervals deleted)
+    /// <summary>Returns the keys that a branch puts, and those that it deletes.</summary>
+    private static (KeyIntervals Put, KeyIntervals Deleted) Collect(RepeatedField<RequestOp> branch)
     {
+        KeyIntervals put = new(), deleted = new();
         foreach (var operation in branch)
         {
-            if (operation.RequestCase == RequestOp.RequestOneofCase.RequestDeleteRange)
+            if (operation.RequestDeleteRange is { } deletion)
             {
-                deleted.Add(operation.RequestDeleteRange.Key, operation.RequestDeleteRange.RangeEnd);
-            }
-        }
-
-        var put = new HashSet<ByteString>(ByteStringComparer.Instance);
-        foreach (var operation in branch)
-        {
-            if (operation.RequestCase == RequestOp.RequestOneofCase.RequestTxn)
-            {
-                CollectNested(operation.RequestTxn, put, deleted);
+                deleted.Add(deletion.Key, deletion.RangeEnd);
             }
         }
 
         foreach (var operation in branch)
         {
-            if (operation.RequestCase == RequestOp.RequestOneofCase.RequestPut)
+            if (operation.RequestTxn is { } nested)
             {
-                Add(operation.RequestPut.Key, put, deleted);
+                // Only one branch of a nested transaction happens, so both may put the same key.
+                var (success, failure) = (Collect(nested.Success), Collect(nested.Failure));
+                success.Put.TakeAll(failure.Put);
+                RefuseIf(success.Put.Overlaps(put) || success.Put.Overlaps(deleted));
+                put.TakeAll(success.Put);
+                deleted.TakeAll(success.Deleted);
+                deleted.TakeAll(failure.Deleted);
             }
         }
 
-        return put;
+        foreach (var operation in branch)
+        {
+            if (operation.RequestPut is { Key: var key })
+            {
+                RefuseIf(put.Contains(key) || deleted.Contains(key));
+                put.Add(key, ByteString.Empty);
+            }
+        }
+
+        return (put, deleted);
     }
 
-    /// <summary>Only one branch of a nested transaction happens, so both may put the same key.</summary>
-    private static void CollectNested(TxnRequest nested, HashSet<ByteString> put, KeyIntervals deleted)
+    private static void RefuseIf(bool isDuplicate)
     {
-        var deletedBySuccess = new KeyIntervals();
-        var putBySuccess = Collect(nested.Success, deletedBySuccess);
-        var deletedByFailure = new KeyIntervals();
-        var putByFailure = Collect(nested.Failure, deletedByFailure);
-        foreach (var key in putBySuccess)
-        {
-            Add(key, put, deleted);
-        }
-
-        foreach (var key in putByFailure)
-        {
-            if (!putBySuccess.Contains(key))
-            {
-                Add(key, put, deleted);
-            }
-        }
-
-        deleted.AddAll(deletedBySuccess);
-        deleted.AddAll(deletedByFailure);
-    }
-
-    private static void Add(ByteString key, HashSet<ByteString> put, KeyIntervals deleted)
-    {
-        if (!put.Add(key) || deleted.Contains(key))
+        if (isDuplicate)
         {
             throw new RefusedException(RequestRefusals.DuplicateKey);
         }

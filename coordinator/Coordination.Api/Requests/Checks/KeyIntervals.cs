@@ -3,59 +3,61 @@ using Google.Protobuf;
 
 namespace Coordination.Api.Requests.Checks;
 
-/// <summary>A set of keys, stored as ranges that do not overlap. Adding and lookups take logarithmic time for any input.</summary>
+/// <summary>
+/// A set of keys, stored as ranges that do not overlap. Adding and lookups take logarithmic time for any input. Operations on two sets
+/// visit only the smaller one, so deep nesting does not multiply the work for a transaction.
+/// </summary>
 internal sealed class KeyIntervals
 {
-    private readonly SortedSet<Interval> _intervals = [];
+    /// <summary>Overlapping intervals count as equal, so a lookup finds one of them.</summary>
+    private static readonly Comparer<Interval> Order =
+        Comparer<Interval>.Create(static (left, right) => left.IsBefore(right) ? -1 : right.IsBefore(left) ? 1 : 0);
+
+    private SortedSet<Interval> _intervals = new(Order);
 
     /// <summary>Adds the keys from one up to but not including another, which is taken literally; empty for the one key alone.</summary>
     public void Add(ByteString key, ByteString rangeEnd)
     {
-        var end = rangeEnd.IsEmpty ? After(key) : rangeEnd;
-        if (ByteStringComparer.Instance.Compare(key, end) < 0)
+        if (rangeEnd.IsEmpty || Compare(key, rangeEnd) < 0)
         {
-            Add(new Interval(key, end));
+            Add(new Interval(key, rangeEnd));
         }
     }
 
-    /// <summary>Adds all keys of another set.</summary>
-    public void AddAll(KeyIntervals others)
+    /// <summary>Adds all keys of another set, which must not be used afterwards.</summary>
+    public void TakeAll(KeyIntervals others)
     {
-        foreach (var interval in others._intervals)
+        (var smaller, _intervals) = SortBySize(others);
+        while (smaller.Min is { } interval)
         {
+            smaller.Remove(interval);
             Add(interval);
         }
     }
 
-    public bool Contains(ByteString key) =>
-        FindLastUpTo(key) is { } interval && ByteStringComparer.Instance.Compare(key, interval.End) < 0;
+    public bool Contains(ByteString key) => _intervals.Count > 0 && _intervals.Contains(new Interval(key, ByteString.Empty));
+
+    public bool Overlaps(KeyIntervals others) => SortBySize(others) is ({ Count: > 0 } smaller, var larger) && smaller.Any(larger.Contains);
+
+    private static int Compare(ByteString left, ByteString right) => ByteStringComparer.Instance.Compare(left, right);
+
+    private (SortedSet<Interval> Smaller, SortedSet<Interval> Larger) SortBySize(KeyIntervals others) =>
+        _intervals.Count < others._intervals.Count ? (_intervals, others._intervals) : (others._intervals, _intervals);
 
     private void Add(Interval added)
     {
-        // Ranges that overlap the new one begin before its end. The search starts at the last of them.
-        while (FindLastUpTo(added.End) is { } last && ByteStringComparer.Instance.Compare(last.End, added.Start) >= 0)
+        while (!_intervals.Add(added) && _intervals.TryGetValue(added, out var found))
         {
-            _intervals.Remove(last);
-            added = new Interval(Min(added.Start, last.Start), Max(added.End, last.End));
+            _intervals.Remove(found);
+            added = new Interval(
+                Compare(added.Start, found.Start) <= 0 ? added.Start : found.Start,
+                Compare(added.End, found.End) >= 0 ? added.End : found.End);
         }
-
-        _intervals.Add(added);
     }
 
-    private Interval? FindLastUpTo(ByteString key) =>
-        _intervals.GetViewBetween(new Interval(ByteString.Empty, ByteString.Empty), new Interval(key, ByteString.Empty)).Max;
-
-    private static ByteString After(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
-
-    private static ByteString Min(ByteString left, ByteString right) =>
-        ByteStringComparer.Instance.Compare(left, right) <= 0 ? left : right;
-
-    private static ByteString Max(ByteString left, ByteString right) =>
-        ByteStringComparer.Instance.Compare(left, right) >= 0 ? left : right;
-
-    /// <summary>Intervals that do not overlap are in the order of their starts.</summary>
-    private sealed record Interval(ByteString Start, ByteString End) : IComparable<Interval>
+    /// <summary>A range, or a single key if the end is empty.</summary>
+    private sealed record Interval(ByteString Start, ByteString End)
     {
-        public int CompareTo(Interval? other) => ByteStringComparer.Instance.Compare(Start, other?.Start);
+        public bool IsBefore(Interval other) => End.IsEmpty ? Compare(Start, other.Start) < 0 : Compare(End, other.Start) <= 0;
     }
 }

@@ -69,5 +69,23 @@ public sealed class DuplicateKeysTests
                 return intervals.Contains(Key(wanted)) == expected;
             });
 
+    [Fact]
+    public void Nesting_does_not_multiply_the_work()
+    {
+        var lists = Enumerable.Range(0, 900).Select(static i => i % 2 == 0 ? Put($"k{i}") : Delete($"k{i}")).Chunk(30);
+        var flat = Always([.. lists.Select(static list => Nested(Always(list)))]);
+        var deep = Enumerable.Range(0, 20).Aggregate(flat, static (inner, i) => Always(Nested(inner), Put($"p{i}"), Delete($"d{i}")));
+        Check(deep);
+
+        Assert.InRange(MeasureAllocations(deep), 0, 2 * MeasureAllocations(flat));
+
+        static long MeasureAllocations(TxnRequest request)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            Check(request);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
     private static void Check(TxnRequest request) => RequestChecks.Check(request, operationsMax: 128);
 }
