@@ -19,6 +19,9 @@ public readonly record struct WriteCost(long Steps, long Bytes)
     private const int LoadSteps = 16;
     private const int BytesPerStep = 256;
 
+    /// <summary>Gets the number of comparisons and operations in a transaction, including nested ones.</summary>
+    public long Operations { get; init; }
+
     /// <summary>Returns the steps for each key of a scan, which compares it with the end of the range.</summary>
     internal static long StepsToVisit(KeyRange range) => 1 + ((range.End?.Length ?? 0) / BytesPerStep);
 

@@ -22,6 +22,7 @@ internal struct WriteEstimator(StoreView view)
     private long _puts;
     private long _deleted;
     private long _scans;
+    private long _operations;
 
     private readonly bool HasStopped => _steps > view.WriteStepsMax;
 
@@ -42,7 +43,7 @@ internal struct WriteEstimator(StoreView view)
     public WriteCost Estimate(Operation operation)
     {
         var bytes = Add(operation);
-        return new WriteCost(_steps, bytes);
+        return new WriteCost(_steps, bytes) { Operations = _operations };
     }
 
     public WriteWork EstimateWork(Operation operation)
@@ -66,6 +67,7 @@ internal struct WriteEstimator(StoreView view)
             case RangeOperation range:
                 return AddRange(range);
             case TxnOperation txn:
+                _operations += txn.Comparisons.Count + txn.Success.Count + txn.Failure.Count;
                 for (var i = 0; i < txn.Comparisons.Count && !HasStopped; i++)
                 {
                     AddComparison(txn.Comparisons[i]);

@@ -14,7 +14,9 @@ namespace Coordination.Api.Requests.Work;
 internal sealed class ExpensiveWrites(long resultBytesMax, TimeSpan timeout)
 {
     private const int CheapStepsMax = 256;
+    private const int CheapOperationsMax = 32;
     private const int Permits = 4096;
+    private const int OperationsPerPermit = 4;
 
     /// <summary>Writes with fewer permits, such as those of a busy lock, have their own queue and do not wait behind heavy ones.</summary>
     private const int HeavyPermitsMin = Permits / 16;
@@ -22,7 +24,8 @@ internal sealed class ExpensiveWrites(long resultBytesMax, TimeSpan timeout)
     private readonly ConcurrencyLimiter[] _queues = [CreateQueue(), CreateQueue()];
 
     /// <summary>Returns whether a write needs no permit.</summary>
-    public static bool IsCheap(WriteCost cost) => cost is { Steps: <= CheapStepsMax, Bytes: < ClientMemory.LargeBytesMin };
+    public static bool IsCheap(WriteCost cost) =>
+        cost is { Steps: <= CheapStepsMax, Operations: <= CheapOperationsMax, Bytes: < ClientMemory.LargeBytesMin };
 
     /// <summary>Waits until a write may be proposed. The caller disposes the result when the write is applied.</summary>
     /// <exception cref="RefusedException">The wait has timed out, or the member has no memory for the response.</exception>
@@ -36,7 +39,7 @@ internal sealed class ExpensiveWrites(long resultBytesMax, TimeSpan timeout)
         }
 
         var share = Math.Max((double)cost.Steps / WriteCost.StepsAllowed, (double)cost.Bytes / resultBytesMax);
-        var permits = (int)Math.Clamp(share * Permits, 1, Permits);
+        var permits = (int)Math.Clamp(Math.Max(share * Permits, cost.Operations / OperationsPerPermit), 1, Permits);
         var queue = _queues[permits < HeavyPermitsMin ? 0 : 1];
         var lease = queue.AttemptAcquire(permits);
         if (!lease.IsAcquired)
