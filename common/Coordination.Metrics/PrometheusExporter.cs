@@ -16,6 +16,8 @@ internal sealed class PrometheusExporter : IDisposable
     private readonly Lock _gate = new();
     private readonly List<MetricFamily> _families = [];
     private readonly ConcurrentDictionary<string, Func<string, bool>> _names = new(StringComparer.Ordinal);
+    private Task _lastScrape = Task.CompletedTask;
+    private Task<string>? _nextScrape;
 
     /// <summary>
     /// Starts to listen to the instruments of a node, whose meters <paramref name="meters"/> created, and to those of the process.
@@ -37,6 +39,15 @@ internal sealed class PrometheusExporter : IDisposable
 
     /// <summary>Removes, at each export, the series whose label names an object that no longer exists, such as a service.</summary>
     public void KeepOnly(string label, Func<string, bool> exists) => _names[label] = exists;
+
+    /// <summary>Returns all current values. Concurrent scrapes share the next export, so they cannot fill the thread pool.</summary>
+    public Task<string> ScrapeAsync()
+    {
+        lock (_gate)
+        {
+            return _nextScrape is { IsCompleted: false } next ? next : _nextScrape = ExportAfterAsync(_lastScrape);
+        }
+    }
 
     /// <summary>Returns all current values.</summary>
     public string Export()
@@ -67,6 +78,17 @@ internal sealed class PrometheusExporter : IDisposable
 
     private static void Record(object? state, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
         ((MetricFamily?)state)?.Record(value, tags);
+
+    private async Task<string> ExportAfterAsync(Task last)
+    {
+        await last.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        lock (_gate)
+        {
+            (_lastScrape, _nextScrape) = (_nextScrape!, null);
+        }
+
+        return Export();
+    }
 
     private bool HasEnded(MetricSeries series) =>
         series.Tags.Any(tag => _names.TryGetValue(tag.Key, out var exists) && tag.Value is string name && !exists(name));

@@ -39,9 +39,9 @@ internal static class HttpEndpoints
             context.RequestAborted);
     }
 
-    private static Task AnswerMetricsAsync(HttpContext context, PrometheusExporter exporter)
+    private static async Task AnswerMetricsAsync(HttpContext context, PrometheusExporter exporter)
     {
         context.Response.ContentType = PrometheusText.ContentType;
-        return context.Response.WriteAsync(exporter.Export(), context.RequestAborted);
+        await context.Response.WriteAsync(await exporter.ScrapeAsync(), context.RequestAborted);
     }
 }

@@ -17,7 +17,7 @@ internal static class AdminEndpoints
         endpoints.MapGet("/admin", () => Results.Json(view.Report(), Json.AdminReport));
 
     public static IEndpointConventionBuilder MapMetrics(IEndpointRouteBuilder endpoints, PrometheusExporter exporter) =>
-        endpoints.MapGet("/metrics", () => Results.Text(exporter.Export(), PrometheusText.ContentType));
+        endpoints.MapGet("/metrics", async () => Results.Text(await exporter.ScrapeAsync(), PrometheusText.ContentType));
 
     /// <summary>Maps the readiness check for load balancers.</summary>
     public static IEndpointConventionBuilder MapReadiness(IEndpointRouteBuilder endpoints, AdminView view, ProxyLifetime lifetime) =>

@@ -29,7 +29,7 @@ internal sealed class GrpcProxy(
 
         if (http.Request.Path == MetricsPath)
         {
-            await Results.Text(metrics.Export(), PrometheusText.ContentType).ExecuteAsync(http);
+            await Results.Text(await metrics.ScrapeAsync(), PrometheusText.ContentType).ExecuteAsync(http);
             return;
         }
 

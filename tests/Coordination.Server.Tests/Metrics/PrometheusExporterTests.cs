@@ -40,6 +40,23 @@ public sealed class PrometheusExporterTests : IDisposable
     }
 
     [Fact]
+    public async Task Scrapes_during_an_export_share_the_next_one()
+    {
+        var exports = 0;
+        List<Task<string>> later = [];
+        _meter.CreateObservableGauge("etcd_exports", () =>
+        {
+            later.AddRange(Enumerable.Range(0, exports == 0 ? 100 : 0).Select(_ => _exporter.ScrapeAsync()));
+            return ++exports;
+        });
+
+        Assert.Contains("etcd_exports 1\n", await _exporter.ScrapeAsync(), StringComparison.Ordinal);
+
+        var shared = Assert.Single((await Task.WhenAll(later.ToArray())).Distinct());
+        Assert.Contains("etcd_exports 2\n", shared, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_observed_value_is_as_it_is_now()
     {
         long value = 1;
