@@ -1,3 +1,4 @@
+using Coordination.Discovery;
 using Coordination.Programs;
 
 namespace Coordination.Consul;
@@ -33,7 +34,7 @@ internal static class BlockingQuery
             // The index of a client can be from Consul, or from before a restore. Then it is too high, and any change ends the wait.
             if (known == 0 || (ulong)index > known || index != first || limit.IsCancellationRequested)
             {
-                var reply = create() with { Index = Math.Max(index, 1) };
+                var reply = await SlowReplies.Shared.CreateAsync(request.Http, create) with { Index = Math.Max(index, 1) };
                 if (reply.ContentHash is null || reply.ContentHash != request.Find("hash") || limit.IsCancellationRequested)
                 {
                     return reply;

@@ -45,8 +45,13 @@ internal sealed class ListResponder(RegistrySource source)
                 context, StatusCodes.Status503ServiceUnavailable, "The registry has not responded since the start; try again later.\n");
         }
 
-        var instances = filter.Select(content, format.IncludesAll);
-        return WriteAsync(context, StatusCodes.Status200OK, format.ContentType, format.Write(instances));
+        return WriteListAsync(context, format.ContentType, () => format.Write(filter.Select(content, format.IncludesAll)));
+    }
+
+    private static async Task WriteListAsync(HttpContext context, string type, Func<ReadOnlyMemory<byte>> create)
+    {
+        var body = await SlowReplies.Shared.CreateAsync(context, create).ConfigureAwait(false);
+        await WriteAsync(context, StatusCodes.Status200OK, type, body).ConfigureAwait(false);
     }
 
     private static Task WriteTextAsync(HttpContext context, int status, string text) =>
