@@ -33,7 +33,11 @@ internal sealed partial class ApplicationAccount(string name, ILogger logger)
     /// <summary>Gets the pace of its large writes. It uses the system's clock, because tests can stop the injected one.</summary>
     public BulkWrites Bulk { get; } = new(TimeProvider.System);
 
-    public NewStreams NewStreams { get; } = new(TimeProvider.System);
+    public LeakThrottle NewLeases { get; } = new(budgetMin: 10_000, perSecond: 500, TimeProvider.System);
+
+    public LeakThrottle NewStreams { get; } = new(budgetMin: 1000, perSecond: 500, TimeProvider.System);
+
+    public LeakThrottle NewWatches { get; } = new(budgetMin: 10_000, perSecond: 2000, TimeProvider.System);
 
     public long Requests => Volatile.Read(ref _requests);
 

@@ -15,13 +15,14 @@ internal sealed class ApplicationWatches(ApplicationAccounts accounts, Applicati
     /// <inheritdoc cref="ApplicationAccounts.OpenStream"/>
     public async Task<StreamPermit?> OpenStreamAsync()
     {
-        if (accounts.FindApplication(user)?.FindLimit(BudgetKind.Streams) is not null)
-        {
-            await account.NewStreams.WaitAsync(account.CountOpen(ApplicationAccount.Pool.Streams)).ConfigureAwait(false);
-        }
-
+        var budget = accounts.FindApplication(user)?.FindLimit(BudgetKind.Streams);
+        await account.NewStreams.WaitAsync(account.CountOpen(ApplicationAccount.Pool.Streams), budget).ConfigureAwait(false);
         return accounts.OpenStream(user);
     }
+
+    /// <summary>Delays the request for a new watch if the application has many.</summary>
+    public Task ThrottleAsync() => account.NewWatches.WaitAsync(
+        account.CountOpen(ApplicationAccount.Pool.Watches), accounts.FindApplication(user)?.FindLimit(BudgetKind.Watches));
 
     /// <summary>Counts a watch. Returns the refusal if the budget is used up.</summary>
     public Status? Open()

@@ -22,8 +22,11 @@ internal sealed class LeaseBudgets(LocalPartition home, ApplicationAccounts acco
 
     private async ValueTask<ProposalOutcome> GrantAsync(LeaseGrantCommand grant, Caller caller, StoredApplication application)
     {
-        // This check keeps a flood of refused grants out of the log.
         caller.Identify();
+        var used = home.Replica.CountLeases(application.Name);
+        await accounts.Get(application).NewLeases.WaitAsync(used, application.FindLimit(BudgetKind.Leases)).ConfigureAwait(false);
+
+        // This check keeps a flood of refused grants out of the log.
         if (IsFull(application))
         {
             // This replica may lack a revocation, or a raised budget.

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Threading.Channels;
+using Coordination.Api.Applications;
 using Coordination.Api.Calls;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
@@ -241,8 +242,22 @@ internal sealed class WatchSession
     private void ReadRequest()
     {
         _hasRequest = false;
-        _reading = _requests.MoveNextOrLeaveAsync(_ending.Token);
+        _reading = _client is { IsInProcess: false, Budget: { } budget }
+            ? ReadThrottledAsync(budget)
+            : _requests.MoveNextOrLeaveAsync(_ending.Token);
         AddAfter(_reading, new SessionInput(SessionInputKind.Request));
+    }
+
+    /// <summary>Waits outside the loop, so the events of existing watches are not delayed.</summary>
+    private async Task<bool> ReadThrottledAsync(ApplicationWatches budget)
+    {
+        var hasRequest = await _requests.MoveNextOrLeaveAsync(_ending.Token).ConfigureAwait(false);
+        if (hasRequest && _requests.Current.CreateRequest is not null)
+        {
+            await budget.ThrottleAsync().ConfigureAwait(false);
+        }
+
+        return hasRequest;
     }
 
     private void Add(SessionInput input) => _inputs.Writer.TryWrite(input);
