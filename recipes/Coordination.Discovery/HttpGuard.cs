@@ -16,9 +16,22 @@ internal sealed record HttpGuard(
     public static HttpGuard? Current => Flow.Value;
 
     /// <summary>Returns a handler that admits the requests of another one.</summary>
-    public RequestDelegate Protect(RequestDelegate respond) => Requests(async http =>
+    public RequestDelegate Protect(RequestDelegate respond)
     {
-        Flow.Value = this;
-        await respond(http).ConfigureAwait(false);
-    });
+        var admit = Requests(async http =>
+        {
+            Flow.Value = this;
+            await respond(http).ConfigureAwait(false);
+        });
+        return async http =>
+        {
+            // Handlers run inside the dispatch of socket events. Many of them would delay all other sockets, and the host would not notice.
+            if (ThreadPool.PendingWorkItemCount > 0)
+            {
+                await Task.Yield();
+            }
+
+            await admit(http).ConfigureAwait(false);
+        };
+    }
 }

@@ -26,7 +26,7 @@ internal static class HttpAdmission
     private static readonly SearchValues<string> RegistryPaths = SearchValues.Create(
         ["/v1/services/", "/v1/agent/", "/v1/catalog/", "/v1/session/", "/gray"], StringComparison.OrdinalIgnoreCase);
 
-    public static async Task ServeAsync(ClientMemory memory, HttpContext http, RequestDelegate next)
+    public static async Task ServeAsync(ClientMemory memory, OverloadGate gate, HttpContext http, RequestDelegate next)
     {
         var isGrpc = http.Request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true
             && HttpProtocol.IsHttp2(http.Request.Protocol);
@@ -48,6 +48,8 @@ internal static class HttpAdmission
         http.Features.Set<IHttpResponseBodyFeature>(new ReservingBody(http.Features.GetRequiredFeature<IHttpResponseBodyFeature>(), call));
         try
         {
+            await gate.EnterAsync(http.Features).ConfigureAwait(false);
+
             // The waits of the v2 API, and the blocking queries of Consul's API.
             var query = http.Request.QueryString.HasValue ? http.Request.Query : QueryCollection.Empty;
             using var wait = query.ContainsKey("wait") && path.StartsWith("/v2/", StringComparison.OrdinalIgnoreCase)

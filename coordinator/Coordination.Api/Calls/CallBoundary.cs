@@ -20,7 +20,7 @@ namespace Coordination.Api.Calls;
 internal sealed partial class CallBoundary(
     LeaderMonitor leaders, ClientVersions versions, CallerIdentification callers, AccessMetrics metrics, UserLimits limits,
     AuditLog audit, WitnessCalls witness, EtcdServiceOptions options, TimeProvider time, IHostApplicationLifetime lifetime,
-    ClientMemory memory, PartitionReplica home, ApplicationAccounts accounts, ILogger<CallBoundary> logger)
+    ClientMemory memory, OverloadGate gate, PartitionReplica home, ApplicationAccounts accounts, ILogger<CallBoundary> logger)
 {
     private const string RequireLeaderHeader = "hasleader";
 
@@ -31,6 +31,8 @@ internal sealed partial class CallBoundary(
 
     /// <summary>Gets the memory for all clients.</summary>
     public ClientMemory Memory => memory;
+
+    public OverloadGate Gate => gate;
 
     /// <summary>Gets the limits of users.</summary>
     public UserLimits Limits => limits;

@@ -36,8 +36,7 @@ internal sealed class MessageMethod<TRequest, TResponse>(
 
         try
         {
-            var body = features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader;
-            var request = await UnaryCall.ReadAsync(body, parser, requestBytesMax, boundary.Arriving, call, binding.Counters)
+            var request = await UnaryCall.ReadAsync(features, parser, requestBytesMax, boundary, call, binding.Counters)
                 .ConfigureAwait(false);
 
             // A plain put loads nothing, and saves the execution context.

@@ -39,9 +39,10 @@ internal static class UnaryCall
     /// There is not exactly one message, it is too large, compressed or malformed, or too many large ones arrive at the same time.
     /// </exception>
     public static async ValueTask<T> ReadAsync<T>(
-        PipeReader body, MessageParser<T> parser, int bytesMax, RequestMemory arriving, CallMemory call, MethodCounters counters)
+        IFeatureCollection features, MessageParser<T> parser, int bytesMax, CallBoundary boundary, CallMemory call, MethodCounters counters)
         where T : class, IMessage<T>, IBufferMessage
     {
+        var (body, arriving) = (features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader, boundary.Arriving);
         var taken = 0;
         try
         {
@@ -53,6 +54,12 @@ internal static class UnaryCall
                 if (read.IsCompleted)
                 {
                     call.OnWorking();
+                    if (NeedsGate<T>(buffer.Length, call) && boundary.Gate.EnterAsync(features) is { IsCompletedSuccessfully: false } turn)
+                    {
+                        call.HoldRequest(buffer.Length);
+                        await turn.ConfigureAwait(false);
+                    }
+
                     return Complete(body, parser, buffer, length, call, counters);
                 }
 
@@ -147,6 +154,10 @@ internal static class UnaryCall
 
         return escaped.ToString();
     }
+
+    /// <summary>Puts and etcd's short requests are cheap, except for their scans, which have their own limits.</summary>
+    private static bool NeedsGate<T>(long length, CallMemory call) => call.Copies == HttpCallMemory.RecipeCopies
+        || length >= (typeof(T) == typeof(PutRequest) ? ClientMemory.LargeBytesMin : CountedBytesMin);
 
     private static T Complete<T>(
         PipeReader body, MessageParser<T> parser, in ReadOnlySequence<byte> buffer, int length, CallMemory call, MethodCounters counters)

@@ -18,9 +18,10 @@ internal static class DiscoveryHosting
         services.AddSingleton(static provider =>
         {
             var memory = provider.GetRequiredService<ClientMemory>();
+            var gate = provider.GetRequiredService<OverloadGate>();
             return new HttpGuard(
                 next => connection => ConnectionMemory.ServeAsync(memory, connection, next),
-                next => http => HttpAdmission.ServeAsync(memory, http, next), HttpAdmission.ReserveResponse);
+                next => http => HttpAdmission.ServeAsync(memory, gate, http, next), HttpAdmission.ReserveResponse);
         });
         services.AddSingleton<RegistryHost>();
         services.AddHostedService(static provider => provider.GetRequiredService<RegistryHost>());

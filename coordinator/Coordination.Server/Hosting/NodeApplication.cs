@@ -32,7 +32,8 @@ internal static class NodeApplication
         application.Use(next => context => PlainText.ExplainRefusalsAsync(context, next));
         application.Use(next => context => application.Services.GetRequiredService<BrowserAccess>().InvokeAsync(context, next));
         var memory = application.Services.GetRequiredService<ClientMemory>();
-        application.Use(next => context => ClientPort.Has(context) ? HttpAdmission.ServeAsync(memory, context, next) : next(context));
+        var gate = application.Services.GetRequiredService<OverloadGate>();
+        application.Use(next => http => ClientPort.Has(http) ? HttpAdmission.ServeAsync(memory, gate, http, next) : next(http));
         application.UseRouting();
         application.MapHttpEndpoints();
         application.MapApi();

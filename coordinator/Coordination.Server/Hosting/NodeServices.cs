@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Coordination.Api;
 using Coordination.Api.Access;
 using Coordination.Api.Administration;
+using Coordination.Api.Admission;
 using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
@@ -216,6 +217,7 @@ internal static class NodeServices
                 provider.GetRequiredService<TimeProvider>());
         });
         services.AddSingleton<WitnessCalls>();
+        services.AddSingleton(static provider => OverloadGate.ForThreadPool(provider.GetRequiredService<ILogger<OverloadGate>>()));
         services.AddSingleton<CallBoundary>();
         services.AddSingleton<UnaryCatalog>();
         services.AddSingleton<LocalMethods>();
