@@ -8,8 +8,8 @@ internal sealed class ValueBlock(byte[] bytes)
     /// <summary>Gets the array; null after it was dropped.</summary>
     public byte[]? Bytes => _bytes;
 
-    /// <summary>Gets or sets the memory that the values take.</summary>
-    public long MemoryBytes { get; set; }
+    /// <summary>Gets its memory, without a large array that it can share with other blocks.</summary>
+    public long MemoryBytes { get; init; }
 
     /// <summary>Drops the array.</summary>
     public void Drop() => _bytes = null;

@@ -32,11 +32,18 @@ internal sealed class ValueCache(IStateStore store, long bytesMax)
     /// <summary>The cache shrinks by a byte when this many were written.</summary>
     private const int WritesToShrink = 4;
 
+    /// <summary>A smaller array is counted for each block that has it.</summary>
+    private const int SharedBytesMin = 2048;
+
+    /// <summary>The number of written blocks for each larger array. All of it counts, since the values can be a tiny part.</summary>
+    private readonly Dictionary<byte[], int> _shared = [];
+
     private readonly List<ValueBlock> _uncommitted = [];
     private readonly Queue<ValueBlock> _committed = new();
     private readonly ConcurrentQueue<ValueBlock> _read = new();
     private long _bytes;
     private long _size;
+    private long _writtenBytes;
 
     /// <summary>Gets or sets the limit in bytes. A lower limit takes effect with the next commit.</summary>
     public long BytesMax { get; set; } = bytesMax;
@@ -55,22 +62,20 @@ internal sealed class ValueCache(IStateStore store, long bytesMax)
         }
 
         var segment = MemoryMarshal.TryGetArray(value, out var found) ? found : new ArraySegment<byte>(value.ToArray());
+        var written = segment.Count + keyBytes + CommandBytes;
         if (_uncommitted.Count == 0 || !ReferenceEquals(_uncommitted[^1].Bytes, segment.Array))
         {
-            _uncommitted.Add(new ValueBlock(segment.Array!));
+            _uncommitted.Add(CreateBlock(segment.Array!, written));
         }
 
-        var block = _uncommitted[^1];
-        var retained = segment.Count + keyBytes + CommandBytes;
-        block.MemoryBytes += retained;
-        _bytes += retained;
-        return new ValuePlace(block, segment.Offset, segment.Count);
+        _writtenBytes += written;
+        return new ValuePlace(_uncommitted[^1], segment.Offset, segment.Count);
     }
 
     /// <summary>Keeps the restored values until others take their place.</summary>
     public void OnRestored()
     {
-        _size = _bytes;
+        (_size, _writtenBytes) = (_bytes, Math.Min(_writtenBytes, _bytes));
         OnCommitted();
     }
 
@@ -80,9 +85,9 @@ internal sealed class ValueCache(IStateStore store, long bytesMax)
         foreach (var block in _uncommitted)
         {
             _committed.Enqueue(block);
-            _size -= block.MemoryBytes / WritesToShrink;
         }
 
+        (_size, _writtenBytes) = (_size - (_writtenBytes / WritesToShrink), 0);
         _uncommitted.Clear();
         DropOldest();
     }
@@ -133,12 +138,27 @@ internal sealed class ValueCache(IStateStore store, long bytesMax)
         return stored;
     }
 
+    private ValueBlock CreateBlock(byte[] array, int writtenBytes)
+    {
+        var isShared = array.Length >= SharedBytesMin;
+        var block = new ValueBlock(array) { MemoryBytes = isShared ? CommandBytes : Math.Max(array.Length, writtenBytes) };
+        var isFirst = isShared && CollectionsMarshal.GetValueRefOrAddDefault(_shared, array, out _)++ == 0;
+        _bytes += block.MemoryBytes + (isFirst ? array.Length : 0);
+        return block;
+    }
+
     private void DropOldest()
     {
         _size = Math.Min(Math.Max(_size, BytesMin), BytesMax);
         while (_bytes > _size && _committed.TryDequeue(out var oldest))
         {
             _bytes -= oldest.MemoryBytes;
+            if (oldest.Bytes is { Length: >= SharedBytesMin } array && _shared.ContainsKey(array) && --_shared[array] == 0)
+            {
+                _shared.Remove(array);
+                _bytes -= array.Length;
+            }
+
             oldest.Drop();
         }
     }

@@ -71,6 +71,28 @@ public sealed class ValueCacheTests
         Assert.Equal(value, cache.Find(version)!.Value.ToArray());
     }
 
+    [Theory]
+    [InlineData(2000, 1)]
+    [InlineData(128 << 10, 1)]
+    [InlineData(128 << 10, 20)]
+    public void A_tiny_value_counts_with_the_whole_array_of_its_command(int arrayBytes, int commitsPerArray)
+    {
+        const int Limit = 1 << 20;
+        var cache = new ValueCache(_store, Limit);
+        List<ValuePlace> places = [];
+
+        foreach (var array in Enumerable.Range(0, 4 * Limit / arrayBytes).Select(_ => new byte[arrayBytes]))
+        {
+            for (var i = 0; i < commitsPerArray; i++)
+            {
+                places.Add(cache.Keep(array.AsMemory(i, 1)));
+                cache.OnCommitted();
+            }
+        }
+
+        Assert.InRange(places.Select(place => place.Block!.Bytes).Distinct().Sum(array => array?.Length ?? 0), Limit - arrayBytes, Limit);
+    }
+
     private static void Read(ValueCache cache, List<KeyVersion> versions)
     {
         foreach (var version in versions)
