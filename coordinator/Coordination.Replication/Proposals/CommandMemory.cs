@@ -6,20 +6,27 @@ namespace Coordination.Replication.Proposals;
 /// <summary>Copies encoded commands into arrays. The log and the latest values of a partition keep these in memory.</summary>
 internal static class CommandMemory
 {
-    [ThreadStatic]
-    private static SharedChunks? _chunks;
+    /// <summary>The number of successive commands after which a partition gets the shared arrays of a thread.</summary>
+    private const int RunMin = 16;
 
     [ThreadStatic]
-    private static PartitionId _lastPartition;
+    private static (PartitionId Partition, SharedChunks? Chunks) _owner;
+
+    [ThreadStatic]
+    private static (PartitionId Partition, long Length) _run;
 
     /// <summary>
-    /// Copies a command. Successive commands of a partition share an array. A partition that writes rarely gets an array for each, because
-    /// its values would otherwise keep many commands of other partitions in memory.
+    /// Copies a command. Commands of a busy partition share an array. Partitions never do, because the log of a quiet one would keep the
+    /// commands of a busy one in memory.
     /// </summary>
     public static ReadOnlyMemory<byte> Copy(PartitionId partition, ReadOnlySpan<byte> command)
     {
-        var isSuccessive = _lastPartition == partition;
-        _lastPartition = partition;
-        return isSuccessive ? (_chunks ??= new SharedChunks()).Copy(command) : command.ToArray();
+        _run = (partition, _run.Partition == partition ? _run.Length + 1 : 1);
+        if (_owner.Chunks is null || (_owner.Partition != partition && _run.Length >= RunMin))
+        {
+            _owner = (partition, new SharedChunks());
+        }
+
+        return _owner.Partition == partition ? _owner.Chunks.Copy(command) : command.ToArray();
     }
 }

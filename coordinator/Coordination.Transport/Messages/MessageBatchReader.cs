@@ -7,11 +7,15 @@ using Coordination.Raft.Messages;
 namespace Coordination.Transport.Messages;
 
 /// <summary>
-/// Decodes batches of <see cref="MessageBatchWriter"/>. The data of entries are slices of the input, which must not change, and which they
-/// keep in memory. Invalid bytes cause a <see cref="FormatException"/>. Memory use is proportional to the input.
+/// Decodes batches of <see cref="MessageBatchWriter"/>. The data of entries can be slices of the input, which must not change.
+/// Invalid bytes cause a <see cref="FormatException"/>. Memory use is proportional to the input.
 /// </summary>
 public struct MessageBatchReader
 {
+    /// <summary>The bytes of other messages that the entries of a message may keep in memory, beyond their own size.</summary>
+    private const int OtherBytesMax = 256;
+
+    private readonly int _length;
     private FieldReader _fields;
     private ReplicaId _from;
     private ReplicaId _to;
@@ -23,6 +27,7 @@ public struct MessageBatchReader
     public MessageBatchReader(ReadOnlyMemory<byte> bytes)
     {
         _fields = new FieldReader(bytes);
+        _length = bytes.Length;
         var version = _fields.ReadByte();
         if (version != BatchFormat.Version)
         {
@@ -109,7 +114,7 @@ public struct MessageBatchReader
         }
 
         var entries = count == 0 ? [] : new Entry[count];
-        var term = _term;
+        var (term, before) = (_term, _fields.Remaining);
         for (var i = 0; i < entries.Length; i++)
         {
             var kind = _fields.ReadByte();
@@ -122,7 +127,24 @@ public struct MessageBatchReader
             entries[i] = new Entry(term, previous + (i + 1), (EntryKind)kind, _fields.ReadBytes());
         }
 
+        var own = before - _fields.Remaining;
+        if (count > 0 && _length - own > own + OtherBytesMax)
+        {
+            CopyData(entries, new byte[own]);
+        }
+
         return entries;
+    }
+
+    /// <summary>The log of a quiet partition would otherwise keep whole batches of a busy one in memory.</summary>
+    private static void CopyData(Span<Entry> entries, Memory<byte> free)
+    {
+        foreach (ref var entry in entries)
+        {
+            entry.Data.CopyTo(free);
+            entry = new Entry(entry.Term, entry.Index, entry.Kind, free[..entry.Data.Length]);
+            free = free[entry.Data.Length..];
+        }
     }
 
     private LogIndex Index() => new(_fields.ReadUInt64());

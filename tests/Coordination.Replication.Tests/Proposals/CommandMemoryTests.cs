@@ -6,20 +6,19 @@ namespace Coordination.Replication.Tests.Proposals;
 
 public sealed class CommandMemoryTests
 {
-    [Fact]
-    public void A_command_between_those_of_another_partition_has_its_own_array()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(100)]
+    public void Only_commands_of_one_partition_share_an_array(int others)
     {
-        var busy = new PartitionId(1);
-        byte[] command = [1, 2, 3];
-        CommandMemory.Copy(busy, command);
-        var before = ArrayOf(CommandMemory.Copy(busy, command));
+        var (before, between, after) = (Copy(partition: 1, count: 100), Copy(partition: 2, others), Copy(partition: 1, count: 100));
 
-        var rare = CommandMemory.Copy(new PartitionId(2), command);
-        Assert.Equal(command, rare.ToArray());
-        Assert.Equal(command.Length, ArrayOf(rare).Length);
+        Assert.InRange(before.Count, 1, 20);
+        Assert.Empty(between.Intersect(before.Union(after)));
 
-        CommandMemory.Copy(busy, command);
-        Assert.Same(before, ArrayOf(CommandMemory.Copy(busy, command)));
+        static HashSet<byte[]> Copy(uint partition, int count) =>
+            [.. Enumerable.Range(0, count).Select(_ => ArrayOf(CommandMemory.Copy(new PartitionId(partition), [1, 2, 3])))];
     }
 
     [Fact]

@@ -72,6 +72,22 @@ public sealed class MessageBatchTests
     }
 
     [Fact]
+    public void Small_entries_do_not_keep_a_large_batch_in_memory()
+    {
+        (PartitionId, Message)[] sent =
+        [
+            (new PartitionId(1), Given.Append(previous: 5, entries: 3, bytes: 100)),
+            (new PartitionId(2), Given.Append(previous: 5, entries: 1, bytes: 100_000)),
+        ];
+
+        var received = Batches.Decode(Batches.Encode(sent));
+
+        Batches.AssertEqual(sent, received);
+        Assert.True(MemoryMarshal.TryGetArray(Assert.IsType<AppendRequest>(received[0].Message).Entries.Span[0].Data, out var segment));
+        Assert.InRange(segment.Array!.Length, 300, 400);
+    }
+
+    [Fact]
     public void An_append_with_a_gap_is_never_written()
     {
         var append = Given.Append(previous: 5, entries: 3, bytes: 1);
