@@ -17,13 +17,15 @@ public sealed class LeaseTimers
     /// <summary>The result for a lease of a batch that must be renewed separately. It is a part of the peer protocol.</summary>
     internal const long NotRenewed = -1;
 
+    private const int RevokedKeptMax = 1024;
+
     private readonly Lock _gate = new();
     private readonly LeaseClock _time;
     private readonly Dictionary<long, TimedLease> _leases = [];
-    private readonly PriorityQueue<TimedLease, long> _byExpiry = new();
     private readonly List<LeaseRemaining> _checkpointResets = [];
     private readonly InheritedLeases _inherited;
     private readonly ExpiredLeases _expired;
+    private PriorityQueue<TimedLease, long> _byExpiry = new();
     private bool _isLeading;
 
     internal LeaseTimers(TimeProvider time, TimeSpan electionTimeout)
@@ -39,6 +41,9 @@ public sealed class LeaseTimers
 
     /// <inheritdoc cref="Hosting.PartitionHostOptions.Listening"/>
     internal Task Listening { get; init; } = Task.CompletedTask;
+
+    /// <summary>Gets the length of the expiry queue, which can include revoked leases.</summary>
+    internal int Queued => _byExpiry.Count;
 
     /// <summary>Gets a value that indicates whether this replica is the leader and tracks the leases.</summary>
     public bool IsLeading
@@ -226,6 +231,12 @@ public sealed class LeaseTimers
             {
                 // Renewals that waited for the removal of a checkpoint fail, because the lease no longer exists.
                 lease.End(new LeaseRenewal(true, 0));
+            }
+
+            // Revoked leases would otherwise stay in the queue for their whole TTL.
+            if (_byExpiry.Count > (2 * _leases.Count) + RevokedKeptMax)
+            {
+                _byExpiry = new(_byExpiry.UnorderedItems.Where(item => IsCurrentLocked(item.Element)));
             }
         }
     }

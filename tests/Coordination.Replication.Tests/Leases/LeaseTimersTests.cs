@@ -29,6 +29,22 @@ public sealed class LeaseTimersTests
     }
 
     [Fact]
+    public void Revoked_leases_leave_the_queue_and_the_others_still_expire()
+    {
+        Lead();
+        _timers.Granted(1, 10);
+        for (var id = 2; id < 10_000; id++)
+        {
+            _timers.Granted(id, 86_400);
+            _timers.Revoked(id);
+        }
+
+        Assert.InRange(_timers.Queued, 1, 1100);
+        Advance(10);
+        Assert.Equal([1L], Due());
+    }
+
+    [Fact]
     public async Task Renewal_restarts_the_time_to_live()
     {
         Lead();
