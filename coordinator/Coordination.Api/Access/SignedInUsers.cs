@@ -12,9 +12,15 @@ internal sealed class SignedInUsers(AccessControl access, ITokenFormat format, E
     /// <summary>The number of known tokens after which the expired ones are removed for the first time.</summary>
     private const int RemovalMin = 1024;
 
+    /// <summary>The memory of a connection, so that there is room for the tokens of all connected clients.</summary>
+    private const int HeapBytesPerToken = 16 << 10;
+
     private readonly ConcurrentDictionary<string, SignedIn> _tokens = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Caller> _certificates = new(StringComparer.Ordinal);
     private int _removalAt = RemovalMin;
+
+    /// <summary>Gets the number of tokens that survive a removal. A forgotten token is valid for its original lifetime.</summary>
+    public int KeptMax { get; init; } = (int)(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / HeapBytesPerToken);
 
     /// <summary>Returns the user of a token.</summary>
     /// <exception cref="Grpc.Core.RpcException">The token is invalid or has expired.</exception>
@@ -78,6 +84,17 @@ internal sealed class SignedInUsers(AccessControl access, ITokenFormat format, E
             if (known.Expires <= now)
             {
                 _tokens.TryRemove(token, out _);
+            }
+        }
+
+        if (_tokens.Count > KeptMax)
+        {
+            // The users with the most tokens lose their oldest ones.
+            var ranked = _tokens.ToArray().GroupBy(static each => each.Value.Caller.User)
+                .SelectMany(static user => user.OrderByDescending(static each => each.Value.Expires).Index());
+            foreach (var (_, surplus) in ranked.OrderBy(static each => each.Index).Skip(KeptMax))
+            {
+                _tokens.TryRemove(surplus);
             }
         }
 
