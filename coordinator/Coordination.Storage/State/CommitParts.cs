@@ -48,7 +48,6 @@ internal sealed class CommitParts(StoreRecords records, PartitionRecords rows)
                 if (bytes >= PartBytes)
                 {
                     records.Commit();
-                    records.Clear();
                     bytes = 0;
                 }
             }

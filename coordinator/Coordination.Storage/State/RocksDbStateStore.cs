@@ -1,3 +1,4 @@
+using System.Buffers;
 using Coordination.StateMachine.Metadata;
 using Coordination.StateMachine.Mvcc;
 using Coordination.StateMachine.Store;
@@ -353,7 +354,11 @@ public sealed class RocksDbStateStore : IDurableStateStore
     {
         Span<byte> key = stackalloc byte[VersionRecord.KeyBytes];
         VersionRecord.EncodeKey(version.Revision, key);
-        var record = Record(VersionRecord.SizeOf(version));
+
+        // Each partition would otherwise keep a buffer for its largest value.
+        var bytes = VersionRecord.SizeOf(version);
+        using var large = bytes > _record.Length ? MemoryPool<byte>.Shared.Rent(bytes) : null;
+        var record = large is null ? Record(bytes) : large.Memory.Span[..bytes];
         VersionRecord.Encode(version, record);
         _records.Put(ColumnFamily.Revisions, key, record);
     }

@@ -8,7 +8,7 @@ namespace Coordination.Storage.State.RocksDb;
 internal sealed unsafe class RocksDbWriteBatch : SafeHandle
 {
     /// <summary>The size of keys and values after which the memory of a batch is freed instead of reused.</summary>
-    private const long ReusedBytesMax = 8 << 20;
+    private const long ReusedBytesMax = 512 << 10;
 
     private readonly nint[] _families;
     private long _bytes;

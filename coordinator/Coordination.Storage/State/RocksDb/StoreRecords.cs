@@ -105,7 +105,13 @@ internal sealed class StoreRecords : IDisposable
     public void Clear() => _batch.Clear();
 
     /// <summary>Commits the changes atomically, in memory only.</summary>
-    public void Commit() => _database.Write(_batch);
+    public void Commit()
+    {
+        _database.Write(_batch);
+
+        // Each idle partition would otherwise keep the memory of its last commit.
+        _batch.Clear();
+    }
 
     /// <summary>Makes all commits durable.</summary>
     public void Flush()
@@ -147,13 +153,11 @@ internal sealed class StoreRecords : IDisposable
                 if (bytes >= CommitBytes)
                 {
                     target.Commit();
-                    target.Clear();
                     bytes = 0;
                 }
             }
 
             target.Commit();
-            target.Clear();
         }
     }
 
