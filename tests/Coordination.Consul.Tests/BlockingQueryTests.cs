@@ -90,14 +90,16 @@ public sealed class BlockingQueryTests(SharedCluster shared)
         Assert.True(second.Changed.IsCompleted);
     }
 
-    [Fact]
-    public void Forgotten_deletions_count_for_all_ranges()
+    [Theory]
+    [InlineData(20_000, 10)]
+    [InlineData(3, 1_000_000)]
+    public void Forgotten_deletions_count_for_all_ranges(int keys, int keyLength)
     {
         var changes = new ChangeTracker();
         changes.AddDeletions(["a/1"], revision: 5);
         Assert.Equal((5, 0), (changes.GetLastDeletion(KeyRange.Prefix("a/")), changes.GetLastDeletion(KeyRange.Prefix("b/"))));
 
-        changes.AddDeletions(Enumerable.Range(0, 20_000).Select(static number => (Key)$"c/{number}"), revision: 6);
+        changes.AddDeletions(Enumerable.Range(0, keys).Select(number => (Key)$"c/{number}".PadRight(keyLength)), revision: 6);
         Assert.Equal(6, changes.GetLastDeletion(KeyRange.Prefix("a/")));
     }
 }

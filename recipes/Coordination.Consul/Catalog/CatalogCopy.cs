@@ -9,8 +9,7 @@ namespace Coordination.Consul;
 /// </summary>
 internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy registry)
 {
-    private volatile KnownSplits _splits = new(
-        ServiceSplits.None, ImmutableDictionary.Create<string, long>(StringComparer.OrdinalIgnoreCase));
+    private volatile KnownSplits _splits = new(ServiceSplits.None, ImmutableDictionary<ushort, long>.Empty);
 
     public RangeQueries<CatalogContent> Copy { get; } = new(client, registry.Prefix);
 
@@ -60,7 +59,7 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
         QueryServiceAsync(request, service, (instances, index) =>
         {
             var (splits, changes) = _splits;
-            return read(HealthEntries.Weigh(instances, splits.Find(service)), index + changes.GetValueOrDefault(service));
+            return read(HealthEntries.Weigh(instances, splits.Find(service)), index + changes.GetValueOrDefault(SlotOf(service)));
         });
 
     /// <summary>Returns the instance with the id in a request's path. The caller has to check the permission.</summary>
@@ -88,6 +87,9 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
         $"Unknown check ID \"{id}\". Ensure that the check ID is passed, not the check name. "
         + $"CheckID \"{id}\" does not have associated TTL");
 
+    /// <summary>Counters are never removed, so services share a fixed number of them.</summary>
+    private static ushort SlotOf(string service) => unchecked((ushort)service.GetHashCode(StringComparison.OrdinalIgnoreCase));
+
     private void UpdateSplits(ServiceSplits splits)
     {
         var (before, changes) = _splits;
@@ -97,7 +99,8 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
         }
 
         string[] changed = [.. splits.FindChanged(before)];
-        _splits = new(splits, changes.SetItems(changed.Select(name => KeyValuePair.Create(name, changes.GetValueOrDefault(name) + 1))));
+        var counts = changed.Select(SlotOf).Select(slot => KeyValuePair.Create(slot, changes.GetValueOrDefault(slot) + 1));
+        _splits = new(splits, changes.SetItems(counts));
         foreach (var service in changed)
         {
             Copy.Changes.Wake(registry.Prefix.Append($"{service}/"));
@@ -132,5 +135,5 @@ internal sealed class CatalogCopy(CoordinationClient client, RegistryCopy regist
     }
 
     /// <summary>The splits, and how often that of each service has changed. That number is added to the index of its queries.</summary>
-    private sealed record KnownSplits(ServiceSplits Splits, ImmutableDictionary<string, long> Changes);
+    private sealed record KnownSplits(ServiceSplits Splits, ImmutableDictionary<ushort, long> Changes);
 }

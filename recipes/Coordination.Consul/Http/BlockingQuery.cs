@@ -12,6 +12,9 @@ internal static class BlockingQuery
     /// <summary>A longer wait is a mistake, and is refused instead of shortened.</summary>
     private static readonly TimeSpan WaitValidMax = TimeSpan.FromDays(1);
 
+    /// <summary>Limits the woken queries in the queue of the thread pool. One change can wake thousands.</summary>
+    private static readonly SemaphoreSlim Waking = new(8 * Environment.ProcessorCount);
+
     /// <summary>Returns the reply as soon as its index is greater than that of the request, or when the wait ends.</summary>
     /// <param name="request">The request.</param>
     /// <param name="changes">The source of changes.</param>
@@ -42,7 +45,15 @@ internal static class BlockingQuery
             }
 
             await subscription.Changed.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            request.Aborted.ThrowIfCancellationRequested();
+            await Waking.WaitAsync(request.Aborted);
+            try
+            {
+                await Task.Yield();
+            }
+            finally
+            {
+                Waking.Release();
+            }
         }
     }
 

@@ -9,12 +9,16 @@ internal sealed class ChangeTracker
     /// <summary>Beyond this number, all deletions are forgotten, and the indexes of all ranges grow once.</summary>
     private const int DeletionsMax = 10_000;
 
+    /// <summary>The same limit for the total length of their keys.</summary>
+    private const int DeletedBytesMax = 2 << 20;
+
     private static readonly TimeSpan LagMax = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly HashSet<Subscription> _subscriptions = [];
     private readonly SortedSet<Key> _deleted = [];
     private readonly Dictionary<Key, long> _deletions = [];
+    private long _deletedBytes;
 
     /// <summary>Any key can have been deleted up to this revision.</summary>
     private long _floor;
@@ -46,9 +50,9 @@ internal sealed class ChangeTracker
         {
             foreach (var key in keys)
             {
-                _deleted.Add(key);
+                _deletedBytes += _deleted.Add(key) ? key.Bytes.Length : 0;
                 _deletions[key] = revision;
-                if (_deletions.Count > DeletionsMax)
+                if (_deletions.Count > DeletionsMax || _deletedBytes > DeletedBytesMax)
                 {
                     ForgetLocked(revision);
                     return;
@@ -69,17 +73,21 @@ internal sealed class ChangeTracker
     /// <summary>Wakes the subscribers of keys. Their deletions must have been added before.</summary>
     public void Publish(IReadOnlyList<Key> keys, long revision)
     {
+        Subscription[] subscriptions;
         lock (_lock)
         {
             _revision = revision;
-            foreach (var subscription in _subscriptions)
+            subscriptions = [.. _subscriptions];
+        }
+
+        // A large deletion can take seconds here, and each request needs the lock.
+        foreach (var subscription in subscriptions)
+        {
+            for (var i = 0; i < keys.Count && !subscription.Changed.IsCompleted; i++)
             {
-                for (var i = 0; i < keys.Count && !subscription.Changed.IsCompleted; i++)
+                if (subscription.Concerns(keys[i]))
                 {
-                    if (subscription.Concerns(keys[i]))
-                    {
-                        subscription.Wake();
-                    }
+                    subscription.Wake();
                 }
             }
         }
@@ -136,7 +144,7 @@ internal sealed class ChangeTracker
     {
         _deleted.Clear();
         _deletions.Clear();
-        _floor = revision;
+        (_floor, _deletedBytes) = (revision, 0);
     }
 
     /// <summary>Waits for the first change of some keys.</summary>

@@ -13,8 +13,8 @@ internal sealed partial class InstanceReader(Key prefix, ILogger logger)
     /// <summary>The number of warnings to remember. When it is reached, warnings can be repeated.</summary>
     private const int WarningsMax = 10_000;
 
-    /// <summary>The revision of the value that was warned about, by key.</summary>
-    private readonly ConcurrentDictionary<Key, long> _warnings = new();
+    /// <summary>The revision of the value that was warned about, by the hash of its key. Keys can be long.</summary>
+    private readonly ConcurrentDictionary<int, long> _warnings = new();
 
     /// <summary>Gets a value that indicates whether an invalid address or port makes an instance unreadable.</summary>
     public bool ChecksAddresses { get; init; }
@@ -59,7 +59,8 @@ internal sealed partial class InstanceReader(Key prefix, ILogger logger)
     /// <summary>Returns false if the value has had a warning already.</summary>
     private bool TryRemember(KeyValue key)
     {
-        if (_warnings.TryGetValue(key.Key, out var revision) && revision >= key.ModRevision)
+        var hash = key.Key.GetHashCode();
+        if (_warnings.TryGetValue(hash, out var revision) && revision >= key.ModRevision)
         {
             return false;
         }
@@ -69,7 +70,7 @@ internal sealed partial class InstanceReader(Key prefix, ILogger logger)
             _warnings.Clear();
         }
 
-        _warnings[key.Key] = key.ModRevision;
+        _warnings[hash] = key.ModRevision;
         return true;
     }
 
