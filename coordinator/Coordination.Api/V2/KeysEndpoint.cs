@@ -26,6 +26,11 @@ internal sealed class KeysEndpoint(
                 throw new V2Exception(V2Error.InvalidField("invalid value for \"key\""));
             }
 
+            if (NodePath.IsTooDeep(path))
+            {
+                throw new V2Exception(V2Error.InvalidField($"\"key\" has more than {NodePath.DepthMax} levels"));
+            }
+
             var caller = await callers.IdentifyAsync(http.Features).ConfigureAwait(false);
             if (limits.IsOn)
             {

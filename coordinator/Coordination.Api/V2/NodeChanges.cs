@@ -26,21 +26,21 @@ internal sealed class NodeChanges(string path, bool isRecursive, TimeProvider ti
                where found is not null
                select found,
         ];
-        string[] deleted =
+        HashSet<string> deleted =
         [
             .. changes.Where(static change => change is { IsDeletion: true, Node.IsDirectory: true })
                 .Select(static change => change.Node.Path),
-            .. FindCleaned(batch),
+            .. FindCleaned(batch, [.. batch.Events.Select(static change => change.KeyValue.Key)]),
         ];
-        return changes.Where(change => IsWatched(change) && !Array.Exists(deleted, parent => NodePath.IsBelow(change.Node.Path, parent)));
+        return changes.Where(change => IsWatched(change) && !NodePath.IsBelowAny(change.Node.Path, deleted));
     }
 
     /// <summary>Returns the directories that expired earlier, and whose children are removed now.</summary>
-    private static IEnumerable<string> FindCleaned(WatchBatch batch) =>
+    private static IEnumerable<string> FindCleaned(WatchBatch batch, HashSet<Key> changed) =>
         from change in batch.Events
         where change.Kind == WatchEventKind.Delete
         let key = NodePath.Read(change.KeyValue.Key)
-        where key.Kind == NodeKey.Mark && !batch.Events.Any(other => other.KeyValue.Key == NodePath.AttributesOf(key.Path))
+        where key.Kind == NodeKey.Mark && !changed.Contains(NodePath.AttributesOf(key.Path))
         select key.Path;
 
     private static KeyRange RangeOf(string path) => KeyRange.Between(path, NodePath.ChildrenOf(path).End);

@@ -1,4 +1,5 @@
 using Coordination.Client;
+using Coordination.Partitioning.Memory;
 
 namespace Coordination.Api.V2;
 
@@ -10,6 +11,8 @@ namespace Coordination.Api.V2;
 /// <param name="isRecursive">Whether the tree has more than the direct children.</param>
 internal sealed class NodeListing(string directory, bool isRecursive)
 {
+    private const int NodeBytes = 200;
+
     private readonly Dictionary<string, Node?> _found = new(StringComparer.Ordinal) { [directory] = new Node(directory) };
     private KeyValue? _value;
 
@@ -67,7 +70,8 @@ internal sealed class NodeListing(string directory, bool isRecursive)
 
     private void Add(StoredNode stored)
     {
-        if (!stored.Exists || NodePath.Clean(stored.Path) != stored.Path || NodePath.IsHidden(stored.Path, directory))
+        if (!stored.Exists || NodePath.IsTooDeep(stored.Path) || NodePath.Clean(stored.Path) != stored.Path
+            || NodePath.IsHidden(stored.Path, directory))
         {
             return;
         }
@@ -91,6 +95,8 @@ internal sealed class NodeListing(string directory, bool isRecursive)
             return known;
         }
 
+        // Each level has its own copy of the path.
+        CallMemory.Current?.Take(NodeBytes + (sizeof(char) * path.Length));
         var parent = NodePath.ParentOf(path);
         if (FindDirectory(parent, first) is not { } siblings)
         {

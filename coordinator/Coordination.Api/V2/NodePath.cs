@@ -10,7 +10,13 @@ namespace Coordination.Api.V2;
 internal static class NodePath
 {
     public const string Root = "/";
+
+    /// <summary>The most levels of a path. The work for a path grows with their square.</summary>
+    public const int DepthMax = 256;
+
     private const string HiddenMark = "/_";
+
+    public static bool IsTooDeep(string path) => path.AsSpan().Count('/') > DepthMax;
 
     /// <summary>Returns the parent directories of a path from the top, without the root.</summary>
     public static IEnumerable<string> ParentsOf(string path)
@@ -47,6 +53,10 @@ internal static class NodePath
 
     public static bool IsBelow(string path, string directory) =>
         path.Length > Start(directory).Length && path.StartsWith(Start(directory), StringComparison.Ordinal);
+
+    /// <summary>Returns whether a path is below one of some directories.</summary>
+    public static bool IsBelowAny(string path, HashSet<string> directories) =>
+        directories.Count > 0 && ParentsOf(path).Take(DepthMax).Any(directories.Contains);
 
     /// <summary>Returns whether a part of the path below the directory begins with an underscore. Listings leave such nodes out.</summary>
     public static bool IsHidden(string path, string directory) =>

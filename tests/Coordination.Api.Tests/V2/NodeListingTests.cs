@@ -30,6 +30,10 @@ public sealed class NodeListingTests
     public void Paths_that_the_v2_api_cannot_name_are_left_out() =>
         Assert.Equal("/a", List(isRecursive: true, File("/"), File("//x"), File("/a"), File("/b/")));
 
+    [Fact]
+    public void A_key_with_thousands_of_levels_is_left_out() =>
+        Assert.Equal("/a", List(isRecursive: false, File("/a"), File(string.Concat(Enumerable.Repeat("/b", 30_000)))));
+
     private static string List(bool isRecursive, params KeyValue[] keys)
     {
         NodeListing listing = new(NodePath.Root, isRecursive);
