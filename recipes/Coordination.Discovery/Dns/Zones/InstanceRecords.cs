@@ -14,7 +14,7 @@ internal sealed class InstanceRecords
         Address = address;
         AddressData = address?.GetAddressBytes();
         Target = target;
-        Port = instance.Port is > 0 and <= ushort.MaxValue ? (ushort)instance.Port : (ushort)0;
+        Port = ToPort(instance.Port);
         Weight = Math.Max(instance.EffectiveWeight, 0);
         IsSplitOut = instance.IsSplitOut;
         IsDraining = instance.IsDraining;
@@ -35,7 +35,7 @@ internal sealed class InstanceRecords
     public byte[] Target { get; }
 
     /// <summary>Gets the port; 0 for none.</summary>
-    public ushort Port { get; }
+    public ushort Port { get; private set; }
 
     public int Weight { get; }
 
@@ -43,7 +43,7 @@ internal sealed class InstanceRecords
     public bool IsSplitOut { get; }
 
     /// <summary>Gets a hash of name and port, which is the same on all servers.</summary>
-    public ulong Hash { get; }
+    public ulong Hash { get; private set; }
 
     public bool IsDraining { get; }
 
@@ -82,6 +82,17 @@ internal sealed class InstanceRecords
 
         return DnsName.Encode(instance.Address) is { } target ? new InstanceRecords(instance, null, target) : null;
     }
+
+    /// <summary>Returns a copy with another port. It shares the tags and the text, which can be large.</summary>
+    public InstanceRecords WithPort(int port)
+    {
+        var copy = (InstanceRecords)MemberwiseClone();
+        copy.Port = ToPort(port);
+        copy.Hash = HashOf(Target, copy.Port);
+        return copy;
+    }
+
+    private static ushort ToPort(int port) => port is > 0 and <= ushort.MaxValue ? (ushort)port : (ushort)0;
 
     /// <summary>The hash FNV-1a.</summary>
     private static ulong HashOf(byte[] target, ushort port)

@@ -42,19 +42,19 @@ internal sealed class ServiceRecords
     public static ServiceRecords? Find(ServiceInstance[] instances, byte[] domain)
     {
         instances = ServiceLeader.HasElection(instances) ? WithRoles(instances) : instances;
-        InstanceRecords[] Convert(IEnumerable<ServiceInstance?> some) =>
-            [.. some.OfType<ServiceInstance>().Select(instance => InstanceRecords.Find(instance, domain)).OfType<InstanceRecords>()];
-
-        if (Convert(instances) is not { Length: > 0 } usable)
+        var records = Array.ConvertAll(instances, instance => InstanceRecords.Find(instance, domain));
+        if (records.OfType<InstanceRecords>().ToArray() is not { Length: > 0 } usable)
         {
             return null;
         }
 
         var service = new ServiceRecords(usable);
-        foreach (var name in instances.SelectMany(static instance => instance.Ports.Keys).Distinct(StringComparer.OrdinalIgnoreCase))
+        var ports = instances.Zip(records).SelectMany(static one => one.First.Ports, static (one, port) => (port, Records: one.Second));
+        foreach (var named in ports.GroupBy(static each => each.port.Key, StringComparer.OrdinalIgnoreCase))
         {
             service._ports ??= new(DnsLabelComparer.Instance);
-            service._ports[Encoding.UTF8.GetBytes(name)] = new(Convert(instances.Select(instance => NamedPorts.FindAt(instance, name))));
+            service._ports[Encoding.UTF8.GetBytes(named.Key)] =
+                new([.. named.Select(static each => each.Records?.WithPort(each.port.Value)).OfType<InstanceRecords>()]);
         }
 
         return service;

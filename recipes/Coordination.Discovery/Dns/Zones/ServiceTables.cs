@@ -63,14 +63,14 @@ internal sealed class ServiceTables(
             prepared.Add(name, service);
         }
 
-        foreach (var service in prepared.Values.Where(static service => service.Label.Length is > 0 and <= DnsName.LabelMax))
+        var named = prepared.Values.Where(static service => service.Label.Length is > 0 and <= DnsName.LabelMax);
+        foreach (var spellings in named.GroupBy(static service => service.Label, DnsLabelComparer.Instance))
         {
-            if (!byLabel.TryAdd(service.Label, service))
-            {
-                // Names that differ only in upper and lower case are one name in DNS, with one leader.
-                var instances = byLabel[service.Label].Instances.Concat(service.Instances);
-                byLabel[service.Label] = service with { Instances = instances, Records = ServiceRecords.Find([.. instances], domain) };
-            }
+            // Names that differ only in upper and lower case are one name in DNS, with one leader.
+            var (last, instances) = (spellings.Last(), spellings.SelectMany(static service => service.Instances));
+            byLabel[spellings.Key] = spellings.Count() == 1
+                ? last
+                : last with { Instances = instances, Records = ServiceRecords.Find([.. instances], domain) };
         }
 
         var table = byLabel.Values.Where(static service => service.Records is not null)
