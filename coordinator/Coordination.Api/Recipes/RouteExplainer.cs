@@ -1,5 +1,6 @@
 using System.Text;
 using Coordination.Client;
+using Coordination.Partitioning.Memory;
 using Coordination.Protocol.V1;
 using Coordination.Proxy;
 using Grpc.Core;
@@ -13,6 +14,9 @@ namespace Coordination.Api.Recipes;
 internal static class RouteExplainer
 {
     private const int EntriesMax = 100;
+
+    /// <summary>Each field of a text can become a route or an error message.</summary>
+    private const long FieldBytes = 400;
 
     /// <summary>The time for the turn and the reads. The console waits 15 seconds for a response.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(14);
@@ -60,12 +64,13 @@ internal static class RouteExplainer
         if (request.HasText)
         {
             var content = Encoding.UTF8.GetBytes(request.Text);
+            CallMemory.Current?.Take(FieldBytes * content.AsSpan().Count((byte)','));
             sources = UnpublishedDocument.FindErrors(content) is { Length: > 0 } errors
                 ? throw RequestField.Refuse("text", $"the proxy would reject {string.Join("; ", errors.Take(EntriesMax))}")
                 : sources.WithVersion(content);
         }
 
-        return new RoutePreview(sources, request.DocumentRoutesOnly);
+        return new RoutePreview(sources, request.DocumentRoutesOnly, static bytes => CallMemory.Current?.Take(bytes));
     }
 
     private static ExplainRouteResponse ToMessage(RouteExplanation result) => new()

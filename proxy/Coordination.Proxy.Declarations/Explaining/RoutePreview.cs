@@ -3,11 +3,15 @@ namespace Coordination.Proxy;
 /// <summary>The routes that a proxy with one registry derives from its sources, by the same steps as its planner. Immutable.</summary>
 internal sealed class RoutePreview
 {
+    /// <summary>The memory for each host of each route. A short entry with many hosts and gRPC services multiplies them.</summary>
+    private const long HostBytes = 200;
+
     private readonly Dictionary<string, ServiceDeclaration> _services = new(StringComparer.OrdinalIgnoreCase);
 
     /// <param name="sources">The sources.</param>
     /// <param name="documentRoutesOnly">The proxy's setting of that name.</param>
-    public RoutePreview(RoutingSources sources, bool documentRoutesOnly = false)
+    /// <param name="reserve">Gets the bytes that the table of routes will need. It can throw.</param>
+    public RoutePreview(RoutingSources sources, bool documentRoutesOnly = false, Action<long>? reserve = null)
     {
         Sources = sources;
         Document = new ProtectionPlanner(ProxyDocument.ReadInForce(sources.Document), sources.Name, sources.Protection, []).Document;
@@ -25,6 +29,7 @@ internal sealed class RoutePreview
         }
 
         Wanted = [.. _services.Values.SelectMany(static service => service.Routes)];
+        reserve?.Invoke(Wanted.Concat(Document.Routes).Sum(static route => HostBytes * route.Hosts.Count));
         Declared =
         [
             .. new RouteOwnership(sources.Owners, Document).Filter(Wanted, refusals),

@@ -63,6 +63,17 @@ public sealed class DocumentChangesTests
             static line => Assert.Equal("the service 'ordres' has no registered instance. Did you mean 'orders'?", line));
     }
 
+    [Fact]
+    public void A_preview_reserves_memory_for_each_host_of_each_route()
+    {
+        var document = """{ "routes": [{ "name": "r", "service": "blog", "hosts": ["a.test", "b.test"], "grpc": ["a.A", "a.B"] }] }""";
+        var reserved = 0L;
+
+        _ = new RoutePreview(Preview(document, document).Before.Sources, reserve: bytes => reserved += bytes);
+
+        Assert.Equal(4 * 200, reserved);
+    }
+
     private static (RoutePreview Before, RoutePreview After) Preview(string before, string after)
     {
         var registry = new RegistryState("")
