@@ -231,6 +231,10 @@ public sealed class PartitionState
         return _leases.TryFind(id, out var lease) && lease.Keys.Count > 0 ? rules.CanWriteAnyKeyOf(user, lease) : null;
     }
 
+    /// <summary>Returns whether a user may write all of these keys. It does not visit each key. For the applying thread.</summary>
+    public bool CanWriteAllLeaseKeys(long id, AccessRules rules, string user) =>
+        CanWriteAnyLeaseKey(id, rules, user) is null || (_leases.TryFind(id, out var lease) && rules.CanWriteAllKeysOf(user, lease));
+
     /// <summary>Returns whether a lease is among the <see cref="PendingRevocations"/>. For the applying thread.</summary>
     public bool IsRevocationPending(long id) => _revocations.IsPending(id);
 
@@ -298,7 +302,7 @@ public sealed class PartitionState
         };
         _store.Commit(_changes, _metadata);
         _versionCount += _changes.Versions.Count + _changes.Received.Count - _changes.Removed.Count;
-        _changesSinceSlice += _changes.Versions.Count;
+        _changesSinceSlice += _changes.Versions.Count + (_changes.VersionBytes / Compactor.BytesPerChange);
         _changes.Clear();
         _values.OnCommitted();
         _view = Publish();

@@ -99,7 +99,7 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
         : partitions.Ids.Select(maps.Current.Find).OfType<PartitionEntry>().Where(static entry => entry.IsRouted).Select(stores.For);
 
     /// <summary>Copies no keys of a local replica, because they may not fit into the memory for clients.</summary>
-    private static async Task<bool> CanWriteKeysAsync(IPartitionStore store, long id, Caller caller)
+    private async Task<bool> CanWriteKeysAsync(IPartitionStore store, long id, Caller caller)
     {
         if (store is not LocalPartition local)
         {
@@ -107,7 +107,8 @@ internal sealed class LeaseAccess(LocalPartition partition, PartitionMaps maps, 
         }
 
         await local.ReadAsync().ConfigureAwait(false);
-        return await local.QueryAsync(state => state.FindLeaseKeys(id)?.All(key => CanWrite(caller, key)) != false).ConfigureAwait(false);
+        var rules = partition.Replica.View.Access;
+        return await local.QueryAsync(state => state.CanWriteAllLeaseKeys(id, rules, caller.User!)).ConfigureAwait(false);
     }
 
     private static bool CanRead(Caller caller, ReadOnlySpan<byte> key) => caller.FindReadRefusal(KeyRange.OfKey(key)) is null;

@@ -55,7 +55,9 @@ internal sealed partial class LeaseRevocations : IAsyncDisposable
             }
 
             _wanted.Release();
-            await Task.Delay(TimeSpan.FromMilliseconds(5), _time).ConfigureAwait(false);
+
+            // Thousands of calls can wait for a partition without a leader, so the pause grows.
+            await Task.Delay(TimeSpan.FromMilliseconds(5) + (_time.GetElapsedTime(began) / 8), _time).ConfigureAwait(false);
         }
     }
 

@@ -70,6 +70,8 @@ public sealed class AccessRules
     /// <summary>Returns whether a user may write at least one key of a lease.</summary>
     internal bool CanWriteAnyKeyOf(string user, Lease lease) => FindPermissions(user)?.CanWriteAny(lease) == true;
 
+    internal bool CanWriteAllKeysOf(string user, Lease lease) => FindPermissions(user)?.CanWriteAll(lease) == true;
+
     /// <summary>Finds what a caller may do.</summary>
     /// <param name="caller">The caller.</param>
     /// <param name="permissions">The permissions; null if the caller can do everything.</param>

@@ -17,6 +17,9 @@ namespace Coordination.StateMachine.Mvcc;
 /// </remarks>
 internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChanges changes)
 {
+    /// <summary>A large record counts as one more change for each of these, because a slice reads it whole.</summary>
+    public const int BytesPerChange = 16 << 10;
+
     private long _removedRevision;
 
     /// <summary>The present run removes history up to this revision. A later compaction waits for its end.</summary>
@@ -66,13 +69,14 @@ internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChang
         writer.Compaction.RemovalRevision = _target;
         foreach (var stored in store.Scan(_next ?? new Revision(_removedRevision, 0), last))
         {
-            if (looked++ >= changesMax)
+            if (looked >= changesMax)
             {
                 _next = stored.Revision;
                 _removedRevision = Math.Max(_removedRevision, stored.Revision.Main - 1);
                 return;
             }
 
+            looked += 1 + ((stored.Key.Length + stored.Value.Length) / BytesPerChange);
             Consider(stored);
         }
 

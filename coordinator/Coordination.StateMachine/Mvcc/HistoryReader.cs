@@ -62,7 +62,9 @@ internal readonly struct HistoryReader(StoreView view, IStateStore store)
                 (reached, earlierEvents) = (stored.Revision.Main, events.Count);
             }
 
+            // The scan also reads the records that nobody wants.
             looked++;
+            bytes += stored.Key.Length + stored.Value.Length + ChangeBytes;
             if (!view.Ownership.Hides(reached) && wants(stored.Key.Span))
             {
                 if (events.Count - earlierEvents >= revisionEventsMax)
@@ -71,7 +73,6 @@ internal readonly struct HistoryReader(StoreView view, IStateStore store)
                 }
 
                 events.Add(ToEvent(stored));
-                bytes += stored.Value.Length + ChangeBytes;
             }
         }
 

@@ -173,6 +173,24 @@ public sealed class CompactionTests
     }
 
     [Fact]
+    public void A_slice_examines_fewer_changes_if_they_are_large()
+    {
+        for (var i = 0; i < 20; i++)
+        {
+            Put(new string('a', 1 << 20));
+        }
+
+        Compact(_state.View.Revision + 20);
+        _state.Commit();
+        _state.Compact(200);
+        _state.Commit();
+
+        Assert.InRange(_store.Removals, 1, 5);
+        RemoveAll();
+        Assert.Single(_store.Changes);
+    }
+
+    [Fact]
     public void Each_slice_removes_only_what_it_examined()
     {
         const int Slice = 10;

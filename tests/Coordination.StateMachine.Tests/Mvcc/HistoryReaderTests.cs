@@ -63,6 +63,8 @@ public sealed class HistoryReaderTests
 
         Assert.Equal(2, Read(2, out var last, bytesMax: 250).Count);
         Assert.Equal(3, last);
+        Assert.Empty(Read(2, out last, bytesMax: 250, key: "other"));
+        Assert.Equal(3, last);
     }
 
     [Fact]
