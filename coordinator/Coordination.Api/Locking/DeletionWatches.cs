@@ -10,10 +10,9 @@ internal sealed class DeletionWatches
 
     private static readonly WatchCreateRequest.Types.FilterType[] OnlyDeletions = [WatchCreateRequest.Types.FilterType.Noput];
 
-    private readonly Dictionary<long, (WatchingOperation Owner, long Bytes)> _open = [];
-
     /// <summary>A refusal has no id, but creations are answered in order.</summary>
     private readonly Queue<long> _creating = new();
+    private Dictionary<long, (WatchingOperation Owner, long Bytes)> _open = [];
     private long _lastId;
     private int _stalledTicks;
 
@@ -53,6 +52,7 @@ internal sealed class DeletionWatches
         foreach (var id in owner.Watches)
         {
             _open.Remove(id, out var watch);
+            _open = Tables.Shrink(_open);
             Bytes -= watch.Bytes;
             Requests.Enqueue(new WatchRequest { CancelRequest = new WatchCancelRequest { WatchId = id } });
         }

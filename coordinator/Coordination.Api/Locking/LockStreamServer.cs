@@ -34,12 +34,12 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     private const int BusySteps = 32;
     private const int BusyTicks = 10;
 
-    private readonly Dictionary<long, Acquisition> _acquisitions = [];
-    private readonly Dictionary<(ByteString, int, bool), SortedSet<Acquisition>> _waiters = [];
     private readonly StepQueue _steps = new(partitionOf, merges);
     private readonly DeletionWatches _watches = new();
     private readonly Queue<LockEvent> _events = new();
     private readonly Queue<LockOperation> _unbegunRenewals = new();
+    private Dictionary<(ByteString, int, bool), SortedSet<Acquisition>> _waiters = [];
+    private Dictionary<long, Acquisition> _acquisitions = [];
 
     /// <summary>The holders without a watch, since this tick and since the last one. Busy locks are released before they get one.</summary>
     private List<Acquisition> _newHolders = [];
@@ -417,6 +417,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         if (waiters.Count == 0)
         {
             _waiters.Remove(acquisition.Rules);
+            _waiters = Tables.Shrink(_waiters);
         }
         else if (waiters.Min is { IsParked: true } next)
         {
@@ -470,6 +471,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     {
         acquisition.HasEnded = true;
         _acquisitions.Remove(acquisition.Number);
+        _acquisitions = Tables.Shrink(_acquisitions);
         _bytes -= SizeOf(acquisition);
         _watches.Cancel(acquisition);
         StopWaiting(acquisition);

@@ -12,7 +12,7 @@ internal sealed class Registrations(StepQueue steps, DeletionWatches watches, Qu
 {
     private const int ObservationBytes = 256;
 
-    private readonly Dictionary<long, Observation> _observations = [];
+    private Dictionary<long, Observation> _observations = [];
 
     public bool IsEmpty => _observations.Count == 0;
 
@@ -48,6 +48,7 @@ internal sealed class Registrations(StepQueue steps, DeletionWatches watches, Qu
     {
         if (_observations.Remove(number, out var observation))
         {
+            _observations = Tables.Shrink(_observations);
             Bytes -= ObservationBytes + observation.Key.Length;
             watches.Cancel(observation);
         }

@@ -64,6 +64,12 @@ internal sealed class StepQueue(Func<ByteString, uint> partitionOf, bool merges)
         {
             Remove(step);
         }
+
+        // An idle stream must not keep the queues of its largest burst.
+        if (steps is { RunningWrites: 0, RunningReads: 0, Writes.Count: 0, Reads.Count: 0 })
+        {
+            _partitions.Remove(batch.Partition);
+        }
     }
 
     private void TakeWrites(uint partition, PartitionSteps steps, List<StepBatch> batches)

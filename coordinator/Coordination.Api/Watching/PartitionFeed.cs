@@ -12,10 +12,10 @@ internal sealed class PartitionFeed : IDisposable
 
     private readonly IWatchFeed _source;
     private readonly Action _received;
-    private readonly Dictionary<long, Subscription> _subscriptions = [];
     private readonly HashSet<long> _canceled = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly CancellationToken _closed;
+    private Dictionary<long, Subscription> _subscriptions = [];
     private Task _sent = Task.CompletedTask;
     private long _nextNumber = FirstNumber;
     private int _unconfirmed;
@@ -109,6 +109,7 @@ internal sealed class PartitionFeed : IDisposable
     public void Remove(Subscription subscription)
     {
         _subscriptions.Remove(subscription.Number);
+        _subscriptions = Tables.Shrink(_subscriptions);
         _renumbered -= subscription.IsRenumbered ? 1 : 0;
         _unconfirmed -= subscription.IsConfirmed ? 0 : 1;
         subscription.Feed = null;

@@ -23,7 +23,6 @@ internal sealed class SessionWatches
 
     /// <summary>Protects changes of the watches from readers on other threads.</summary>
     private readonly Lock _lock = new();
-    private readonly Dictionary<long, ClientWatch> _watches = [];
     private readonly Queue<ClientWatch> _creating = [];
     private readonly ArrayBufferWriter<WatchDelivery> _responses = new();
     private readonly IWatchFeeds _sources;
@@ -31,6 +30,7 @@ internal sealed class SessionWatches
     private readonly SessionProgress _progress;
     private readonly WatchOwner _client;
     private readonly Action<ClientWatch>? _delayStart;
+    private Dictionary<long, ClientWatch> _watches = [];
     private long _nextId;
 
     /// <summary>Creates the watches of a session.</summary>
@@ -240,6 +240,7 @@ internal sealed class SessionWatches
         lock (_lock)
         {
             _watches.Remove(watch.Id);
+            _watches = Tables.Shrink(_watches);
         }
 
         _client.CloseWatch(watch.MemoryBytes);

@@ -28,6 +28,9 @@ internal sealed class WatchSession
     /// <summary>The number of bytes that a client in this process gets at once.</summary>
     private const int LocalPartBytes = 16 << 10;
 
+    /// <summary>The loop yields after this many requests, because buffered ones never make it wait.</summary>
+    private const int RequestsPerTurn = 256;
+
     // The loop continues on the thread that adds a message, which saves a switch of threads for each batch.
     private readonly Channel<SessionInput> _inputs = Channel.CreateUnbounded<SessionInput>(
         new UnboundedChannelOptions { SingleReader = true, AllowSynchronousContinuations = true });
@@ -43,6 +46,7 @@ internal sealed class WatchSession
     private readonly Func<IEnumerable<KeyRange>> _findRanges;
     private Task<bool> _reading = Task.FromResult(false);
     private Task? _mapChange;
+    private long _requestCount;
     private bool _hasRequest;
     private bool _hasEnded;
 
@@ -159,6 +163,11 @@ internal sealed class WatchSession
                 _client.Access?.Check(_findRanges);
                 return HandleBatch(feed, batch);
             case { Kind: SessionInputKind.Request }:
+                if (++_requestCount % RequestsPerTurn == 0)
+                {
+                    await Task.Yield();
+                }
+
                 _hasRequest = await _reading.ConfigureAwait(false);
                 if (_hasRequest)
                 {

@@ -4,6 +4,7 @@ namespace Coordination.Replication.Watching;
 internal sealed class DeliveryBatch
 {
     private const int LengthMin = 16;
+    private const int KeptLengthMax = 256;
 
     /// <summary>The size of a delivery without its events.</summary>
     private const int DeliveryBytes = 32;
@@ -13,6 +14,9 @@ internal sealed class DeliveryBatch
 
     private WatchDelivery[] _items = new WatchDelivery[LengthMin];
     private WatchNotice? _last;
+
+    /// <summary>A larger array. A busy stream reuses it, and an idle one loses it to the garbage collector.</summary>
+    private WeakReference<WatchDelivery[]>? _spare;
 
     public int Count { get; private set; }
 
@@ -28,7 +32,7 @@ internal sealed class DeliveryBatch
     {
         if (Count == _items.Length)
         {
-            Array.Resize(ref _items, Count * 2);
+            Grow(Count + 1);
         }
 
         _items[Count++] = delivery;
@@ -81,7 +85,7 @@ internal sealed class DeliveryBatch
         var count = Count + other.Count;
         if (count > _items.Length)
         {
-            Array.Resize(ref _items, Math.Max(count, _items.Length * 2));
+            Grow(count);
         }
 
         other.Items.CopyTo(_items.AsMemory(Count));
@@ -91,21 +95,27 @@ internal sealed class DeliveryBatch
         _last = other._last;
     }
 
-    /// <summary>Removes all deliveries, and releases the array if it is much larger than needed.</summary>
+    /// <summary>Removes all deliveries, and releases a large array.</summary>
     public void Clear()
     {
-        if (_items.Length > LengthMin && Count < _items.Length / 4)
-        {
-            _items = new WatchDelivery[Math.Max(LengthMin, _items.Length / 2)];
-        }
-        else
-        {
-            Array.Clear(_items, 0, Count);
-        }
-
+        Array.Clear(_items, 0, Count);
+        _items = _items.Length > KeptLengthMax ? [] : _items;
         Count = 0;
         Bytes = 0;
         Answers = 0;
         _last = null;
+    }
+
+    private void Grow(int count)
+    {
+        var length = Math.Max(count, Math.Max(LengthMin, _items.Length * 2));
+        if (_spare is null || !_spare.TryGetTarget(out var larger) || larger.Length < length)
+        {
+            larger = new WatchDelivery[length];
+            _spare = length > KeptLengthMax ? new(larger) : null;
+        }
+
+        Items.CopyTo(larger);
+        _items = larger;
     }
 }

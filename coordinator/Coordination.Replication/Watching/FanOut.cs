@@ -56,11 +56,20 @@ internal sealed class FanOut(IWatchEventEncoder encoder, SlowStreams slow, Watch
             PrepareEncodings(events.Length);
         }
 
+        var excluding = default(WatcherTraits);
+        foreach (ref readonly var happened in events)
+        {
+            excluding |= happened.IsDelete ? WatcherTraits.NoDelete : WatcherTraits.NoPut;
+        }
+
         foreach (var range in _touched)
         {
             foreach (var group in range.Watched.Groups)
             {
-                SendEvents(group, range, events, currentRevision, view);
+                if (!group.Traits.HasFlag(excluding))
+                {
+                    SendEvents(group, range, events, currentRevision, view);
+                }
             }
         }
 

@@ -10,6 +10,9 @@ namespace Coordination.Replication.Watching;
 /// </summary>
 internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder encoder, WatchHubOptions options, ILogger logger)
 {
+    /// <summary>Filtered events take time but no memory. After this many visits, their watchers are refused, too.</summary>
+    private const int FilteredMax = 10_000_000;
+
     /// <summary>The responses so far; null for a group that gets none.</summary>
     private readonly Dictionary<WatcherGroup, LargeResponse?> _responses = [];
     private readonly List<TouchedRange> _touched = [];
@@ -18,12 +21,13 @@ internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder enco
     private readonly List<Watcher> _skipped = [];
     private HashSet<Watcher> _refused = [];
     private long _memoryBytes;
+    private long _filtered;
 
     /// <summary>Sends a revision to the receiving watchers of an index that need it.</summary>
     /// <returns>The watchers for which it is too large; null if it is compacted, and nothing was sent.</returns>
     public HashSet<Watcher>? Send(WatcherIndex index, StoreView view, long revision)
     {
-        (_refused, _memoryBytes) = ([], 0);
+        (_refused, _memoryBytes, _filtered) = ([], 0, 0);
         var isComplete = view.ReadRevision(revision, index.Watches, happened => Add(index, happened, view));
         _skipped.ForEach(index.Add);
         _skipped.Clear();
@@ -68,6 +72,10 @@ internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder enco
                     _memoryBytes += response.MemoryBytes;
                     KeepLimit();
                 }
+                else if (++_filtered > FilteredMax)
+                {
+                    Refuse(group, response);
+                }
             }
         }
 
@@ -96,10 +104,19 @@ internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder enco
     {
         while (_memoryBytes > options.RevisionBytesMax)
         {
-            var (group, largest) = _responses.MaxBy(static each => each.Value?.MemoryBytes ?? 0);
-            _responses[group] = null;
-            _memoryBytes -= largest!.MemoryBytes;
-            _refused.UnionWith(largest.Watchers);
+            // With thousands of responses, a search for each refusal would take seconds.
+            var open = _responses.Where(static each => each.Value is not null).ToList();
+            foreach (var (group, largest) in open.OrderByDescending(static each => each.Value!.MemoryBytes).Take(1 + (open.Count / 32)))
+            {
+                Refuse(group, largest!);
+            }
         }
+    }
+
+    private void Refuse(WatcherGroup group, LargeResponse response)
+    {
+        _responses[group] = null;
+        _memoryBytes -= response.MemoryBytes;
+        _refused.UnionWith(response.Watchers);
     }
 }

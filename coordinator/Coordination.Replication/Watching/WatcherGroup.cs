@@ -23,5 +23,9 @@ internal sealed class WatcherGroup(WatcherTraits traits)
         _watchers[watcher.Place] = last;
         last.Place = watcher.Place;
         _watchers.RemoveAt(_watchers.Count - 1);
+        if (_watchers.Count < _watchers.Capacity / 8)
+        {
+            _watchers.TrimExcess();
+        }
     }
 }

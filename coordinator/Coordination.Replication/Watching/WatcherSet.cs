@@ -3,9 +3,10 @@ namespace Coordination.Replication.Watching;
 /// <summary>The watchers of one stream by id, and the stream's progress. Only the hub's turn uses it.</summary>
 internal sealed class WatcherSet
 {
-    private readonly Dictionary<long, Watcher> _watchers = [];
+    private Dictionary<long, Watcher> _watchers = [];
     private long _nextId;
     private long _futureStart;
+    private bool _isStartOutdated;
 
     public int Count => _watchers.Count;
 
@@ -47,14 +48,21 @@ internal sealed class WatcherSet
     public void Remove(Watcher watcher)
     {
         _watchers.Remove(watcher.Id);
-        if (watcher.Creation.StartRevision == _futureStart)
-        {
-            _futureStart = _watchers.Count == 0 ? 0 : _watchers.Values.Max(static other => other.Creation.StartRevision);
-        }
+        _watchers = Tables.Shrink(_watchers);
+        _isStartOutdated |= watcher.Creation.StartRevision == _futureStart;
     }
 
     /// <summary>
     /// Returns whether all watchers are created and have received all events up to a revision that is not older than any sent one.
     /// </summary>
-    public bool IsCaughtUp(long revision) => LaggingCount == 0 && SentRevision <= revision && _futureStart <= revision;
+    public bool IsCaughtUp(long revision)
+    {
+        if (_isStartOutdated && _futureStart > revision)
+        {
+            _futureStart = _watchers.Count == 0 ? 0 : _watchers.Values.Max(static other => other.Creation.StartRevision);
+            _isStartOutdated = false;
+        }
+
+        return LaggingCount == 0 && SentRevision <= revision && _futureStart <= revision;
+    }
 }
