@@ -19,7 +19,7 @@ public sealed class SlowRepliesTests
         var second = await replies.CreateAsync(new DefaultHttpContext(), () =>
         {
             var reply = replies.CreateAsync(new DefaultHttpContext { RequestAborted = left.Token }, Create).AsTask();
-            left.Cancel();
+            left.CancelAfter(TimeSpan.Zero);
             SpinWait.SpinUntil(() => reply.IsCompleted);
             Create();
             return reply;

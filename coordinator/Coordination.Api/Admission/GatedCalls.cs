@@ -1,26 +1,27 @@
-using System.Buffers;
+using System.Text.RegularExpressions;
 using Coordination.Partitioning.Requests;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Admission;
 
 /// <summary>Decides which calls pass the <see cref="OverloadGate"/>, and which of them count as one client.</summary>
-internal static class GatedCalls
+internal static partial class GatedCalls
 {
-    private static readonly string[] RenewalEnds =
-    [
-        "/LeaseKeepAlive", "/lease/keepalive", ".LockStreams/Attach", "/RenewSession", "/renew", "/heartbeat", "/extend",
-    ];
-
-    private static readonly SearchValues<string> ConsulRenewals = SearchValues.Create(
-        ["/v1/session/renew/", "/v1/agent/check/pass/", "/v1/agent/check/update/"], StringComparison.Ordinal);
+    /// <summary>Gets the paths of renewals and probes: in gRPC, the HTTP API, etcd's HTTP routes, and Consul's API.</summary>
+    [GeneratedRegex(
+        @"^/([\w.]+/(LeaseKeepAlive|Attach|RenewSession|Heartbeat|Extend)"
+        + "|v1/(sessions/[^/]+/renew|services/[^/]+/instances/[^/]+/heartbeat|queues/[^/]+/claims/[^/]+/extend)"
+        + @"|v3\w*/lease/keepalive|health|livez|readyz"
+        + "|v1/(session/renew|agent/check/(pass|warn|fail|update))/.*)$",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Urgent { get; }
 
     /// <summary>Delays a call while the member is overloaded. Renewals and probes never wait.</summary>
     /// <exception cref="RefusedException">The client has ended the call.</exception>
     public static Task EnterAsync(this OverloadGate gate, IFeatureCollection features)
     {
         var request = features.GetRequiredFeature<IHttpRequestFeature>();
-        if (gate.TryEnter() || IsUrgent(request.Path))
+        if (gate.TryEnter() || Urgent.IsMatch(request.Path))
         {
             return Task.CompletedTask;
         }
@@ -31,7 +32,4 @@ internal static class GatedCalls
         var client = HashCode.Combine(address, headers["token"], headers.Authorization, headers["X-Consul-Token"]);
         return gate.WaitAsync(client, features.GetRequiredFeature<IHttpRequestLifetimeFeature>().RequestAborted);
     }
-
-    private static bool IsUrgent(string path) => path is "/health" or "/livez" or "/readyz" || path.AsSpan().ContainsAny(ConsulRenewals)
-        || RenewalEnds.Any(end => path.EndsWith(end, StringComparison.OrdinalIgnoreCase));
 }

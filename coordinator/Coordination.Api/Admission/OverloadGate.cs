@@ -90,7 +90,8 @@ internal sealed partial class OverloadGate(int quotaMin, Func<bool> hasBacklog, 
             _waiting.Enqueue(waiter, _turns[slot] = Math.Max(_turns[slot], _servedTurn) + 1);
         }
 
-        if (!await waiter.IsAdmitted.Task.ConfigureAwait(false))
+        await waiter.Turn.Task.WaitAsync(aborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (aborted.IsCancellationRequested)
         {
             throw new RefusedException(Refusals.TooManyRequests);
         }
@@ -145,10 +146,9 @@ internal sealed partial class OverloadGate(int quotaMin, Func<bool> hasBacklog, 
         _admitted = 0;
         while (_admitted < _quota && _waiting.TryDequeue(out var waiter, out var turn))
         {
-            var isAdmitted = !waiter.Aborted.IsCancellationRequested;
-            _admitted += isAdmitted ? 1 : 0;
+            _admitted += waiter.Aborted.IsCancellationRequested ? 0 : 1;
             _servedTurn = turn;
-            waiter.IsAdmitted.SetResult(isAdmitted);
+            waiter.Turn.SetResult();
         }
     }
 
@@ -166,5 +166,5 @@ internal sealed partial class OverloadGate(int quotaMin, Func<bool> hasBacklog, 
         "the CPU is overloaded: delaying {Calls} requests, so that heartbeats and renewals stay on time")]
     private static partial void LogOverloaded(ILogger logger, int calls);
 
-    private readonly record struct Waiter(TaskCompletionSource<bool> IsAdmitted, long Since, CancellationToken Aborted);
+    private readonly record struct Waiter(TaskCompletionSource Turn, long Since, CancellationToken Aborted);
 }

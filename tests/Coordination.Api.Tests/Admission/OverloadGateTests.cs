@@ -91,7 +91,9 @@ public sealed class OverloadGateTests
     [InlineData("/coordination.v1.Services/Heartbeat", false)]
     [InlineData("/v1/sessions/7/renew", false)]
     [InlineData("/v1/session/renew/7", false)]
+    [InlineData("/v1/services/web/instances/1/heartbeat", false)]
     [InlineData("/livez", false)]
+    [InlineData("/v1/kv/a/renew", true)]
     [InlineData("/etcdserverpb.KV/Txn", true)]
     [InlineData("/v1/health/service/web", true)]
     public void Renewals_and_probes_never_wait(string path, bool waits)
