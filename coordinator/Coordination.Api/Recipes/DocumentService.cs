@@ -1,5 +1,7 @@
 using System.Text.Json;
+using Coordination.Api.Admission;
 using Coordination.Client;
+using Coordination.Partitioning.Memory;
 using Coordination.Protocol.V1;
 using Coordination.Recipes;
 using Google.Protobuf.Collections;
@@ -120,8 +122,15 @@ internal sealed class DocumentService(CoordinationClient client)
         return RecipeErrors.RunAsync(async () =>
         {
             var labels = request.Labels.ToDictionary();
+            using var kept = CallMemory.Current?.OpenWatch(0);
             await foreach (var version in document.WatchAsync(labels, cancellationToken).ConfigureAwait(false))
             {
+                // The watch keeps its last version. A small one fits into the memory of the waiting call.
+                if (kept?.TryResize(Math.Max(0, version.Content.Bytes.Length - HttpAdmission.RecipeWaitBytes)) == false)
+                {
+                    throw EtcdErrors.Refuse(MemoryRefusals.TooManyWatches);
+                }
+
                 await responses.WriteAsync(ToMessage(version), cancellationToken).ConfigureAwait(false);
             }
 

@@ -67,7 +67,7 @@ internal static class InstanceTranslation
                 { All: true } => InstanceHealth.Critical,
                 _ => InstanceHealth.Warning,
             },
-            Tags = [.. request.Tag],
+            Tags = [.. request.Tag.Distinct(StringComparer.Ordinal)],
             Metadata = new Dictionary<string, string>(request.Metadata),
             Zone = NullIfEmpty(request.Zone),
             Version = NullIfEmpty(request.Version),

@@ -23,6 +23,7 @@ internal sealed class QueueService(CoordinationClient client, EtcdServiceOptions
 
     private const int ListedDefault = 25;
     private const int ListedMax = 500;
+    private const int ConcurrentCountsMax = 16;
     private const int RequeuesMax = 1000;
 
     private static readonly TimeSpan VisibilityDefault = TimeSpan.FromSeconds(30);
@@ -154,7 +155,12 @@ internal sealed class QueueService(CoordinationClient client, EtcdServiceOptions
         var names = page.Entries.Where(static entry => entry.IsFolder)
             .Select(static entry => entry.Key.ToStringUtf8()[Prefix.Length..^1])
             .Where(RequestField.IsName);
-        var queues = await Task.WhenAll(names.Select(SummarizeAsync)).ConfigureAwait(false);
+        List<QueueSummary> queues = [];
+        foreach (var some in names.Chunk(ConcurrentCountsMax))
+        {
+            queues.AddRange(await Task.WhenAll(some.Select(SummarizeAsync)).ConfigureAwait(false));
+        }
+
         return new ListQueuesResponse { Queues = { queues.Where(queue => !request.Dead || queue.Dead > 0) }, Next = page.Next };
     }
 

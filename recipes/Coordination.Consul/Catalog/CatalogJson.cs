@@ -107,7 +107,8 @@ internal sealed class CatalogJson(string datacenter)
     public static JsonObject ById(IEnumerable<(Registration Registration, string Id, JsonObject Value)> values)
     {
         var map = new JsonObject();
-        var sorted = values.OrderBy(static item => item.Registration.Machine is not null ? 0 : item.Registration.Section is null ? 2 : 1);
+        var sorted = Json.ReserveLarge(values, static item => item.Value)
+            .OrderBy(static item => item.Registration.Machine is not null ? 0 : item.Registration.Section is null ? 2 : 1);
         foreach (var (registration, id, value) in sorted)
         {
             var suffix = registration.Machine is { } machine ? $"@{machine}" : "";

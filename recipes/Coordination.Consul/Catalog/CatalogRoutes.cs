@@ -105,9 +105,9 @@ internal sealed class CatalogRoutes(CatalogCopy catalog, CatalogJson json, Agent
 
     private static Func<Registration, bool> ReadSelection(ConsulRequest request)
     {
-        var tags = request.GetAll("tag");
+        string[] tags = [.. request.GetAll("tag").Distinct(StringComparer.OrdinalIgnoreCase)];
         string[][] meta = [.. request.GetAll("node-meta").Select(static text => text.Split(':', 2))];
-        return registration => tags.All(tag => registration.Instance.Tags.Contains(tag, StringComparer.OrdinalIgnoreCase))
+        return registration => (tags.Length == 0 || !tags.Except(registration.Instance.Tags, StringComparer.OrdinalIgnoreCase).Any())
             && meta.All(pair => registration.Node.Meta?.GetValueOrDefault(pair[0]) == pair.ElementAtOrDefault(1));
     }
 }

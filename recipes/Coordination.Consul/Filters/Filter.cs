@@ -11,6 +11,9 @@ internal sealed class Filter
     /// <summary>A pattern takes much longer to prepare than other parts.</summary>
     private const int PatternsMax = 16;
 
+    /// <summary>An estimate for a prepared pattern, which a blocking query keeps while it waits.</summary>
+    private const long PatternBytes = 200 << 10;
+
     private readonly FilterTokens _tokens;
     private int _patterns;
 
@@ -100,6 +103,7 @@ internal sealed class Filter
     /// <summary>Without backtracking, the time of a match is linear, as in Consul.</summary>
     private Regex ParsePattern(string pattern)
     {
+        HttpGuard.Current?.Reserve((_patterns + 1) * PatternBytes);
         try
         {
             return ++_patterns <= PatternsMax

@@ -144,9 +144,8 @@ internal sealed class KvPlan
     {
         var (written, deleted) = (_written, _deletedTrees);
         _results.Add(stored => stored
-            .Where(entry => !written.ContainsKey(entry.Key) && !deleted.Exists(tree => IsIn(entry.Key, tree)))
-            .Concat(written.Values.OfType<KvEntry>())
-            .Where(entry => IsIn(entry.Key, prefix))
+            .Where(entry => IsIn(entry.Key, prefix) && !written.ContainsKey(entry.Key) && !deleted.Exists(tree => IsIn(entry.Key, tree)))
+            .Concat(written.Values.OfType<KvEntry>().Where(entry => IsIn(entry.Key, prefix)))
             .OrderBy(static entry => (Key)entry.Key));
         return null;
     }

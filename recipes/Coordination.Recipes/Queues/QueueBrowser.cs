@@ -58,7 +58,7 @@ internal sealed class QueueBrowser(CoordinationNamespace store, QueueLayout keys
         var (claim, attempts, returned, error, reason) = (found[0], found[1], found[2], found[3], found[4]);
         return new BrowsedMessage(
             message, claim is not null, (attempts?.Version ?? 0) - (returned?.Version ?? 0), attempts?.ModRevision ?? 0,
-            (reason?.ModRevision == message.ModRevision ? reason : error)?.Value.ToString());
+            (reason?.ModRevision == message.ModRevision ? reason : error)?.Value.ToString() is { } text ? QueueClaim.Shorten(text) : null);
     }
 
     private IEnumerable<Operation> ReadsOf(KeyValue message)

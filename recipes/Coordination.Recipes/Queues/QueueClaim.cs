@@ -62,7 +62,7 @@ internal sealed record QueueClaim(CoordinationNamespace Store, QueueLayout Keys,
         return reason is null ? moving : moving.Then(Operation.Put(Keys.ReasonKey(Sequence), Shorten(reason)));
     }
 
-    private static string Shorten(string reason) => reason.Length <= ReasonLengthMax
+    public static string Shorten(string reason) => reason.Length <= ReasonLengthMax
         ? reason
         : $"{reason.AsSpan(0, ReasonLengthMax - (char.IsHighSurrogate(reason[ReasonLengthMax - 1]) ? 1 : 0))}...";
 

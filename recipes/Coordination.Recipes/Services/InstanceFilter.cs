@@ -58,7 +58,7 @@ public sealed record InstanceFilter
             && (IncludesDraining || !instance.IsDraining)
             && (Zone is null || instance.Zone == Zone)
             && (Version is null || instance.Version == Version)
-            && Tags.All(tag => instance.Tags.Contains(tag, StringComparer.Ordinal))
+            && (Tags.Count == 0 || !Tags.Except(instance.Tags, StringComparer.Ordinal).Any())
             && Metadata.All(pair => instance.Metadata.TryGetValue(pair.Key, out var value) && value == pair.Value);
     }
 }
