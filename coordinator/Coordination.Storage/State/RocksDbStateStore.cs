@@ -221,7 +221,10 @@ public sealed class RocksDbStateStore : IDurableStateStore
     public void Checkpoint(string directory)
     {
         ArgumentException.ThrowIfNullOrEmpty(directory);
-        _parts.Checkpoint(Path.GetFullPath(directory));
+        lock (_records.GetCopyTurn())
+        {
+            _parts.Checkpoint(Path.GetFullPath(directory));
+        }
 
         // Checked afterwards, because the keys can be discarded at any time.
         if (!HasKeys)

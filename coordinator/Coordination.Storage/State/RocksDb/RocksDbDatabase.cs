@@ -50,6 +50,8 @@ internal sealed unsafe class RocksDbDatabase : SafeHandle
     /// <summary>Gets the names of the column families, indexed by <see cref="ColumnFamily"/>.</summary>
     public static string[] FamilyNames { get; } = ["default", "revisions", "leases", "metadata"];
 
+    public StoreCopies Copies { get; } = new();
+
     public string Directory { get; }
 
     /// <summary>Gets a task that completes with the first failure to read or write the database.</summary>

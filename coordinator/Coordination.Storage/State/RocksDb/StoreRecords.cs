@@ -120,6 +120,9 @@ internal sealed class StoreRecords : IDisposable
         _database.Flush();
     }
 
+    /// <summary>Returns the lock to hold during a <see cref="Checkpoint"/>.</summary>
+    public Lock GetCopyTurn() => _database.Copies.GetTurn(IsShared ? SizeBytes : 0);
+
     /// <summary>Creates a database in a new directory that has only these records, with all commits before this call.</summary>
     public void Checkpoint(string directory)
     {
@@ -130,7 +133,7 @@ internal sealed class StoreRecords : IDisposable
             return;
         }
 
-        using var copy = new StoreRecords(RocksDbDatabase.Open(directory, new StateStoreOptions(), create: true));
+        using var copy = new StoreRecords(RocksDbDatabase.Open(directory, StoreCopies.Options, create: true));
         CopyTo(copy);
         copy.Flush();
     }
