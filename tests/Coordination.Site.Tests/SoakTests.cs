@@ -29,9 +29,13 @@ public sealed class SoakTests
         // Memory and disk use rise and fall with garbage collections and flushes, so the peaks of the last two thirds are compared.
         var (middle, last) = (history[(minutes / 3)..(minutes * 2 / 3)], history[(minutes * 2 / 3)..]);
         Assert.InRange(last.Max(static usage => usage.ResidentMiB), 0, middle.Max(static usage => usage.ResidentMiB) * GrowthMax);
-        Assert.InRange(last.Max(static usage => usage.DiskMiB), 0, middle.Max(static usage => usage.DiskMiB) * GrowthMax);
+        Assert.InRange(LastingDiskPeak(last), 0, LastingDiskPeak(middle) * GrowthMax);
 
         // Connections come and go, but leaked ones raise the minimum.
         Assert.InRange(last.Min(static usage => usage.OpenFiles), 0, middle.Min(static usage => usage.OpenFiles) * GrowthMax);
     }
+
+    /// <summary>Ignores single samples, because a new log segment exists beside the oldest one until that is trimmed.</summary>
+    private static double LastingDiskPeak(List<Usage> history) =>
+        history.Zip(history.Skip(1), static (one, next) => Math.Min(one.DiskMiB, next.DiskMiB)).Max();
 }
