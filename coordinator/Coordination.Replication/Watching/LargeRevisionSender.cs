@@ -102,14 +102,17 @@ internal sealed class LargeRevisionSender(FanOut fanOut, IWatchEventEncoder enco
 
     private void KeepLimit()
     {
-        while (_memoryBytes > options.RevisionBytesMax)
+        if (_memoryBytes <= options.RevisionBytesMax)
         {
-            // With thousands of responses, a search for each refusal would take seconds.
-            var open = _responses.Where(static each => each.Value is not null).ToList();
-            foreach (var (group, largest) in open.OrderByDescending(static each => each.Value!.MemoryBytes).Take(1 + (open.Count / 32)))
-            {
-                Refuse(group, largest!);
-            }
+            return;
+        }
+
+        // Frees a little more than needed, because sorting thousands of responses for each refusal would take seconds.
+        var target = options.RevisionBytesMax - (options.RevisionBytesMax / 32);
+        var bySize = _responses.OrderByDescending(static each => each.Value?.MemoryBytes ?? 0).ToList();
+        foreach (var (group, largest) in bySize.TakeWhile(_ => _memoryBytes > target))
+        {
+            Refuse(group, largest!);
         }
     }
 
