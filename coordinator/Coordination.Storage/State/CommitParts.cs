@@ -62,6 +62,7 @@ internal sealed class CommitParts(StoreRecords records, PartitionRecords rows)
     {
         while (true)
         {
+            using var turn = records.GetCopyTurn().EnterScope();
             long before;
             lock (_writing)
             {

@@ -221,10 +221,7 @@ public sealed class RocksDbStateStore : IDurableStateStore
     public void Checkpoint(string directory)
     {
         ArgumentException.ThrowIfNullOrEmpty(directory);
-        lock (_records.GetCopyTurn())
-        {
-            _parts.Checkpoint(Path.GetFullPath(directory));
-        }
+        _parts.Checkpoint(Path.GetFullPath(directory));
 
         // Checked afterwards, because the keys can be discarded at any time.
         if (!HasKeys)

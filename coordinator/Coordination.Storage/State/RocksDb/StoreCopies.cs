@@ -19,6 +19,6 @@ internal sealed class StoreCopies
         BlockCacheBytes = 0,
     };
 
-    /// <summary>Returns the lock to hold while a store is copied. Small stores do not wait for large ones.</summary>
+    /// <summary>Returns the lock to hold while a store is copied. Small stores have their own locks.</summary>
     public Lock GetTurn(long storeBytes) => storeBytes > SmallBytesMax ? _large : _small[Interlocked.Increment(ref _next) % _small.Length];
 }
