@@ -7,8 +7,10 @@ namespace Coordination.Discovery;
 /// <param name="Connections">The middleware for connections.</param>
 /// <param name="Requests">The middleware for requests.</param>
 /// <param name="Reserve">Raises the memory of the current response to a size, or throws a <see cref="BadHttpRequestException"/>.</param>
+/// <param name="ReserveWait">Reserves memory that a request keeps while it waits, or throws the same exception.</param>
 internal sealed record HttpGuard(
-    Func<ConnectionDelegate, ConnectionDelegate> Connections, Func<RequestDelegate, RequestDelegate> Requests, Action<long> Reserve)
+    Func<ConnectionDelegate, ConnectionDelegate> Connections, Func<RequestDelegate, RequestDelegate> Requests, Action<long> Reserve,
+    Action<HttpContext, long> ReserveWait)
 {
     private static readonly AsyncLocal<HttpGuard?> Flow = new();
 

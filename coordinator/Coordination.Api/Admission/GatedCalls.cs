@@ -11,7 +11,7 @@ internal static partial class GatedCalls
     [GeneratedRegex(
         @"^/([\w.]+/(LeaseKeepAlive|Attach|RenewSession|Heartbeat|Extend)"
         + "|v1/(sessions/[^/]+/renew|services/[^/]+/instances/[^/]+/heartbeat|queues/[^/]+/claims/[^/]+/extend)"
-        + @"|v3\w*/lease/keepalive|health|livez|readyz"
+        + @"|v3\w*/lease/keepalive|health|(livez|readyz)(/\w+)?|grpc\.health\.v1\.Health/Check"
         + "|v1/(session/renew|agent/check/(pass|warn|fail|update))/.*)$",
         RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Urgent { get; }

@@ -81,6 +81,23 @@ internal static class HttpAdmission
         }
     }
 
+    /// <summary>Counts memory like that of a watch until the request ends, for the same handlers.</summary>
+    /// <exception cref="BadHttpRequestException">It is not available.</exception>
+    public static void ReserveWait(HttpContext http, long bytes)
+    {
+        try
+        {
+            if (CallMemory.Current is { } call)
+            {
+                http.Response.RegisterForDispose(call.OpenWatch(bytes));
+            }
+        }
+        catch (RefusedException refused)
+        {
+            throw new BadHttpRequestException(refused.Refusal.Text, StatusCodes.Status429TooManyRequests, refused);
+        }
+    }
+
     private static Task RefuseAsync(HttpContext http, bool isGrpc, Status status)
     {
         if (isGrpc)

@@ -21,7 +21,8 @@ internal static class DiscoveryHosting
             var gate = provider.GetRequiredService<OverloadGate>();
             return new HttpGuard(
                 next => connection => ConnectionMemory.ServeAsync(memory, connection, next),
-                next => http => HttpAdmission.ServeAsync(memory, gate, http, next), HttpAdmission.ReserveResponse);
+                next => http => HttpAdmission.ServeAsync(memory, gate, http, next),
+                HttpAdmission.ReserveResponse, HttpAdmission.ReserveWait);
         });
         services.AddSingleton<RegistryHost>();
         services.AddHostedService(static provider => provider.GetRequiredService<RegistryHost>());

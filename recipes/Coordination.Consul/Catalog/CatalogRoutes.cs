@@ -107,7 +107,7 @@ internal sealed class CatalogRoutes(CatalogCopy catalog, CatalogJson json, Agent
     {
         string[] tags = [.. request.GetAll("tag").Distinct(StringComparer.OrdinalIgnoreCase)];
         string[][] meta = [.. request.GetAll("node-meta").Select(static text => text.Split(':', 2))];
-        return registration => (tags.Length == 0 || !tags.Except(registration.Instance.Tags, StringComparer.OrdinalIgnoreCase).Any())
+        return registration => InstanceFilter.HasTags(registration.Instance, tags, StringComparer.OrdinalIgnoreCase)
             && meta.All(pair => registration.Node.Meta?.GetValueOrDefault(pair[0]) == pair.ElementAtOrDefault(1));
     }
 }

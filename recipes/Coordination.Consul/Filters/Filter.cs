@@ -15,22 +15,24 @@ internal sealed class Filter
     private const long PatternBytes = 200 << 10;
 
     private readonly FilterTokens _tokens;
+    private readonly Action<long>? _reserve;
     private int _patterns;
 
-    private Filter(string text) => _tokens = new FilterTokens(text);
+    private Filter(string text, Action<long>? reserve) => (_tokens, _reserve) = (new FilterTokens(text), reserve);
 
     /// <summary>Returns the test of a request. Without the parameter, all entries pass.</summary>
-    public static Func<JsonNode, bool> Read(ConsulRequest request) => Parse(request.Find("filter") ?? string.Empty);
+    public static Func<JsonNode, bool> Read(ConsulRequest request) =>
+        Parse(request.Find("filter") ?? string.Empty, bytes => HttpGuard.Current?.ReserveWait(request.Http, bytes));
 
     /// <exception cref="ConsulException">The expression is invalid. The test throws it for an unknown selector.</exception>
-    public static Func<JsonNode, bool> Parse(string text)
+    public static Func<JsonNode, bool> Parse(string text, Action<long>? reserve = null)
     {
         if (text.Length > LengthMax)
         {
             throw Invalid($"it has more than {LengthMax} characters");
         }
 
-        var filter = new Filter(text);
+        var filter = new Filter(text, reserve);
         var test = filter._tokens.IsAtEnd ? static _ => true : filter.ParseOr(0);
         return filter._tokens.IsAtEnd ? test : throw filter._tokens.Expected("and, or, or the end");
     }
@@ -103,7 +105,7 @@ internal sealed class Filter
     /// <summary>Without backtracking, the time of a match is linear, as in Consul.</summary>
     private Regex ParsePattern(string pattern)
     {
-        HttpGuard.Current?.Reserve((_patterns + 1) * PatternBytes);
+        _reserve?.Invoke(PatternBytes);
         try
         {
             return ++_patterns <= PatternsMax

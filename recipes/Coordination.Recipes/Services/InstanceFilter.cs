@@ -58,7 +58,11 @@ public sealed record InstanceFilter
             && (IncludesDraining || !instance.IsDraining)
             && (Zone is null || instance.Zone == Zone)
             && (Version is null || instance.Version == Version)
-            && (Tags.Count == 0 || !Tags.Except(instance.Tags, StringComparer.Ordinal).Any())
+            && HasTags(instance, Tags, StringComparer.Ordinal)
             && Metadata.All(pair => instance.Metadata.TryGetValue(pair.Key, out var value) && value == pair.Value);
     }
+
+    /// <summary>Returns whether an instance has all tags. Many tags are looked up in a set, to avoid quadratic work.</summary>
+    internal static bool HasTags(ServiceInstance instance, IReadOnlyCollection<string> tags, StringComparer comparer) =>
+        tags.Count <= 8 ? tags.All(tag => instance.Tags.Contains(tag, comparer)) : !tags.Except(instance.Tags, comparer).Any();
 }
