@@ -231,7 +231,7 @@ public sealed class PartitionState
         return _leases.TryFind(id, out var lease) && lease.Keys.Count > 0 ? rules.CanWriteAnyKeyOf(user, lease) : null;
     }
 
-    /// <summary>Returns whether a user may write all of these keys. It does not visit each key. For the applying thread.</summary>
+    /// <summary>Returns whether a user may write all keys of a lease. It does not visit each key. For the applying thread.</summary>
     public bool CanWriteAllLeaseKeys(long id, AccessRules rules, string user) =>
         CanWriteAnyLeaseKey(id, rules, user) is null || (_leases.TryFind(id, out var lease) && rules.CanWriteAllKeysOf(user, lease));
 

@@ -11,7 +11,7 @@ internal static class NodePath
 {
     public const string Root = "/";
 
-    /// <summary>The most levels of a path. The work for a path grows with their square.</summary>
+    /// <summary>The maximum depth of a path. Work grows quadratically with the depth.</summary>
     public const int DepthMax = 256;
 
     private const string HiddenMark = "/_";
@@ -54,7 +54,7 @@ internal static class NodePath
     public static bool IsBelow(string path, string directory) =>
         path.Length > Start(directory).Length && path.StartsWith(Start(directory), StringComparison.Ordinal);
 
-    /// <summary>Returns whether a path is below one of some directories.</summary>
+    /// <summary>Returns whether a path is below any of the given directories.</summary>
     public static bool IsBelowAny(string path, HashSet<string> directories) =>
         directories.Count > 0 && ParentsOf(path).Take(DepthMax).Any(directories.Contains);
 

@@ -17,7 +17,7 @@ namespace Coordination.StateMachine.Mvcc;
 /// </remarks>
 internal sealed class Compactor(IStateStore store, MvccWriter writer, StateChanges changes)
 {
-    /// <summary>A large record counts as one more change for each of these, because a slice reads it whole.</summary>
+    /// <summary>Each 16 KiB of a record counts as an additional change, because a slice reads all of it.</summary>
     public const int BytesPerChange = 16 << 10;
 
     private long _removedRevision;

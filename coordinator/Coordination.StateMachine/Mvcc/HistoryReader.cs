@@ -9,7 +9,7 @@ namespace Coordination.StateMachine.Mvcc;
 /// </summary>
 internal readonly struct HistoryReader(StoreView view, IStateStore store)
 {
-    /// <summary>The size of a change without its value, for the limit.</summary>
+    /// <summary>The size of a change without its key and value, for the limit.</summary>
     private const int ChangeBytes = 64;
 
     public ApplyError Read(
@@ -62,7 +62,7 @@ internal readonly struct HistoryReader(StoreView view, IStateStore store)
                 (reached, earlierEvents) = (stored.Revision.Main, events.Count);
             }
 
-            // The scan also reads the records that nobody wants.
+            // Unwatched records count, too, because the scan reads them.
             looked++;
             bytes += stored.Key.Length + stored.Value.Length + ChangeBytes;
             if (!view.Ownership.Hides(reached) && wants(stored.Key.Span))

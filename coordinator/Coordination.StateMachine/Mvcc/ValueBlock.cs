@@ -8,7 +8,7 @@ internal sealed class ValueBlock(byte[] bytes)
     /// <summary>Gets the array; null after it was dropped.</summary>
     public byte[]? Bytes => _bytes;
 
-    /// <summary>Gets its memory, without a large array that it can share with other blocks.</summary>
+    /// <summary>Gets the size of the block, excluding a shared array.</summary>
     public long MemoryBytes { get; init; }
 
     /// <summary>Drops the array.</summary>

@@ -10,7 +10,7 @@ internal sealed class RoutePreview
 
     /// <param name="sources">The sources.</param>
     /// <param name="documentRoutesOnly">The proxy's setting of that name.</param>
-    /// <param name="reserve">Gets the bytes that the table of routes will need. It can throw.</param>
+    /// <param name="reserve">Reserves memory for the route table. It can throw.</param>
     public RoutePreview(RoutingSources sources, bool documentRoutesOnly = false, Action<long>? reserve = null)
     {
         Sources = sources;

@@ -9,7 +9,7 @@ internal sealed class ChangeTracker
     /// <summary>Beyond this number, all deletions are forgotten, and the indexes of all ranges grow once.</summary>
     private const int DeletionsMax = 10_000;
 
-    /// <summary>The same limit for the total length of their keys.</summary>
+    /// <summary>The maximum total length of the deleted keys that are remembered.</summary>
     private const int DeletedBytesMax = 2 << 20;
 
     private static readonly TimeSpan LagMax = TimeSpan.FromSeconds(5);
