@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
@@ -48,6 +49,6 @@ internal sealed class NewestTokens(ImmutableDictionary<UInt128, FencingToken> to
         return new NewestTokens(newest, limit);
     }
 
-    private static UInt128 HashOf(ServiceInstance instance) => BitConverter.ToUInt128(
+    private static UInt128 HashOf(ServiceInstance instance) => BinaryPrimitives.ReadUInt128LittleEndian(
         SHA256.HashData(Encoding.UTF8.GetBytes($"{instance.Election?.Length}:{instance.Election}{instance.Service}")));
 }
