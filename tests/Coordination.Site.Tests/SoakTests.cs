@@ -35,7 +35,7 @@ public sealed class SoakTests
         Assert.InRange(last.Min(static usage => usage.OpenFiles), 0, middle.Min(static usage => usage.OpenFiles) * GrowthMax);
     }
 
-    /// <summary>Ignores single samples, because a new log segment exists beside the oldest one until that is trimmed.</summary>
+    /// <summary>Returns the highest disk use that lasts for two samples. Log rotation causes shorter spikes.</summary>
     private static double LastingDiskPeak(List<Usage> history) =>
         history.Zip(history.Skip(1), static (one, next) => Math.Min(one.DiskMiB, next.DiskMiB)).Max();
 }

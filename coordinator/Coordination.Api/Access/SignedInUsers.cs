@@ -12,7 +12,7 @@ internal sealed class SignedInUsers(AccessControl access, ITokenFormat format, E
     /// <summary>The number of known tokens after which the expired ones are removed for the first time.</summary>
     private const int RemovalMin = 1024;
 
-    /// <summary>The memory of a connection, so that there is room for the tokens of all connected clients.</summary>
+    /// <summary>A connection also takes 16 KiB, so the cache can hold one token per connection.</summary>
     private const int HeapBytesPerToken = 16 << 10;
 
     private readonly ConcurrentDictionary<string, SignedIn> _tokens = new(StringComparer.Ordinal);

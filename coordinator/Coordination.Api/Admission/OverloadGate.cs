@@ -7,7 +7,7 @@ namespace Coordination.Api.Admission;
 /// so it also covers work that has no cost estimate. Waiting clients take turns (fair queueing). Thread-safe.
 /// </summary>
 /// <remarks>
-/// A round is a short pause and one trip through the pool's queue. Each round admits a quota of calls. A late round lowers the quota in
+/// Each round measures how long a probe waits in the pool's queue. It admits a quota of calls. A late round lowers the quota in
 /// proportion to its delay, and a timely round that uses up its quota raises it. No rounds run while the pool has no backlog.
 /// </remarks>
 /// <param name="quotaMin">The lowest quota. Calls must continue even if something else causes the delay.</param>

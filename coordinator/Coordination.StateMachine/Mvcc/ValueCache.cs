@@ -35,7 +35,7 @@ internal sealed class ValueCache(IStateStore store, long bytesMax)
     /// <summary>A smaller array is counted for each block that has it.</summary>
     private const int SharedBytesMin = 2048;
 
-    /// <summary>The number of written blocks for each larger array. All of it counts, since the values can be a tiny part.</summary>
+    /// <summary>Reference counts for large arrays. Even a tiny value retains its whole array, so the full size counts.</summary>
     private readonly Dictionary<byte[], int> _shared = [];
 
     private readonly List<ValueBlock> _uncommitted = [];

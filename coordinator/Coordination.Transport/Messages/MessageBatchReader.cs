@@ -12,7 +12,7 @@ namespace Coordination.Transport.Messages;
 /// </summary>
 public struct MessageBatchReader
 {
-    /// <summary>The bytes of other messages that the entries of a message may keep in memory, beyond their own size.</summary>
+    /// <summary>Entries are copied if the rest of their batch exceeds their size by more than this.</summary>
     private const int OtherBytesMax = 256;
 
     private readonly int _length;

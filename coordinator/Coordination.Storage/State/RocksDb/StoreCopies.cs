@@ -1,8 +1,8 @@
 namespace Coordination.Storage.State.RocksDb;
 
 /// <summary>
-/// Limits the memory for copying stores out of a shared database. A returning member needs snapshots of all partitions at once, and each
-/// copy is a new database with its own buffers. Thread-safe.
+/// Limits concurrent copies from a shared database, because each copy allocates its own write buffers. A lagging member can request
+/// snapshots for all partitions simultaneously. Thread-safe.
 /// </summary>
 internal sealed class StoreCopies
 {
@@ -12,7 +12,7 @@ internal sealed class StoreCopies
     private readonly Lock[] _small = [new(), new(), new(), new()];
     private uint _next;
 
-    /// <summary>Gets the options of a copy. More memory gives it fewer files.</summary>
+    /// <summary>Gets the options for a copy. Larger write buffers produce fewer files.</summary>
     public static StateStoreOptions Options => new()
     {
         MemtableBytes = Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 64, 4 << 20, 32 << 20),
