@@ -191,10 +191,14 @@ public sealed class PartitionReplica
     public Task<ProposalOutcome> ProposeAsync(Command command) => _loop.ProposeAsync(EncodedCommand.From(_loop.Partition, command));
 
     /// <summary>Proposes the alarm NOSPACE of this member, because its quota or its memory is used up.</summary>
-    public Task<ProposalOutcome> RaiseNoSpaceAsync()
+    public async Task<ProposalOutcome> RaiseNoSpaceAsync()
     {
         HasRaisedNoSpace = true;
-        return ProposeAsync(new AlarmCommand(AlarmAction.Activate, Id, AlarmKind.NoSpace));
+
+        // A mark left over from an earlier manual alarm would keep this one from being disarmed.
+        return await ManualAlarms.UnmarkAsync(this, Id).ConfigureAwait(false) is { End: not ProposalEnd.Applied } failure
+            ? failure
+            : await ProposeAsync(new AlarmCommand(AlarmAction.Activate, Id, AlarmKind.NoSpace)).ConfigureAwait(false);
     }
 
     /// <summary>Proposes an encoded command, whose bytes must not change any more.</summary>

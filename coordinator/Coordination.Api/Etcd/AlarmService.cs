@@ -1,8 +1,11 @@
 using Coordination.Api.Access;
 using Coordination.Api.Requests;
+using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication.Space;
 using Coordination.StateMachine.Commands;
+using Coordination.StateMachine.Metadata;
 using AlarmAction = Coordination.Protocol.Etcd.AlarmRequest.Types.AlarmAction;
 
 namespace Coordination.Api.Etcd;
@@ -15,10 +18,10 @@ internal sealed class AlarmService(LocalPartition partition, PartitionAlarms oth
     public ValueTask<AlarmResponse> AlarmAsync(AlarmRequest request, Caller caller) => request.Action switch
     {
         AlarmAction.Get => GetAsync(request.Alarm, caller),
-        AlarmAction.Activate when request.Alarm is AlarmType.Nospace or AlarmType.Corrupt => ChangeAsync(
-            new AlarmCommand(StateMachine.Commands.AlarmAction.Activate, request.MemberID, (AlarmKind)request.Alarm), caller),
-        AlarmAction.Deactivate when request.Alarm is AlarmType.Nospace or AlarmType.Corrupt => ChangeAsync(
-            new AlarmCommand(StateMachine.Commands.AlarmAction.Deactivate, request.MemberID, (AlarmKind)request.Alarm), caller),
+        AlarmAction.Activate when request.Alarm is AlarmType.Nospace or AlarmType.Corrupt =>
+            ActivateAsync(new Alarm(request.MemberID, (AlarmKind)request.Alarm), caller),
+        AlarmAction.Deactivate when request.Alarm is AlarmType.Nospace or AlarmType.Corrupt =>
+            DeactivateAsync(new Alarm(request.MemberID, (AlarmKind)request.Alarm), caller),
 
         // Like etcd, ignores unknown kinds of alarms.
         _ => IgnoreAsync(caller),
@@ -44,16 +47,46 @@ internal sealed class AlarmService(LocalPartition partition, PartitionAlarms oth
             all.Where(alarm => type == AlarmType.None || alarm.Kind == (AlarmKind)type), partition.Header(view.Revision));
     }
 
-    private async ValueTask<AlarmResponse> ChangeAsync(AlarmCommand command, Caller caller)
+    private async ValueTask<AlarmResponse> ActivateAsync(Alarm alarm, Caller caller)
     {
+        await MarkAsync(alarm, caller).ConfigureAwait(false);
+        var command = new AlarmCommand(StateMachine.Commands.AlarmAction.Activate, alarm.Member, alarm.Kind);
         var outcome = await partition.ExecuteAsync(command, caller).ConfigureAwait(false);
-        IEnumerable<Alarm> changed = outcome.Result.Alarms ?? [];
-        if (command.Action == StateMachine.Commands.AlarmAction.Deactivate)
+
+        // A full member may have raised its own alarm in between, which removes the mark.
+        await MarkAsync(alarm, caller).ConfigureAwait(false);
+        return ToResponse(outcome.Result.Alarms ?? [], partition.Header(outcome));
+    }
+
+    private async ValueTask MarkAsync(Alarm alarm, Caller caller)
+    {
+        if (alarm.Kind != AlarmKind.NoSpace)
         {
-            changed = changed.Union(await others.ClearAsync(new Alarm(command.Member, command.Kind)).ConfigureAwait(false));
+            return;
         }
 
-        return ToResponse(changed, partition.Header(outcome));
+        try
+        {
+            await partition.ExecuteAsync(new MetadataWriteCommand([ManualAlarms.Mark(alarm.Member)]), caller).ConfigureAwait(false);
+        }
+        catch (RefusedException refusal) when (refusal.Refusal == Refusals.Corrupt)
+        {
+            // A corrupt store refuses metadata writes, but must still accept alarms.
+        }
+    }
+
+    private async ValueTask<AlarmResponse> DeactivateAsync(Alarm alarm, Caller caller)
+    {
+        var command = new AlarmCommand(StateMachine.Commands.AlarmAction.Deactivate, alarm.Member, alarm.Kind);
+        var outcome = await partition.ExecuteAsync(command, caller).ConfigureAwait(false);
+        var cleared = outcome.Result.Alarms ?? [];
+        foreach (var (member, _) in cleared.Where(static each => each.Kind == AlarmKind.NoSpace))
+        {
+            // If this fails, the member removes the mark before its next automatic alarm.
+            await ManualAlarms.UnmarkAsync(partition.Replica, member).ConfigureAwait(false);
+        }
+
+        return ToResponse(cleared.Union(await others.ClearAsync(alarm).ConfigureAwait(false)), partition.Header(outcome));
     }
 
     private static AlarmResponse ToResponse(IEnumerable<Alarm> alarms, ResponseHeader header)

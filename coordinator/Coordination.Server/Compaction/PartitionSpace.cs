@@ -29,10 +29,10 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>Otherwise, it is rewritten after a pause: the duration of the last rewrite times this factor.</summary>
     private const int PauseFactor = 30;
 
-    /// <summary>The time after its start in which a member takes all alarms for those of an earlier process.</summary>
+    /// <summary>How long a member waits after its start before it disarms alarms.</summary>
     public static readonly TimeSpan StartingMax = TimeSpan.FromSeconds(15);
 
-    /// <summary>The time after which it disarms them if a compaction can have ended the shortage. It is short for crash loops.</summary>
+    /// <summary>The wait after a compaction. It is short, so that a member in a crash loop can still disarm its alarm.</summary>
     private static readonly TimeSpan CompactedWait = TimeSpan.FromSeconds(1);
 
     /// <summary>How long an absent member's alarm keeps blocking writes. This is long enough for a restart.</summary>
@@ -101,7 +101,7 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
         var isStarting = _recent is null || (_recent.Aged is null && running < StartingMax);
         var isDue = !isStarting
             || (_recent is not null && !replica.HasRaisedNoSpace && replica.View.CompactRevision > 0 && running >= CompactedWait);
-        await _alarms.DisarmAsync(isDue && Math.Max(memoryShare, QuotaShare) < WritableShare, isStarting, stopping);
+        await _alarms.DisarmAsync(isDue && Math.Max(memoryShare, QuotaShare) < WritableShare, stopping);
         _hasHalved &= Math.Max(memoryShare, StoreShare) >= RelievedShare;
         _isUnfinished = false;
         return isShort;

@@ -1,14 +1,14 @@
 using Coordination.Replication;
 using Coordination.Replication.Health;
 using Coordination.Replication.Proposals;
+using Coordination.Replication.Space;
 using Coordination.StateMachine.Commands;
 
 namespace Coordination.Server.Compaction;
 
 /// <summary>
 /// Disarms the alarms NOSPACE of a partition that have no cause any more: this member's when it has space, and those of members that have
-/// left the partition, are down or keep crashing. An alarm that an operator activates on a running member that has never been full stays.
-/// Not thread-safe.
+/// left the partition, are down or keep crashing. Alarms that a client has activated stay. Not thread-safe.
 /// </summary>
 /// <param name="replica">The replica.</param>
 /// <param name="absenceMax">The time for which the alarm of a member that is down protects it; null for no limit.</param>
@@ -26,9 +26,6 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
 
     private ConnectionWatch _connections = new(replica);
 
-    /// <summary>The active alarms that a shortage may have caused.</summary>
-    private readonly HashSet<Alarm> _automatic = [];
-
     /// <summary>Gets a value that indicates whether the alarm of this member is active.</summary>
     public bool IsOwnActive => replica.GetStatus().Alarms.Contains(new Alarm(replica.Id, AlarmKind.NoSpace));
 
@@ -37,12 +34,10 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
 
     /// <summary>Called in each round.</summary>
     /// <param name="mayDisarm">Whether this member can accept writes, and has run long enough.</param>
-    /// <param name="isStarting">Whether the replica has started recently. Its alarms can then be those of an earlier process.</param>
     /// <param name="stopping">Ends the waits.</param>
-    public async Task DisarmAsync(bool mayDisarm, bool isStarting, CancellationToken stopping)
+    public async Task DisarmAsync(bool mayDisarm, CancellationToken stopping)
     {
         var status = replica.GetStatus();
-        _automatic.IntersectWith(status.Alarms);
         NoteAbsences(status.Alarms, hasLeader: status.Leader != 0);
         foreach (var alarm in status.Alarms.Where(static alarm => alarm.Kind == AlarmKind.NoSpace))
         {
@@ -50,12 +45,8 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
             var isOwn = alarm.Member == replica.Id;
             var hasLeft = replica.GetMembers().HasLeft(alarm.Member)
                 || (_absences.TryGetValue(alarm.Member, out var absence) && time.GetElapsedTime(absence.First, absence.Last) >= absenceMax);
-            if (isStarting || (isOwn ? replica.HasRaisedNoSpace : !hasLeft))
-            {
-                _automatic.Add(alarm);
-            }
-
-            if (mayDisarm && status.Leader != 0 && _automatic.Contains(alarm) && (isOwn || (hasLeft && replica.IsLeader)))
+            if (mayDisarm && status.Leader != 0 && (isOwn || (hasLeft && replica.IsLeader))
+                && await IsAutomaticAsync(alarm).WaitAsync(stopping))
             {
                 var command = new AlarmCommand(AlarmAction.Deactivate, alarm.Member, alarm.Kind);
                 if ((await replica.ProposeAsync(command).WaitAsync(stopping)).End == ProposalEnd.Applied)
@@ -64,6 +55,19 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
                 }
             }
         }
+    }
+
+    private async Task<bool> IsAutomaticAsync(Alarm alarm)
+    {
+        // Clients can activate alarms only in partition 0.
+        if (replica.Partition != 0)
+        {
+            return true;
+        }
+
+        // Confirm with a linearizable read, because the status can show an alarm before the view shows its mark.
+        return !ManualAlarms.IsMarked(replica.Metadata.Current, alarm.Member)
+            && (await replica.Metadata.ReadAsync()).Snapshot is { } metadata && !ManualAlarms.IsMarked(metadata, alarm.Member);
     }
 
     private void NoteAbsences(IReadOnlyList<Alarm> alarms, bool hasLeader)

@@ -131,12 +131,11 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("committed late", 0)]
-    [InlineData("with a retention", 0)]
-    [InlineData("before a restart", 0)]
-    [InlineData("of a former member", 0)]
-    [InlineData("by an operator", 1)]
-    public async Task An_alarm_ends_although_no_round_has_seen_its_shortage(string origin, int alarmsLeft)
+    [InlineData("committed late")]
+    [InlineData("with a retention")]
+    [InlineData("before a restart")]
+    [InlineData("of a former member")]
+    public async Task An_alarm_ends_although_no_round_has_seen_its_shortage(string origin)
     {
         var retention = new AutoCompactionOptions(origin == "with a retention" ? TimeSpan.FromHours(1) : null, null);
         var space = Keep(NodeOptions.Default with { AutoCompaction = retention });
@@ -154,7 +153,7 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
             await PassAMinuteAsync(space);
         }
 
-        Assert.Equal(alarmsLeft, Host.Default.GetStatus().Alarms.Count);
+        Assert.Empty(Host.Default.GetStatus().Alarms);
     }
 
     [Theory]
