@@ -59,7 +59,8 @@ public sealed class QuotaTests(ServerPool pool)
     [Theory, OnEveryTarget(OwnServer = true)]
     public async Task Writing_works_again_after_making_space_and_disarming(IConformanceTarget target)
     {
-        await using var server = await Server.Start(target, SmallQuota);
+        // This is etcd's default. With any other retention, the coordinator disarms the alarm automatically.
+        await using var server = await Server.Start(target, SmallQuota with { AutoCompactionRetention = "0" });
         var session = server.OpenSession(target);
         await Fill(session);
         var revision = (await session.Delete(new DeleteRangeRequest { Key = session.Key(""), RangeEnd = session.End })).Header.Revision;

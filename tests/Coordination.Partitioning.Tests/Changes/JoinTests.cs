@@ -24,7 +24,9 @@ public sealed class JoinTests : IAsyncLifetime
 
     private PartitionMapEditor Editor => new(Node.Node.Foundation.Store.Default.Metadata, Node.Node.Foundation.Partitions);
 
-    public async ValueTask InitializeAsync() => _node = await SingleNode.StartAsync();
+    /// <summary>Starts a node that does not disarm alarms automatically.</summary>
+    public async ValueTask InitializeAsync() => _node = await SingleNode.StartAsync(
+        static options => options with { AutoCompaction = new(null, null) { KeptWhenFull = null } });
 
     public async ValueTask DisposeAsync() => await Node.DisposeAsync();
 

@@ -25,7 +25,9 @@ public sealed class FullPartitionTests
     [Fact]
     public async Task A_full_partition_refuses_writes_until_it_is_compacted_and_disarmed()
     {
-        await using var node = await SingleNode.StartAsync(static options => options with { QuotaBytes = Quota });
+        // With a retention of 0, the member does not disarm the alarm automatically.
+        await using var node = await SingleNode.StartAsync(
+            static options => options with { QuotaBytes = Quota, AutoCompaction = new(null, null) { KeptWhenFull = null } });
         using var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
         var maintenance = new Maintenance.MaintenanceClient(channel);
         var partition = (await node.Client.CreateAsync("b/")).Id;
