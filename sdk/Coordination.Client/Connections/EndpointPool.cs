@@ -27,7 +27,7 @@ internal sealed class EndpointPool : IDisposable
     public EndpointPool(CoordinationClientOptions options, Telemetry telemetry)
     {
         _telemetry = telemetry;
-        _endpoints = [.. options.ReadEndpoints([]).Select(address => new Endpoint(address, options))];
+        _endpoints = [.. options.ReadEndpoints([]).Distinct().Select(address => new Endpoint(address, options))];
         _health = new Health[_endpoints.Count];
         _isNear = new bool[_endpoints.Count];
         _outages = [.. _endpoints.Select(_ => new EndpointOutage())];

@@ -20,6 +20,9 @@ internal sealed class KeptLease(LeaseSession session, long dueAt)
     /// <summary>Gets or sets the time at which the response to the last renewal is overdue.</summary>
     public long LateAt { get; set; }
 
+    /// <summary>Returns whether less than half of the TTL is left. Renewals are normally sent with 57% left. Thread-safe.</summary>
+    public static bool IsOverdue(KeptLease lease) => !lease.Session.IsLost && lease.Session.Remaining < lease.Session.TimeToLive / 2;
+
     /// <summary>
     /// Notes the header of a grant or renewal. Returns true if the store was restored since the last one: it has another id, or has
     /// skipped revisions. A lower revision means nothing, because members can lag. Any thread.

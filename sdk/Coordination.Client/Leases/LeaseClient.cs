@@ -63,7 +63,7 @@ public sealed class LeaseClient
     public async Task<TimeSpan> RenewAsync(LeaseId id, CancellationToken cancellationToken = default)
     {
         var response = await _caller.CallAsync(
-            Rpc.Renew, (endpoint, call) => RenewOnce(endpoint, id, call), cancellationToken).ConfigureAwait(false);
+            Rpc.Renew, (endpoint, call) => RenewOnce(endpoint.Leases, id, call), cancellationToken).ConfigureAwait(false);
         return response.TTL > 0
             ? TimeSpan.FromSeconds(response.TTL)
             : throw new LeaseNotFoundException($"The lease {id} does not exist.", cause: null);
@@ -209,9 +209,9 @@ public sealed class LeaseClient
     }
 
     /// <summary>Presents a stream with one renewal as a unary call.</summary>
-    internal static AsyncUnaryCall<Etcd.LeaseKeepAliveResponse> RenewOnce(Endpoint endpoint, LeaseId id, CallOptions call)
+    internal static AsyncUnaryCall<Etcd.LeaseKeepAliveResponse> RenewOnce(Etcd.Lease.LeaseClient leases, LeaseId id, CallOptions call)
     {
-        var stream = endpoint.Leases.LeaseKeepAlive(call);
+        var stream = leases.LeaseKeepAlive(call);
         return new AsyncUnaryCall<Etcd.LeaseKeepAliveResponse>(
             ExchangeAsync(stream, new Etcd.LeaseKeepAliveRequest { ID = id.Value }, call.CancellationToken),
             stream.ResponseHeadersAsync, stream.GetStatus, stream.GetTrailers, stream.Dispose);

@@ -72,6 +72,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     /// <summary>Gets the addresses of the servers.</summary>
     public IEnumerable<Uri> Addresses => _endpoints.All.Select(static endpoint => endpoint.Address);
 
+    private bool CanHedge => _endpoints.All.Count >= HedgedRenewal.MinEndpoints;
+
     public void Add(LeaseSession session, Etcd.ResponseHeader? grant)
     {
         lock (_lock)
@@ -148,6 +150,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
+        Endpoint? responsive = null;
         while (!cancellationToken.IsCancellationRequested)
         {
             if (_leases.IsEmpty)
@@ -158,13 +161,14 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
             await (_zones?.WaitAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             var shared = _locks.Renewals;
-            var endpoint = shared?.Endpoint ?? _endpoints.Choose();
+            var endpoint = shared?.Endpoint ?? _endpoints.Choose(responsive);
             var delay = ReconnectDelay;
             CallHeaders? headers = null;
             try
             {
                 headers = await _authenticator.HeadersAsync(endpoint, cancellationToken).ConfigureAwait(false);
                 await KeepAsync(endpoint, shared, headers, cancellationToken).ConfigureAwait(false);
+                responsive = null;
                 continue;
             }
             catch (RpcException error) when (
@@ -184,6 +188,9 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                 _hasTimedOut |= broken is TimeoutException;
                 _endpoints.ReportFailure(endpoint, CallFailure.ReasonOf(broken));
                 delay = broken is RpcException error && CallFailure.KindOf(error) == FailureKind.Refused ? RefusedDelay : ReconnectDelay;
+                responsive = headers is null || delay == RefusedDelay
+                    ? null
+                    : await HedgeAsync(headers, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception) when (cancellationToken.IsCancellationRequested)
             {
@@ -196,6 +203,30 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             // The pause does not grow, because the leases expire meanwhile.
             await Task.Delay(Backoff.Spread(delay), Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    /// <summary>Sends the most urgent overdue renewal to all endpoints. Returns the first one that responds.</summary>
+    private async Task<Endpoint?> HedgeAsync(CallHeaders headers, CancellationToken cancellationToken)
+    {
+        if (!CanHedge || _leases.Values.Where(KeptLease.IsOverdue).MinBy(static lease => lease.Session.Remaining) is not { } urgent)
+        {
+            return null;
+        }
+
+        var result = await new HedgedRenewal(headers, Time)
+            .SendAsync(_endpoints.All, urgent.Session.Id, _attemptTimeout, cancellationToken).ConfigureAwait(false);
+        if (result is null)
+        {
+            return null;
+        }
+
+        _endpoints.ReportAnswer(result.Endpoint);
+        if (result.Response is { } response && Extend(urgent, result.SentAt, response) is { } cause)
+        {
+            End(urgent.Session, cause);
+        }
+
+        return result.Endpoint;
     }
 
     /// <summary>Renews over one stream. Returns when renewals move to or from the lock stream, and throws if the stream breaks.</summary>
@@ -256,9 +287,10 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         TakeArrivals();
         while (_schedule.TryTakeDue(out var lease))
         {
-            // This waits for the connection, not for the server.
+            // This waits for the connection, not for the server. In a large cluster, it leaves time for a hedged renewal.
+            var timeout = CanHedge ? lease.Session.TimeToLive / 4 : lease.Session.Remaining;
             await requests.WriteAsync(new Etcd.LeaseKeepAliveRequest { ID = lease.Session.Id.Value }, cancellationToken)
-                .WaitAsync(Durations.TimerDue(lease.Session.Remaining), Time, cancellationToken).ConfigureAwait(false);
+                .WaitAsync(Durations.TimerDue(timeout), Time, cancellationToken).ConfigureAwait(false);
         }
 
         return _schedule.GetWait();
@@ -283,7 +315,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         {
             try
             {
-                using var call = LeaseClient.RenewOnce(endpoint, lease.Session.Id, new(headers.LeaderRequired, cancellationToken: token));
+                using var call = LeaseClient.RenewOnce(
+                    endpoint.Leases, lease.Session.Id, new(headers.LeaderRequired, cancellationToken: token));
                 Accept(await call.ConfigureAwait(false));
             }
             catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)

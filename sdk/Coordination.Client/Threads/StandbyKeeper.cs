@@ -36,15 +36,12 @@ internal sealed class StandbyKeeper(
     /// <summary>Starts a round, unless one is running or has nothing to do. Only the watchdog's thread calls it.</summary>
     public void StartRound(IEnumerable<KeptLease> leases)
     {
-        if (_thread is not { IsAlive: true } && (!_keys.IsEmpty || leases.Any(IsOverdue)))
+        if (_thread is not { IsAlive: true } && (!_keys.IsEmpty || leases.Any(KeptLease.IsOverdue)))
         {
             _thread = new Thread(() => RunRound(leases)) { IsBackground = true, Name = "lease standby" };
             _thread.UnsafeStart();
         }
     }
-
-    /// <summary>A punctual renewal is sent when 57% of the time to live remain.</summary>
-    private static bool IsOverdue(KeptLease lease) => !lease.Session.IsLost && lease.Session.Remaining < lease.Session.TimeToLive / 2;
 
     private static long GetInt64(JsonElement message, string name) =>
         long.Parse(BlockingGateway.GetNumber(message, name), CultureInfo.InvariantCulture);
@@ -66,8 +63,9 @@ internal sealed class StandbyKeeper(
             var held = keys.Select(static key => key.Key.Lease).ToHashSet();
 
             // A lost lock costs more than a registration, which is written again.
-            foreach (var lease in leases.Where(IsOverdue).OrderBy(lease => (!held.Contains(lease.Session.Id), lease.Session.Remaining))
-                .TakeWhile(_ => time.GetElapsedTime(began) < RenewalTimeMax).Where(IsOverdue))
+            foreach (var lease in leases.Where(KeptLease.IsOverdue)
+                .OrderBy(lease => (!held.Contains(lease.Session.Id), lease.Session.Remaining))
+                .TakeWhile(_ => time.GetElapsedTime(began) < RenewalTimeMax).Where(KeptLease.IsOverdue))
             {
                 Renew(lease);
             }

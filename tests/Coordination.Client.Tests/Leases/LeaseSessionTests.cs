@@ -130,10 +130,32 @@ public sealed class LeaseSessionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_renewal_without_a_response_is_sent_to_another_server()
+    public async Task A_session_survives_when_several_servers_of_a_large_cluster_are_silent()
+    {
+        await using var second = await FakeServer.Start();
+        await using var third = await FakeServer.Start();
+        await using var healthy = await FakeServer.Start();
+        var session = await Open(Server, second, third, healthy);
+        _time.Advance(Third);
+        await (await Server.Leases.NextCall()).NextRequest();
+        _time.Advance(await _time.NextTimer(due => due == AnswerMax));
+
+        var hedged = await healthy.Leases.NextCall();
+        await hedged.Answer(await hedged.NextRequest(), 9);
+        var pause = await _time.NextTimer(due => due.TotalMilliseconds is >= 50 and <= 100);
+
+        Assert.Equal(TimeSpan.FromSeconds(8.1), session.Remaining);
+        _time.Advance(pause);
+        Assert.Equal(session.Id.Value, await (await healthy.Leases.NextCall()).NextRequest());
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_renewal_without_a_response_is_sent_to_another_server(int timesListed)
     {
         await using var other = await FakeServer.Start();
-        var session = await Open(Server, other);
+        var session = await Open([.. Enumerable.Repeat(Server, timesListed), other]);
         _time.Advance(Third);
         var silent = await Server.Leases.NextCall();
         await silent.NextRequest();
