@@ -19,7 +19,7 @@ internal sealed class BackgroundWork(IReplicaScheduler scheduler)
 
     /// <summary>Runs a function outside the loop.</summary>
     /// <exception cref="InvalidOperationException">The replica has stopped.</exception>
-    public Task<T> RunAsync<T>(Func<T> work)
+    public Task<T> RunAsync<T>(Func<T> work, bool isCopy = false)
     {
         lock (_gate)
         {
@@ -28,7 +28,7 @@ internal sealed class BackgroundWork(IReplicaScheduler scheduler)
                 throw new InvalidOperationException("The replica has stopped.");
             }
 
-            var task = scheduler.RunAsync(work);
+            var task = isCopy ? scheduler.RunCopyAsync(work) : scheduler.RunAsync(work);
             _running.Add(task);
             _ = task.ContinueWith(Ended, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
             return task;

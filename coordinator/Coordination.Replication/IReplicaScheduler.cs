@@ -13,4 +13,7 @@ internal interface IReplicaScheduler
 
     /// <summary>Runs blocking work.</summary>
     Task<T> RunAsync<T>(Func<T> work);
+
+    /// <summary>Runs the blocking copy of a store. Copies wait for each other, and must not delay other work.</summary>
+    Task<T> RunCopyAsync<T>(Func<T> work) => RunAsync(work);
 }

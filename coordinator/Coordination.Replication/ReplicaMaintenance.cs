@@ -58,6 +58,9 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     /// <summary>Runs blocking work outside the loop.</summary>
     public Task RunInBackgroundAsync(Action work) => _background.RunAsync(work);
 
+    /// <summary>Copies the store outside the loop. Partition 0 does not wait for other copies, because it uses hard links.</summary>
+    public Task<ulong> CopyInBackgroundAsync(Func<ulong> copy) => _background.RunAsync(copy, isCopy: storage.Partition.Value != 0);
+
     /// <summary>Waits for background work.</summary>
     public Task FinishAsync() => _background.FinishAsync();
 

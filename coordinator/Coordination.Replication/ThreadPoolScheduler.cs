@@ -18,6 +18,7 @@ internal sealed class ThreadPoolScheduler : IReplicaScheduler
     private const int BlockingThreadsMax = 32;
 
     private static readonly SemaphoreSlim BlockingThreads = new(BlockingThreadsMax);
+    private static readonly SemaphoreSlim CopyThreads = new(BlockingThreadsMax);
 
     [ThreadStatic]
     private static Queue<IThreadPoolWorkItem>? _here;
@@ -112,9 +113,21 @@ internal sealed class ThreadPoolScheduler : IReplicaScheduler
     }
 
     /// <summary>Runs blocking work on a dedicated thread, so that passes of replicas do not wait behind it.</summary>
-    public async Task<T> RunAsync<T>(Func<T> work)
+    public Task<T> RunAsync<T>(Func<T> work) => RunOnThreadAsync(work, BlockingThreads);
+
+    /// <inheritdoc/>
+    public Task<T> RunCopyAsync<T>(Func<T> work) => RunOnThreadAsync(work, CopyThreads);
+
+    /// <inheritdoc cref="RunAsync{T}"/>
+    public Task RunAsync(Action work) => RunAsync(() =>
     {
-        await BlockingThreads.WaitAsync().ConfigureAwait(false);
+        work();
+        return true;
+    });
+
+    private static async Task<T> RunOnThreadAsync<T>(Func<T> work, SemaphoreSlim threads)
+    {
+        await threads.WaitAsync().ConfigureAwait(false);
         try
         {
             return await Task.Factory.StartNew(
@@ -125,14 +138,7 @@ internal sealed class ThreadPoolScheduler : IReplicaScheduler
         }
         finally
         {
-            BlockingThreads.Release();
+            threads.Release();
         }
     }
-
-    /// <inheritdoc cref="RunAsync{T}"/>
-    public Task RunAsync(Action work) => RunAsync(() =>
-    {
-        work();
-        return true;
-    });
 }

@@ -34,6 +34,7 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     private const long SmallDeletionBytes = 256L << 10;
 
     private static readonly TimeSpan AgeMax = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
 
     private readonly long _ageMax = (long)(AgeMax.TotalSeconds * time.TimestampFrequency);
@@ -170,6 +171,9 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
 
         return false;
     }
+
+    /// <summary>Waits before the retry of an operation that has run out of disk space.</summary>
+    public Task DelayRetryAsync() => Task.Delay(RetryDelay, time);
 
     /// <summary>Returns the space that is missing to receive a snapshot; 0 if it fits.</summary>
     public long FindMissingToReceive(long bytes) => Math.Max(0, bytes + ReservedForVotesBytes - ReadSpareBytes());

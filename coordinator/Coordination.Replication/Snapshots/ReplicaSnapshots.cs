@@ -5,6 +5,7 @@ using Coordination.Raft.Messages;
 using Coordination.Raft.Roles;
 using Coordination.Replication.Network;
 using Coordination.Replication.Space;
+using Coordination.Storage.Files;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Replication.Snapshots;
@@ -59,20 +60,31 @@ internal sealed class ReplicaSnapshots(
     private async Task MakeAsync(ReplicaId peer)
     {
         var directory = storage.NewDirectory();
-        var isWitness = node.Membership.IsWitness(peer);
+        var (isWitness, term) = (node.Membership.IsWitness(peer), node.Term);
         maintenance.Retention.Retain(peer, new LogIndex(applier.State.AppliedIndex));
         try
         {
-            ulong index = 0;
-            await maintenance.RunInBackgroundAsync(
-                () => index = isWitness ? storage.CopyMetadata(directory) : storage.Copy(directory)).ConfigureAwait(false);
+            var index = await maintenance.CopyInBackgroundAsync(
+                () => isWitness ? storage.CopyMetadata(directory) : storage.Copy(directory)).ConfigureAwait(false);
             Call(() => Offer(peer, new LogIndex(index), directory));
         }
         catch (Exception failure) when (failure is IOException or InvalidOperationException)
         {
             ReplicaLog.SnapshotNotMade(logger, failure, storage.Partition.Value, peer.Value);
             storage.Discard(directory);
-            Call(() => node.SnapshotFailed(peer));
+            if (failure is DiskFullException && options.Disk is { } disk)
+            {
+                await disk.DelayRetryAsync().ConfigureAwait(false);
+            }
+
+            Call(() =>
+            {
+                // A later term can have its own snapshot in progress.
+                if (node.Term == term)
+                {
+                    node.SnapshotFailed(peer);
+                }
+            });
         }
     }
 

@@ -130,7 +130,16 @@ internal sealed class ReplicaStorage : IDisposable
     {
         var incomplete = $"{directory}.new";
         Discard(incomplete);
-        Store.Checkpoint(incomplete);
+        try
+        {
+            Store.Checkpoint(incomplete);
+        }
+        catch
+        {
+            Discard(incomplete);
+            throw;
+        }
+
         _directories.Sync(incomplete);
         _directories.Move(incomplete, directory);
         _directories.Sync(Path.GetDirectoryName(directory)!);
@@ -141,9 +150,9 @@ internal sealed class ReplicaStorage : IDisposable
     public ulong CopyMetadata(string directory)
     {
         var complete = NewDirectory();
-        Store.Checkpoint(complete);
         try
         {
+            Store.Checkpoint(complete);
             using var source = _directories.Open(complete, 0);
             using var target = _directories.Open(directory, 0);
             MetadataCopy.Write(source, target);

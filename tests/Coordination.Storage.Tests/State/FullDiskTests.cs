@@ -30,6 +30,28 @@ public sealed class FullDiskTests
         Assert.Same(failure, await store.Failed.WaitAsync(AnswerMax, Cancelled));
     }
 
+    [Fact]
+    public async Task A_copy_that_does_not_fit_leaves_space_for_the_source()
+    {
+        await using var disk = await MountedDisk.Small(megabytes: 64);
+        using var stores = SharedStateStores.Open(Path.Combine(disk.Folder.FullName, "stores"), new StateStoreOptions());
+        using var store = stores.Open(1);
+        for (var part = 0; part < 7; part++)
+        {
+            StateFixture.Put(store, 2 + (50 * part), 50, valueBytes: 100_000);
+        }
+
+        store.Flush();
+
+        var failure = Assert.Throws<DiskFullException>(() => store.Checkpoint(Path.Combine(disk.Folder.FullName, "first")));
+
+        Assert.Contains("no space for a copy", failure.Message, StringComparison.Ordinal);
+        StateFixture.Put(store, 1_000, 20, valueBytes: 100_000);
+        store.Flush();
+        await disk.Resize(megabytes: 256);
+        store.Checkpoint(Path.Combine(disk.Folder.FullName, "second"));
+    }
+
     /// <summary>A store that cannot write at all either cannot be opened, or can still be read.</summary>
     [Fact]
     public async Task Store_on_a_full_disk_is_rejected_or_complete()

@@ -134,12 +134,15 @@ internal sealed class StoreRecords : IDisposable
         }
 
         using var copy = new StoreRecords(RocksDbDatabase.Open(directory, StoreCopies.Options, create: true));
-        CopyTo(copy);
+        CopyTo(copy, afterCommit: () => StoreCopies.RequireSpace(_database, copy._database, StoreCopies.ReservedBytes));
+
+        // Small copies may use the reserve, so that a leader with a full disk can still send them.
+        StoreCopies.RequireSpace(_database, copy._database, reservedBytes: 0);
         copy.Flush();
     }
 
     /// <summary>Copies all records, in several commits.</summary>
-    public void CopyTo(StoreRecords target)
+    public void CopyTo(StoreRecords target, Action? afterCommit = null)
     {
         const int CommitBytes = 1 << 20;
         using var snapshot = new RocksDbSnapshot(_database);
@@ -156,6 +159,7 @@ internal sealed class StoreRecords : IDisposable
                 if (bytes >= CommitBytes)
                 {
                     target.Commit();
+                    afterCommit?.Invoke();
                     bytes = 0;
                 }
             }
