@@ -1,6 +1,8 @@
 using System.Globalization;
 using Coordination.Ctl.CommandLine;
+using Coordination.Ctl.Sizing;
 using Coordination.Replication.Directories;
+using Coordination.Replication.Hosting;
 using Coordination.Snapshots;
 using Coordination.Transport.Links;
 
@@ -95,7 +97,19 @@ internal static class SnapshotRestoreCommand
             CultureInfo.InvariantCulture,
             $"Restored revision {revision} to {request.DataDirectory}, for member {request.Identity.MemberId:x} of cluster "
             + $"{request.Identity.ClusterId:x}."));
+        var files = new DirectoryInfo(RestoredGroup.GetStoreDirectory(request.DataDirectory)).EnumerateFiles();
+        if (FindQuotaWarning(files.Sum(static file => file.Length)) is { } warning)
+        {
+            Console.Error.WriteLine(warning);
+        }
     }
+
+    /// <summary>Returns a warning if a restored store nearly fills the default quota. The member's real quota is not known here.</summary>
+    internal static string? FindQuotaWarning(long storeBytes) => storeBytes < SiteSize.QuotaBytesDefault * 3 / 4 ? null : string.Create(
+        CultureInfo.InvariantCulture,
+        $"Warning: partition 0 contains all restored keys ({storeBytes >> 20} MiB). It refuses writes and leases above its quota, "
+        + $"which is {SiteSize.QuotaBytesDefault >> 20} MiB by default. Start every member with "
+        + $"--quota-backend-bytes={((storeBytes >> 30) + 1) << 31} or more.");
 
     private static void Check(string setting, string? problem)
     {

@@ -16,7 +16,7 @@ internal sealed record SiteSize
     private const int ConnectionMemoryBytes = 59_000;
     private const int PartitionMemoryBytes = 95_000;
     private const long EmptyMemberBytes = 256L << 20;
-    private const long QuotaBytesDefault = 2L << 30;
+    internal const long QuotaBytesDefault = 2L << 30;
     private const long LogBytes = 1L << 30;
 
     private const double HeartbeatSeconds = 100e-6;

@@ -194,6 +194,6 @@ internal sealed partial class SpaceGuard(
 
     [LoggerMessage(3001, LogLevel.Warning,
         "partition {Partition} has {SizeBytes} of the {QuotaBytes} bytes of its quota: it refuses requests that need space. Delete keys "
-        + "or compact it, then disarm the alarm NOSPACE")]
+        + "or compact it, or raise --quota-backend-bytes. Then disarm the alarm NOSPACE")]
     private partial void LogRaised(uint partition, long sizeBytes, long? quotaBytes);
 }
