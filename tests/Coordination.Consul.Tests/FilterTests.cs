@@ -38,4 +38,16 @@ public sealed class FilterTests
     [InlineData("Service.Service matches `(a{1000}){1000}`")]
     public void A_mistake_is_refused(string filter) =>
         Assert.Equal(400, Assert.Throws<ConsulException>(() => Filter.Parse(filter)(Entry)).Status);
+
+    [Theory]
+    [InlineData("Service.Port == 80", 0)]
+    [InlineData("Service.Service matches a or Service.Service not matches b", 2)]
+    public void Each_pattern_reserves_its_memory(string filter, int patterns)
+    {
+        var reservedBytes = 0L;
+
+        Filter.Parse(filter, bytes => reservedBytes += bytes);
+
+        Assert.Equal(patterns * (200L << 10), reservedBytes);
+    }
 }

@@ -1,7 +1,11 @@
 using Coordination.Api.Admission;
 using Coordination.Api.Applications;
+using Coordination.Api.Recipes;
+using Coordination.Api.Tests.Json;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
+using Coordination.Protocol.V1;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -32,6 +36,24 @@ public sealed class ClientMemoryTests
         await waiting;
 
         Assert.Equal(51 * Megabyte, _memory.UsedBytes);
+    }
+
+    [Fact]
+    public async Task The_watch_of_a_large_document_holds_its_size_until_it_ends()
+    {
+        const int DocumentBytes = 200_000;
+        await using var api = await HttpApi.StartAsync();
+        var service = new DocumentService(api.Client);
+        await service.PutAsync(new() { Name = "large", Text = new string('a', DocumentBytes) });
+        using var call = Holding(0);
+        call.Enter();
+        var stream = new ClosedStream(_memory);
+
+        await Assert.ThrowsAsync<IOException>(
+            () => service.WatchAsync(new() { Name = "large" }, stream, TestContext.Current.CancellationToken));
+
+        Assert.Equal(DocumentBytes - HttpAdmission.RecipeWaitBytes, stream.UsedBytesAtWrite);
+        Assert.Equal(0, _memory.UsedBytes);
     }
 
     [Fact]
@@ -150,5 +172,20 @@ public sealed class ClientMemoryTests
         public bool IsAborted { get; private set; }
 
         public override void Abort() => IsAborted = true;
+    }
+
+    private sealed class ClosedStream(ClientMemory memory) : IServerStreamWriter<DocumentVersion>
+    {
+        public WriteOptions? WriteOptions { get; set; }
+
+        public long UsedBytesAtWrite { get; private set; }
+
+        public Task WriteAsync(DocumentVersion message, CancellationToken cancellationToken) => WriteAsync(message);
+
+        public Task WriteAsync(DocumentVersion message)
+        {
+            UsedBytesAtWrite = memory.UsedBytes;
+            throw new IOException("The client has disconnected.");
+        }
     }
 }

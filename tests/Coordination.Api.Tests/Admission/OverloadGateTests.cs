@@ -93,6 +93,8 @@ public sealed class OverloadGateTests
     [InlineData("/v1/session/renew/7", false)]
     [InlineData("/v1/services/web/instances/1/heartbeat", false)]
     [InlineData("/livez", false)]
+    [InlineData("/readyz/linearizable_read", false)]
+    [InlineData("/grpc.health.v1.Health/Check", false)]
     [InlineData("/v1/kv/a/renew", true)]
     [InlineData("/etcdserverpb.KV/Txn", true)]
     [InlineData("/v1/health/service/web", true)]

@@ -1,4 +1,6 @@
+using System.Net;
 using Coordination.Api.V2;
+using Coordination.EmbeddedNodes;
 
 namespace Coordination.Api.Tests.V2;
 
@@ -35,5 +37,18 @@ public sealed class NodePathTests
         Assert.True(NodePath.IsHidden("/a/_b/c", "/a"));
         Assert.True(NodePath.IsHidden("/_a", "/"));
         Assert.False(NodePath.IsHidden("/_a/b", "/_a"));
+    }
+
+    [Fact]
+    public async Task A_request_for_a_path_with_more_than_256_levels_is_refused()
+    {
+        await using var node = await GuardedNode.StartAsync(static options => options with { HasV2 = true });
+        var deepest = string.Concat(Enumerable.Repeat("/a", 256));
+
+        var (status, _, body) = await node.AskAsync("PUT", $"/v2/keys{deepest}/a?value=1", "root:root-secret");
+
+        Assert.False(NodePath.IsTooDeep(deepest));
+        Assert.Equal(HttpStatusCode.BadRequest, status);
+        Assert.Equal("\"key\" has more than 256 levels", (string?)body!["cause"]);
     }
 }

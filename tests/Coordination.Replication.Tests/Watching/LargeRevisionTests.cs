@@ -62,4 +62,26 @@ public sealed class LargeRevisionTests
         Assert.Equal([.. Enumerable.Repeat(3L, 10), 4], await withoutValues.RevisionsAsync(11));
         Assert.Equal([3, 3, 4], await ofTwoKeys.RevisionsAsync(3));
     }
+
+    [Fact]
+    public async Task Many_small_watchers_are_not_cancelled_along_with_a_large_one()
+    {
+        var fixture = new WatchFixture(new WatchHubOptions { RevisionBytesMax = 50_000 });
+        string[] keys = [.. Enumerable.Range(0, 64).Select(static key => $"k{key:00}")];
+        using var small = fixture.Open();
+        using var large = fixture.Open();
+        fixture.Txn([.. Enumerable.Range(0, 10_500).Select(static key => PutOf($"l{key}", "v"))]);
+        fixture.Txn([.. keys.Select(static key => PutOf(key, "v"))]);
+        await large.CreateAsync(Watch("l", "m"));
+        foreach (var key in keys)
+        {
+            await small.CreateAsync(Watch(key));
+        }
+
+        // The small responses exist already when the large one exceeds the limit, because their keys come first.
+        var revision = fixture.Delete("k", "m");
+
+        Assert.Equal(WatchNoticeKind.Compacted, (await large.NextAsync()).Notice.Kind);
+        Assert.Equal(Enumerable.Repeat(revision, keys.Length), await small.RevisionsAsync(keys.Length));
+    }
 }

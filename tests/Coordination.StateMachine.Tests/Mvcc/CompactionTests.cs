@@ -88,6 +88,47 @@ public sealed class CompactionTests
     }
 
     [Fact]
+    public void Removal_of_history_keeps_up_with_large_writes()
+    {
+        const int WritesOfPass = 5;
+        var large = new string('a', 64 << 10);
+        for (var i = 0; i < 10 * WritesOfPass; i++)
+        {
+            Put(large);
+        }
+
+        Compact(10 * WritesOfPass);
+        for (var pass = 0; pass <= 10; pass++)
+        {
+            for (var i = 0; i < WritesOfPass; i++)
+            {
+                Put(large);
+            }
+
+            _state.Commit();
+            _state.Compact(1);
+        }
+
+        Assert.False(_state.HasCompactionWork);
+    }
+
+    [Fact]
+    public void A_long_deleted_key_among_short_ones_counts_as_history_with_its_whole_length()
+    {
+        var large = new string('a', 100_000);
+        for (var i = 0; i < 100; i++)
+        {
+            Put($"k{i}");
+        }
+
+        Put(large);
+        Delete(large);
+        _state.Commit();
+
+        Assert.InRange(_state.View.HistoryMemoryBytes, large.Length, large.Length + 1_000);
+    }
+
+    [Fact]
     public void Removal_of_history_continues_after_a_crash()
     {
         for (var i = 0; i < 5; i++)

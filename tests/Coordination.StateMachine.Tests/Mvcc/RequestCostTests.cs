@@ -45,6 +45,15 @@ public sealed class RequestCostTests
         2 * Keys, _state.View.CountScannedKeys(new TxnOperation([], [], [.. Enumerable.Repeat(ScanOf(kind), 128)]), limit: Keys));
 
     [Fact]
+    public void The_cost_counts_the_operations_of_both_branches_and_of_nested_transactions()
+    {
+        var delete = new DeleteRangeOperation(KeyRange.OfKey("missing"u8));
+        var nested = new TxnOperation([], [delete, delete], [delete]);
+
+        Assert.Equal(5, _state.View.EstimateCost(new TxnOperation([], [nested], [delete])).Operations);
+    }
+
+    [Fact]
     public void A_read_of_the_first_key_counts_the_keys_that_its_transaction_deletes()
     {
         var txn = new TxnOperation([], [new DeleteRangeOperation(All), .. Enumerable.Repeat(ScanOf("first"), 128)], []);
