@@ -49,7 +49,10 @@ internal sealed class Authenticator
     public bool HasUser => _request is not null;
 
     /// <summary>Gets the current token, if there is one.</summary>
-    public string? Token => Volatile.Read(ref _headers)?.Token;
+    public string? Token => Current?.Token;
+
+    /// <summary>Gets the current headers; null if the client must sign in first.</summary>
+    public CallHeaders? Current => Volatile.Read(ref _headers);
 
     /// <summary>Returns the headers for a call. Without a token, it requests one from the endpoint of the first caller.</summary>
     /// <exception cref="RpcException">The request for a token failed. The call itself was not sent.</exception>
@@ -63,11 +66,7 @@ internal sealed class Authenticator
                 return known;
             }
 
-            if (_rejection.Count > 1
-                && _time.GetElapsedTime(_rejection.At) < Backoff.GetLimit(RejectedPauseMin, RejectedPauseMax, _rejection.Count - 2))
-            {
-                throw new RpcException(_rejection.Status);
-            }
+            ThrowIfPausedLocked();
 
             // Not cancelled with this caller, since other callers may wait for the same request.
             requesting = _requesting ??= Task.Run(() => RequestTokenAsync(endpoint), CancellationToken.None);
@@ -98,16 +97,60 @@ internal sealed class Authenticator
         return true;
     }
 
+    /// <summary>Signs in and replaces the current token. Does not wait for the shared request, whose server may be unresponsive.</summary>
+    /// <exception cref="RpcException">The sign-in failed.</exception>
+    public async Task<CallHeaders> SignInAsync(Etcd.Auth.AuthClient server, Uri address, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            ThrowIfPausedLocked();
+        }
+
+        var headers = await AuthenticateAsync(server, address, cancellationToken).ConfigureAwait(false);
+        lock (_lock)
+        {
+            _rejection = default;
+            return _headers = headers;
+        }
+    }
+
+    private void ThrowIfPausedLocked()
+    {
+        if (_rejection.Count > 1
+            && _time.GetElapsedTime(_rejection.At) < Backoff.GetLimit(RejectedPauseMin, RejectedPauseMax, _rejection.Count - 2))
+        {
+            throw new RpcException(_rejection.Status);
+        }
+    }
+
     private async Task<CallHeaders> RequestTokenAsync(Endpoint endpoint)
     {
         CallHeaders? headers = null;
         try
         {
             using var limit = new CancellationTokenSource(_answerMax, _time);
+            return headers = await AuthenticateAsync(endpoint.Auth, endpoint.Address, limit.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _headers = headers ?? _headers;
+                _rejection = headers is null ? _rejection : default;
+                _requesting = null;
+            }
+        }
+    }
+
+    private async Task<CallHeaders> AuthenticateAsync(Etcd.Auth.AuthClient server, Uri address, CancellationToken cancellationToken)
+    {
+        var rejections = Volatile.Read(ref _rejection.Count);
+        try
+        {
             var request = new Etcd.AuthenticateRequest { Name = _request!.Name, Password = _resolvePassword(_request.Password) };
-            var answer = await endpoint.Auth.AuthenticateAsync(request, cancellationToken: limit.Token).ConfigureAwait(false);
-            _telemetry.TokenGot(endpoint.Address);
-            return headers = CallHeaders.Of(answer.Token);
+            var answer = await server.AuthenticateAsync(request, cancellationToken: cancellationToken).ConfigureAwait(false);
+            _telemetry.TokenGot(address);
+            return CallHeaders.Of(answer.Token);
         }
         catch (OperationCanceledException late)
         {
@@ -116,25 +159,17 @@ internal sealed class Authenticator
         }
         catch (RpcException error) when (error.Status.Detail == NotEnabled)
         {
-            return headers = _withoutUser;
+            return _withoutUser;
         }
         catch (RpcException error) when (error.Status.Detail == CallFailure.PasswordRejected)
         {
             lock (_lock)
             {
-                _rejection = (error.Status, _time.GetTimestamp(), _rejection.Count + 1);
+                // Parallel sign-ins count as one.
+                _rejection = (error.Status, _time.GetTimestamp(), rejections + 1);
             }
 
             throw;
-        }
-        finally
-        {
-            lock (_lock)
-            {
-                _headers = headers;
-                _rejection = headers is null ? _rejection : default;
-                _requesting = null;
-            }
         }
     }
 }

@@ -6,9 +6,9 @@ namespace Coordination.Client;
 /// Sends one renewal to several endpoints in parallel. A cluster of five survives two unresponsive members, but a short lease would expire
 /// while the client waits for each of them in turn.
 /// </summary>
-internal sealed class HedgedRenewal(CallHeaders headers, TimeProvider time)
+internal sealed class HedgedRenewal(Authenticator authenticator, TimeProvider time)
 {
-    /// <summary>With fewer endpoints, a majority survives only one failure, so trying the next endpoint is enough.</summary>
+    /// <summary>A smaller cluster survives only one failure, so trying the next endpoint is enough.</summary>
     public const int MinEndpoints = 4;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
@@ -28,17 +28,27 @@ internal sealed class HedgedRenewal(CallHeaders headers, TimeProvider time)
     {
         using var connection = endpoint.ConnectSeparately();
         var leases = connection is null ? endpoint.Leases : new Etcd.Lease.LeaseClient(connection);
+        var auth = connection is null ? endpoint.Auth : new Etcd.Auth.AuthClient(connection);
+        var headers = authenticator.Current;
+        var canSignIn = authenticator.HasUser;
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
+                headers ??= await authenticator.SignInAsync(auth, endpoint.Address, cancellationToken).ConfigureAwait(false);
                 var sentAt = time.GetTimestamp();
                 using var call = LeaseClient.RenewOnce(leases, id, new(headers.LeaderRequired, cancellationToken: cancellationToken));
                 return new Result(endpoint, sentAt, await call.ConfigureAwait(false));
             }
-            catch (RpcException error) when (CallFailure.IsTokenRejected(error.Status) || error.StatusCode == StatusCode.PermissionDenied)
+            catch (RpcException error) when (canSignIn && CallFailure.IsTokenRejected(error.Status))
             {
-                // The keeper's next stream handles expired tokens and missing permissions.
+                // Sign in at this member, because the shared sign-in may be waiting for one that is cut off.
+                (headers, canSignIn) = (null, false);
+            }
+            catch (RpcException error) when (CallFailure.IsTokenRejected(error.Status) || error.StatusCode == StatusCode.PermissionDenied
+                || error.Status.Detail == CallFailure.PasswordRejected)
+            {
+                // The other members would refuse, too. The keeper's next stream handles the refusal.
                 return new Result(endpoint, 0, null);
             }
             catch (Exception failure) when (failure is TimeoutException || CallFailure.IsBrokenStream(failure))

@@ -20,7 +20,7 @@ internal sealed class KeptLease(LeaseSession session, long dueAt)
     /// <summary>Gets or sets the time at which the response to the last renewal is overdue.</summary>
     public long LateAt { get; set; }
 
-    /// <summary>Returns whether less than half of the TTL is left. Renewals are normally sent with 57% left. Thread-safe.</summary>
+    /// <summary>Returns whether less than half of the TTL is left. Renewals are normally sent before that. Thread-safe.</summary>
     public static bool IsOverdue(KeptLease lease) => !lease.Session.IsLost && lease.Session.Remaining < lease.Session.TimeToLive / 2;
 
     /// <summary>

@@ -166,7 +166,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             CallHeaders? headers = null;
             try
             {
-                headers = await _authenticator.HeadersAsync(endpoint, cancellationToken).ConfigureAwait(false);
+                headers = await GetHeadersAsync(endpoint, cancellationToken).ConfigureAwait(false);
                 await KeepAsync(endpoint, shared, headers, cancellationToken).ConfigureAwait(false);
                 responsive = null;
                 continue;
@@ -188,9 +188,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
                 _hasTimedOut |= broken is TimeoutException;
                 _endpoints.ReportFailure(endpoint, CallFailure.ReasonOf(broken));
                 delay = broken is RpcException error && CallFailure.KindOf(error) == FailureKind.Refused ? RefusedDelay : ReconnectDelay;
-                responsive = headers is null || delay == RefusedDelay
-                    ? null
-                    : await HedgeAsync(headers, cancellationToken).ConfigureAwait(false);
+                responsive = delay == RefusedDelay ? null : await HedgeAsync(cancellationToken).ConfigureAwait(false);
             }
             catch (Exception) when (cancellationToken.IsCancellationRequested)
             {
@@ -205,15 +203,28 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
     }
 
+    /// <summary>If hedging is possible, waits for a sign-in for at most half of the shortest remaining lease time.</summary>
+    private async ValueTask<CallHeaders> GetHeadersAsync(Endpoint endpoint, CancellationToken cancellationToken)
+    {
+        if (_authenticator.Current is { } known)
+        {
+            return known;
+        }
+
+        var remaining = _leases.Values.Where(static lease => !lease.Session.IsLost).Min(static lease => (TimeSpan?)lease.Session.Remaining);
+        using var limit = CanHedge && remaining > TimeSpan.Zero ? new Deadline(remaining.Value / 2, Time, cancellationToken) : null;
+        return await _authenticator.HeadersAsync(endpoint, limit?.Token ?? cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Sends the most urgent overdue renewal to all endpoints. Returns the first one that responds.</summary>
-    private async Task<Endpoint?> HedgeAsync(CallHeaders headers, CancellationToken cancellationToken)
+    private async Task<Endpoint?> HedgeAsync(CancellationToken cancellationToken)
     {
         if (!CanHedge || _leases.Values.Where(KeptLease.IsOverdue).MinBy(static lease => lease.Session.Remaining) is not { } urgent)
         {
             return null;
         }
 
-        var result = await new HedgedRenewal(headers, Time)
+        var result = await new HedgedRenewal(_authenticator, Time)
             .SendAsync(_endpoints.All, urgent.Session.Id, _attemptTimeout, cancellationToken).ConfigureAwait(false);
         if (result is null)
         {
@@ -244,7 +255,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             while (shared is not null || _locks.Renewals is null || _schedule.HasUnanswered)
             {
                 // An open stream outlives its token. A client that cannot sign in cannot watch its keys, so its sessions must expire.
-                await _authenticator.HeadersAsync(endpoint, ended.Token).ConfigureAwait(false);
+                await GetHeadersAsync(endpoint, ended.Token).ConfigureAwait(false);
                 var wait = await SendDueAsync(stream.RequestStream, ended.Token).ConfigureAwait(false);
                 using var timer = CancellationTokenSource.CreateLinkedTokenSource(ended.Token);
                 await Task.WhenAny(answered, changed, Task.Delay(wait, Time, timer.Token)).ConfigureAwait(false);

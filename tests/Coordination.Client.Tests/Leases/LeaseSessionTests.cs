@@ -10,6 +10,7 @@ public sealed class LeaseSessionTests : IAsyncLifetime
     private readonly WatchedTime _time = new();
     private readonly List<IAsyncDisposable> _owned = [];
     private CoordinationClient? _client;
+    private string? _user;
 
     private static CancellationToken Cancelled => TestLimits.Token;
 
@@ -129,13 +130,24 @@ public sealed class LeaseSessionTests : IAsyncLifetime
         Assert.Equal(session.Id.Value, await second.NextRequest());
     }
 
-    [Fact]
-    public async Task A_session_survives_when_several_servers_of_a_large_cluster_are_silent()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_session_survives_when_several_servers_of_a_large_cluster_are_silent(bool hasExpiredToken)
     {
+        _user = hasExpiredToken ? "app" : null;
         await using var second = await FakeServer.Start();
         await using var third = await FakeServer.Start();
         await using var healthy = await FakeServer.Start();
         var session = await Open(Server, second, third, healthy);
+        if (hasExpiredToken)
+        {
+            // A member that is cut off rejects the token immediately, but cannot issue a new one.
+            second.Users.OnAuthenticate = static (_, call) => new TaskCompletionSource().Task.WaitAsync(call.CancellationToken);
+            second.Users.Expire();
+            healthy.Users.Expire();
+        }
+
         _time.Advance(Third);
         await (await Server.Leases.NextCall()).NextRequest();
         _time.Advance(await _time.NextTimer(due => due == AnswerMax));
@@ -235,6 +247,7 @@ public sealed class LeaseSessionTests : IAsyncLifetime
             var options = FakeServer.Options(servers.Select(server => server.Url));
             options.TimeProvider = _time;
             options.AttemptTimeout = AnswerMax;
+            (options.UserName, options.Password) = (_user, _user);
             _client = new CoordinationClient(options);
         }
 
