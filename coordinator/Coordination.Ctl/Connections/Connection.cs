@@ -7,8 +7,9 @@ using Grpc.Core;
 namespace Coordination.Ctl.Connections;
 
 /// <summary>
-/// Sends the calls of a command. A call that did not reach a server is sent to the next one, until the command's timeout. Other failures
-/// end the command, because a second attempt could repeat a write. Used by one command at a time.
+/// Sends the calls of a command. A call that did not reach a server is sent to the next one, until the command's timeout. One whose
+/// token has expired is repeated with a new token. Other failures end the command, because a second attempt could repeat a write.
+/// Used by one command at a time.
 /// </summary>
 internal sealed class Connection : IDisposable
 {
@@ -30,6 +31,9 @@ internal sealed class Connection : IDisposable
 
     /// <summary>Gets the servers, in the order of <c>--endpoints</c>.</summary>
     public IReadOnlyList<ServerEndpoint> Servers { get; private set; }
+
+    /// <summary>Gets the server for the next call.</summary>
+    public ServerEndpoint Current => Servers[_current];
 
     public TimeSpan Timeout { get; }
 
@@ -104,6 +108,16 @@ internal sealed class Connection : IDisposable
     public Task<T> OpenAsync<T>(Func<Endpoint, Metadata, Task<T>> open, CancellationToken cancellationToken) =>
         RetryAsync(only: null, async server => await open(server.Calls, await SignInAsync(server, cancellationToken)), cancellationToken);
 
+    /// <summary>Returns headers that make a member without a leader end a stream, if there are other servers to try.</summary>
+    public Metadata RequireLeader(Metadata headers) => Servers.Count > 1 ? [.. headers, NeedsLeader] : headers;
+
+    /// <summary>Selects the next server after a stream has broken, and waits briefly.</summary>
+    public async Task FailOverAsync(ServerEndpoint failed, CancellationToken cancellationToken)
+    {
+        Leave(failed);
+        await Task.Delay(Backoff.Spread(RetryDelay), cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     /// <summary>Discards the token, so that the next call signs in again.</summary>
     public void SignOut() => _headers = null;
 
@@ -117,28 +131,46 @@ internal sealed class Connection : IDisposable
         _signingIn.Dispose();
     }
 
+    /// <summary>Selects the next server, unless a concurrent call has already done so.</summary>
+    private void Leave(ServerEndpoint failed)
+    {
+        var index = _current;
+        if (Servers[index] == failed)
+        {
+            _current = (index + 1) % Servers.Count;
+        }
+    }
+
     /// <summary>Repeats an attempt until it reaches a server: the given one, or else each one in turn.</summary>
     private async Task<T> RetryAsync<T>(ServerEndpoint? only, Func<ServerEndpoint, Task<T>> attempt, CancellationToken cancellationToken)
     {
         RpcException? unreachable = null;
+        var hasOldToken = User is not null && _headers is not null;
         for (var failures = 0; ; failures++)
         {
+            var server = only ?? Current;
             try
             {
-                return await attempt(only ?? Servers[_current]);
+                return await attempt(server);
             }
             catch (RpcException error) when (CallFailure.KindOf(error) == FailureKind.NotDone)
             {
                 unreachable = error;
                 if (only is null)
                 {
-                    _current = (_current + 1) % Servers.Count;
+                    Leave(server);
                 }
 
                 if (only is not null || failures % Servers.Count == Servers.Count - 1)
                 {
                     await DelayAsync(error, cancellationToken);
                 }
+            }
+            catch (RpcException error) when (hasOldToken && CallFailure.IsTokenRejected(error.Status))
+            {
+                // The token of a long-running command can expire. The server has not processed the request.
+                hasOldToken = false;
+                SignOut();
             }
             catch (RpcException) when (unreachable is not null && cancellationToken.IsCancellationRequested)
             {

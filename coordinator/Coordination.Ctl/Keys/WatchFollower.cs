@@ -23,12 +23,21 @@ internal static class WatchFollower
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         request = request.Clone();
+        var canSignIn = true;
         while (true)
         {
-            using var stream = await connection.OpenAsync(
-                (server, headers) => OpenAsync(server, changeHeaders(headers), request, cancellationToken), cancellationToken);
+            using var stream = await OpenAsync(connection, changeHeaders, request, cancellationToken);
+            var (server, isBroken) = (connection.Current, true);
             while (await ReadAsync(stream, cancellationToken) is { } response)
             {
+                if (canSignIn && connection.User is not null && IsTokenRejected(response))
+                {
+                    (canSignIn, isBroken) = (false, false);
+                    connection.SignOut();
+                    break;
+                }
+
+                canSignIn = true;
                 var isProgress = request.ProgressNotify && !response.Created && response.Events.Count == 0;
                 if (response.Events.Count > 0 || response.Canceled || isProgress)
                 {
@@ -49,6 +58,36 @@ internal static class WatchFollower
                 {
                     request.StartRevision = Math.Max(request.StartRevision, response.Header.Revision + 1);
                 }
+            }
+
+            if (isBroken)
+            {
+                await connection.FailOverAsync(server, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>The reason has Go's format for a gRPC status: <c>rpc error: code = CODE desc = MESSAGE</c>.</summary>
+    private static bool IsTokenRejected(WatchResponse response) =>
+        response.Canceled && CallFailure.IsTokenRejected(new Status(StatusCode.Unknown, response.CancelReason.Split(" desc = ")[^1]));
+
+    /// <summary>Opens the watch on any server. Unlike a write, it is safe to repeat after an interruption.</summary>
+    private static async Task<AsyncDuplexStreamingCall<WatchRequest, WatchResponse>> OpenAsync(
+        Connection connection, Func<Metadata, Metadata> changeHeaders, WatchCreateRequest request, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var tried = connection.Current;
+            try
+            {
+                return await connection.OpenAsync(
+                    (server, headers) => OpenAsync(server, connection.RequireLeader(changeHeaders(headers)), request, cancellationToken),
+                    cancellationToken);
+            }
+            catch (RpcException error) when (attempt < connection.Servers.Count && !cancellationToken.IsCancellationRequested
+                && CallFailure.KindOf(error) == FailureKind.Interrupted)
+            {
+                await connection.FailOverAsync(tried, cancellationToken);
             }
         }
     }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Connections;
@@ -21,9 +22,13 @@ internal static class KeepAliveCommand
     {
         var lease = LeaseCommands.ReadLease(invocation.Parsed, "lease keep-alive command needs lease ID as argument");
         var isOnce = invocation.Parsed.Is("once");
+        var connection = invocation.Connection;
+        var ttl = TimeSpan.Zero;
         while (true)
         {
-            var response = await RenewAsync(invocation.Connection, lease);
+            var response = ttl > TimeSpan.Zero && connection.Servers.Count > 1
+                ? await RenewWithFailoverAsync(connection, lease, ttl)
+                : await RenewAsync(connection, lease, connection.Timeout);
             if (response.TTL <= 0)
             {
                 if (isOnce)
@@ -41,19 +46,40 @@ internal static class KeepAliveCommand
                 return ExitCode.Success;
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(response.TTL / 3.0));
+            ttl = TimeSpan.FromSeconds(response.TTL);
+            await Task.Delay(ttl / 3);
         }
     }
 
-    /// <summary>Renews a lease with a new stream, so that each renewal can use another server.</summary>
-    private static async Task<LeaseKeepAliveResponse> RenewAsync(Connection connection, long lease)
+    /// <summary>Tries the servers in turn. Each attempt takes at most a quarter of the TTL.</summary>
+    private static async Task<LeaseKeepAliveResponse> RenewWithFailoverAsync(Connection connection, long lease, TimeSpan ttl)
     {
-        using var limit = new CancellationTokenSource(connection.Timeout);
+        var elapsed = Stopwatch.StartNew();
+        while (true)
+        {
+            try
+            {
+                return await RenewAsync(connection, lease, ttl / 4 < connection.Timeout ? ttl / 4 : connection.Timeout);
+            }
+            catch (Exception error) when ((elapsed.Elapsed < ttl || elapsed.Elapsed < connection.Timeout) && IsInterrupted(error))
+            {
+                await connection.FailOverAsync(connection.Current, CancellationToken.None);
+            }
+        }
+    }
+
+    private static bool IsInterrupted(Exception error) =>
+        error is OperationCanceledException || (error is RpcException failure && CallFailure.KindOf(failure) == FailureKind.Interrupted);
+
+    /// <summary>Renews a lease with a new stream, so that each renewal can use another server.</summary>
+    private static async Task<LeaseKeepAliveResponse> RenewAsync(Connection connection, long lease, TimeSpan timeout)
+    {
+        using var limit = new CancellationTokenSource(timeout);
         return await connection.OpenAsync(
             async (server, headers) =>
             {
                 using var stream =
-                    server.Leases.LeaseKeepAlive(new CallOptions(headers, cancellationToken: limit.Token));
+                    server.Leases.LeaseKeepAlive(new CallOptions(connection.RequireLeader(headers), cancellationToken: limit.Token));
                 await stream.RequestStream.SendAsync(new LeaseKeepAliveRequest { ID = lease }, limit.Token);
                 return await stream.ResponseStream.MoveNext(limit.Token)
                     ? stream.ResponseStream.Current
