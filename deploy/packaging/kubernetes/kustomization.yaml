@@ -7,7 +7,7 @@ namespace: coordination
 images:
   - name: coordinator
     newName: registry.example.org/coordinator
-    newTag: 0.3.0
+    newTag: 0.4.0
 
 configMapGenerator:
   # "coordinator --help" lists all settings. A change restarts the members, one at a time.

@@ -7,7 +7,7 @@ namespace: coordination
 images:
   - name: coordination-proxy
     newName: registry.example.org/coordination-proxy
-    newTag: 0.3.0
+    newTag: 0.4.0
 
 configMapGenerator:
   # "coordination-proxy --help" lists all settings. A change replaces the pods, one at a time.

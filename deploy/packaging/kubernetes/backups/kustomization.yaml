@@ -7,7 +7,7 @@ namespace: coordination
 images:
   - name: coordctl
     newName: registry.example.org/coordctl
-    newTag: 0.3.0
+    newTag: 0.4.0
 
 configMapGenerator:
   - name: coordinator-backup
