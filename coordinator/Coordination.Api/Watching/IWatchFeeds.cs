@@ -20,6 +20,9 @@ internal interface IWatchFeeds
     /// <param name="failures">The number of earlier feeds that ended. Each time, another member is used.</param>
     IWatchFeed? Open(uint partition, int failures);
 
+    /// <inheritdoc cref="PartitionMaps.CatchUpAsync"/>
+    Task<PartitionMap> CatchUpAsync();
+
     /// <summary>Waits until the partition map has changed, but only for a short time, because replicas can be ahead of the map.</summary>
     /// <exception cref="OperationCanceledException">The token was canceled.</exception>
     Task WaitForChangeAsync(CancellationToken cancellationToken);

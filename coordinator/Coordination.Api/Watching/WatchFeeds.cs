@@ -37,6 +37,9 @@ internal sealed class WatchFeeds(PartitionHost host, PartitionMaps maps, Partiti
     }
 
     /// <inheritdoc/>
+    public Task<PartitionMap> CatchUpAsync() => maps.CatchUpAsync();
+
+    /// <inheritdoc/>
     public async Task WaitForChangeAsync(CancellationToken cancellationToken)
     {
         using var due = new CancellationTokenSource(RetryInterval, time);

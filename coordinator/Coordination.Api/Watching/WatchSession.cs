@@ -251,19 +251,27 @@ internal sealed class WatchSession
     private void ReadRequest()
     {
         _hasRequest = false;
-        _reading = _client is { IsInProcess: false, Budget: { } budget }
-            ? ReadThrottledAsync(budget)
-            : _requests.MoveNextOrLeaveAsync(_ending.Token);
+        _reading = ReadWhenDueAsync();
         AddAfter(_reading, new SessionInput(SessionInputKind.Request));
     }
 
     /// <summary>Waits outside the loop, so the events of existing watches are not delayed.</summary>
-    private async Task<bool> ReadThrottledAsync(ApplicationWatches budget)
+    private async Task<bool> ReadWhenDueAsync()
     {
         var hasRequest = await _requests.MoveNextOrLeaveAsync(_ending.Token).ConfigureAwait(false);
-        if (hasRequest && _requests.Current.CreateRequest is not null)
+        if (hasRequest && _requests.Current.CreateRequest is { } create)
         {
-            await budget.ThrottleAsync().ConfigureAwait(false);
+            if (_client is { IsInProcess: false, Budget: { } budget })
+            {
+                await budget.ThrottleAsync().ConfigureAwait(false);
+            }
+
+            // Such a watch is refused, but the client may have just joined or dropped a partition through another member.
+            if (create.StartRevision > 0 && _sources.Map is { IsSingle: false } map
+                && map.Split(WatchTranslation.ToCreation(create).Range).Count > 1)
+            {
+                await _sources.CatchUpAsync().ConfigureAwait(false);
+            }
         }
 
         return hasRequest;

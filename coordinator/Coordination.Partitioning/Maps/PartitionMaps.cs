@@ -7,6 +7,8 @@ namespace Coordination.Partitioning.Maps;
 /// <summary>Provides the current map of this node, and rebuilds it when the cluster's metadata changes. Thread-safe.</summary>
 internal sealed class PartitionMaps
 {
+    private static readonly TimeSpan CatchUpMax = TimeSpan.FromSeconds(2);
+
     private readonly ClusterMetadata _metadata;
     private readonly Func<MetadataSnapshot, IReadOnlyList<ulong>> _findMembers;
     private readonly Func<MetadataSnapshot, ulong?> _findWitness;
@@ -58,10 +60,10 @@ internal sealed class PartitionMaps
     }
 
     /// <summary>Returns the map with all acknowledged changes, or the current one if the leader does not respond in time.</summary>
-    public async Task<PartitionMap> CatchUpAsync(TimeSpan timeout)
+    public async Task<PartitionMap> CatchUpAsync()
     {
         Task read = _metadata.ReadAsync();
-        await read.WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await read.WaitAsync(CatchUpMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return Current;
     }
 

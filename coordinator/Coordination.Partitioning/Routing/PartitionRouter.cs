@@ -21,7 +21,6 @@ namespace Coordination.Partitioning.Routing;
 internal sealed class PartitionRouter
 {
     private static readonly TimeSpan AccessRetryDelay = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan CatchUpMax = TimeSpan.FromSeconds(2);
 
     private readonly PartitionMaps _maps;
     private readonly PartitionStores _stores;
@@ -116,7 +115,7 @@ internal sealed class PartitionRouter
             {
                 // The client may have just joined or dropped a partition through another member.
                 hasCaughtUp = true;
-                if ((await _maps.CatchUpAsync(CatchUpMax).ConfigureAwait(false)).Version == map.Version)
+                if ((await _maps.CatchUpAsync().ConfigureAwait(false)).Version == map.Version)
                 {
                     throw;
                 }

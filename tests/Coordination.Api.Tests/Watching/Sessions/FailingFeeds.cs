@@ -15,6 +15,8 @@ internal sealed class FailingFeeds(IWatchFeeds feeds) : IWatchFeeds
 
     public IWatchFeed? Open(uint partition, int failures) => new FailingFeed();
 
+    public Task<PartitionMap> CatchUpAsync() => feeds.CatchUpAsync();
+
     public Task WaitForChangeAsync(CancellationToken cancellationToken) => feeds.WaitForChangeAsync(cancellationToken);
 
     private sealed class FailingFeed : IWatchFeed

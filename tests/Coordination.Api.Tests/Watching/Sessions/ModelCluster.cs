@@ -38,6 +38,12 @@ internal sealed class ModelCluster : IWatchFeeds
         return feed;
     }
 
+    public Task<PartitionMap> CatchUpAsync()
+    {
+        UpdateMap();
+        return Task.FromResult(Map);
+    }
+
     public Task WaitForChangeAsync(CancellationToken cancellationToken) => _mapChange.Task;
 
     /// <summary>Lets the member learn the latest partition map.</summary>

@@ -30,6 +30,38 @@ public sealed class WatchSessionTests
         Assert.Empty(partition.Feeds);
     }
 
+    [Fact]
+    public async Task A_lagging_member_accepts_a_watch_from_a_revision_across_a_former_boundary()
+    {
+        var cluster = new ModelCluster();
+        CreateOrDrop("b/");
+        cluster.UpdateMap();
+        CreateOrDrop("b/");
+        var client = new ModelClient(cluster);
+        using var ending = new CancellationTokenSource();
+        var session = new WatchSession(
+            cluster, client, new Pipe().Writer, new NodeIdentity(1, 1), new WatchOwner(false), new FakeTimeProvider(), ending);
+        var running = session.RunAsync();
+
+        client.Send(new WatchRequest
+        {
+            CreateRequest = new() { Key = ByteString.CopyFromUtf8("a"), RangeEnd = ByteString.CopyFromUtf8("c"), StartRevision = 1 },
+        });
+
+        await Eventually.Holds(() => session.FindOpen().Length == 1);
+        await ending.CancelAsync();
+        await running;
+
+        void CreateOrDrop(string prefix)
+        {
+            do
+            {
+                cluster.Move(prefix);
+            }
+            while (cluster.IsMoving);
+        }
+    }
+
     /// <summary>Otherwise the client would wait for its watch forever.</summary>
     [Fact]
     public async Task A_session_ends_if_a_partition_does_not_get_its_requests()
