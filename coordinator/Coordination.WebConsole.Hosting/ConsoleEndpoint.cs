@@ -44,6 +44,26 @@ public sealed class ConsoleEndpoint
         });
     }
 
+    /// <summary>Starts to build the console, if this is a Debug build that lacks it.</summary>
+    /// <returns>Whether the console is ready.</returns>
+    public static bool Prepare()
+    {
+        DeferredBuild.Current?.Start();
+        return DeferredBuild.Current?.IsComplete ?? true;
+    }
+
+    private static Task ReportBuildAsync(HttpResponse response, string? failure)
+    {
+        response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+        response.ContentType = "text/plain; charset=utf-8";
+        if (failure is null)
+        {
+            response.Headers["Refresh"] = "2";
+        }
+
+        return response.WriteAsync($"{failure ?? "The console is being built, which takes up to a minute. This page reloads itself."}\n");
+    }
+
     private static bool IsAsset(string path) =>
         path.StartsWith('_') || path.StartsWith("css/", StringComparison.Ordinal) || path.StartsWith("js/", StringComparison.Ordinal);
 
@@ -58,6 +78,11 @@ public sealed class ConsoleEndpoint
             // Relative addresses of the page need the slash.
             http.Response.Redirect(Path + "/");
             return Task.CompletedTask;
+        }
+
+        if (!Prepare())
+        {
+            return ReportBuildAsync(http.Response, DeferredBuild.Current?.Failure);
         }
 
         // Paths that are no files are pages, which the program in the browser shows.

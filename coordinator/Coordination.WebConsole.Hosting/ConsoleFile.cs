@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http;
 namespace Coordination.WebConsole.Hosting;
 
 /// <summary>
-/// A compressed file of the console in this assembly. The system maps the assembly's file into memory, so the content takes none of the
-/// process's own. Thread-safe.
+/// A compressed file of the console, in this assembly or from a <see cref="DeferredBuild"/>. The system maps the assembly's file into
+/// memory, so the content takes none of the process's own. Thread-safe.
 /// </summary>
 internal sealed class ConsoleFile
 {
@@ -39,7 +39,11 @@ internal sealed class ConsoleFile
     }
 
     /// <summary>Returns the file with this path, or null if the console does not have it.</summary>
-    public static ConsoleFile? Find(string path) => Files.GetManifestResourceInfo(path) is null ? null : new ConsoleFile(path);
+    public static ConsoleFile? Find(string path)
+    {
+        using var content = TryOpen(path);
+        return content is null ? null : new ConsoleFile(path);
+    }
 
     /// <summary>Reads the file as text.</summary>
     public string ReadText()
@@ -82,5 +86,8 @@ internal sealed class ConsoleFile
         }
     }
 
-    private Stream Open() => Files.GetManifestResourceStream(_name) ?? throw new InvalidOperationException($"There is no file {_name}.");
+    private static Stream? TryOpen(string name) =>
+        DeferredBuild.Current is { } build ? build.Open(name) : Files.GetManifestResourceStream(name);
+
+    private Stream Open() => TryOpen(_name) ?? throw new InvalidOperationException($"There is no file {_name}.");
 }

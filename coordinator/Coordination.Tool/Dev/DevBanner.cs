@@ -6,13 +6,14 @@ namespace Coordination.Tool.Dev;
 /// <summary>The text that dev mode prints when it serves: the addresses, and a next step.</summary>
 internal static class DevBanner
 {
-    public static string Write(CoordinatorNode node, Uri proxy, DevOptions options)
+    public static string Write(CoordinatorNode node, Uri proxy, DevOptions options, bool isConsoleReady)
     {
         var store = node.ClientUrl.GetLeftPart(UriPartial.Authority);
+        var console = $"{store}/ui/{(isConsoleReady ? "" : " (building; ready within a minute)")}";
         return $"""
             Coordination {ProductVersion.Release} is ready in dev mode. Press Ctrl+C to stop it.
 
-              Console  {(options.Node.HasConsole ? $"{store}/ui/" : "off")}
+              Console  {(options.Node.HasConsole ? console : "off")}
               Store    {store}
               Proxy    {proxy}SERVICE/
               DNS      {(node.DnsEndPoints is [var dns, ..] ? $"{dns}, for SERVICE.service.{options.Node.Dns.Domain}" : "off")}

@@ -5,6 +5,7 @@ using Coordination.Server;
 using Coordination.Server.Hosting;
 using Coordination.Server.Logging;
 using Coordination.Tool.Demo;
+using Coordination.WebConsole.Hosting;
 
 namespace Coordination.Tool.Dev;
 
@@ -45,7 +46,8 @@ internal sealed class DevPlatform(WebApplication proxy) : IAsyncDisposable
         try
         {
             var proxyUrl = await platform.StartProxyAsync(stopping);
-            await Console.Out.WriteLineAsync(DevBanner.Write(node, proxyUrl, options));
+            var isConsoleReady = options.Node.HasConsole && ConsoleEndpoint.Prepare();
+            await Console.Out.WriteLineAsync(DevBanner.Write(node, proxyUrl, options, isConsoleReady));
             platform._demo = options.RunsDemo ? new DemoSupervisor(node.ClientUrl, proxyUrl) : null;
             return platform;
         }

@@ -123,7 +123,10 @@ internal static class ReferenceTable
         // The server as a .NET tool. Its dev mode is the only part of the product that knows both the server and the proxy.
         ["Coordination.Tool"] = new(
             "coordinator",
-            ["Coordination.Server", "Coordination.Proxy", "Coordination.Programs", "Coordination.Discovery", .. ForApplications],
+            [
+                "Coordination.Server", "Coordination.Proxy", "Coordination.Programs", "Coordination.Discovery",
+                "Coordination.WebConsole.Hosting", .. ForApplications,
+            ],
             ["Microsoft.CodeAnalysis."]),
 
         // The command-line tool. It restores and repairs data directories, and otherwise is a client.
