@@ -8,10 +8,13 @@ usage() {
     cat <<'END'
 deploy/release/make.sh [OPTION...] [PART...]
 
-Parts (all by default):
+Without a part, it makes all of them, after the release gate (tests/release.sh) has passed for these files.
+
+Parts:
   packages             NuGet packages, .NET tools and templates
-  programs             coordinator, coordctl and the proxy, compiled natively for Linux, as archives and Debian packages; needs
-                       dpkg-deb, and gcc for each architecture
+  programs             archives and Debian packages for Linux: coordinator with .NET and its Orleans silo, and coordctl and the
+                       proxy as Native AOT binaries; needs dpkg-deb, and gcc for each architecture
+  aot-server           the Native AOT build of coordinator for Linux, as archives; smaller, but without a silo; needs gcc
   jit-proxy            the JIT build of the proxy for Linux, with .NET in it, as archives; faster under load than the native one
   windows              coordinator, coordctl and the proxy for Windows on x64, with .NET in them, as an archive
   images               container images of the coordinator, coordctl and the proxy, as files for `docker load`
@@ -22,6 +25,7 @@ Options:
   --version VERSION    the default is the commit's tag vVERSION, or else a prerelease of the next version
   --architecture NAME  only x64 or only arm64
   --no-build           packs the last build of the solution; for packages only
+  --no-gate            skips the release gate, which needs root and takes hours; not for a release that is published
 
 MSBuild also reads its properties from variables, such as RepositoryUrl and ContainerBaseImage.
 END
@@ -62,17 +66,20 @@ make_packages() {
     dotnet pack "$work/packages.slnf" "${build[@]}" --property:PackageOutputPath="$output/packages"
 }
 
+# publish_native PROJECT ARCHITECTURE FOLDER
+publish_native() {
+    local linker=()
+    if is_foreign "$2"; then linker=("-p:CppCompilerAndLinker=$(tools_of "$2")-gcc" "-p:ObjCopyName=$(tools_of "$2")-objcopy"); fi
+    dotnet publish "$1" "${build[@]}" --runtime "linux-$2" --property:Native=true "${linker[@]}" --output "$work/$3"
+}
+
 make_programs() {
     for architecture in "${architectures[@]}"; do
-        local name=coordination-$version-linux-$architecture linker=()
-        if is_foreign "$architecture"; then
-            linker=("-p:CppCompilerAndLinker=$(tools_of "$architecture")-gcc" "-p:ObjCopyName=$(tools_of "$architecture")-objcopy")
-        fi
-
-        for project in coordinator/Coordination.Server coordinator/Coordination.Ctl proxy/Coordination.Proxy; do
-            dotnet publish "$project" "${build[@]}" --runtime "linux-$architecture" --property:Native=true "${linker[@]}" \
-                --output "$work/${project#*/}-$architecture"
-        done
+        local name=coordination-$version-linux-$architecture
+        dotnet publish coordinator/Coordination.Server "${build[@]}" --runtime "linux-$architecture" --property:Packaged=true \
+            --output "$work/Coordination.Server-$architecture"
+        publish_native coordinator/Coordination.Ctl "$architecture" "Coordination.Ctl-$architecture"
+        publish_native proxy/Coordination.Proxy "$architecture" "Coordination.Proxy-$architecture"
 
         mkdir "$work/$name"
         cp LICENSE "$work/Coordination.Server-$architecture"/{coordinator,librocksdb.so} "$work/Coordination.Ctl-$architecture/coordctl" \
@@ -84,6 +91,15 @@ make_programs() {
 
         archive "$name" programs
         deploy/packaging/debian/make.sh "$work/$name" "$version" "$output/programs"
+    done
+}
+
+make_aot_server() {
+    for architecture in "${architectures[@]}"; do
+        local name=coordinator-aot-$version-linux-$architecture
+        publish_native coordinator/Coordination.Server "$architecture" "$name"
+        cp LICENSE "$work/$name"
+        archive "$name" aot-server
     done
 }
 
@@ -136,7 +152,7 @@ make_sbom() {
 }
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-output=$root/artifacts/release version= is_built=false architectures=(x64 arm64) parts=()
+output=$root/artifacts/release version= is_built=false is_gated=true architectures=(x64 arm64) parts=()
 while [ $# -gt 0 ]; do
     case $1 in
         --output) output=${2:?name a folder} && shift ;;
@@ -146,17 +162,18 @@ while [ $# -gt 0 ]; do
             architectures=("$2") && shift
             ;;
         --no-build) is_built=true ;;
-        packages | programs | jit-proxy | windows | images | sbom) parts+=("$1") ;;
+        --no-gate) is_gated=false ;;
+        packages | programs | aot-server | jit-proxy | windows | images | sbom) parts+=("$1") is_gated=false ;;
         --help | -h) usage && exit ;;
         *) usage >&2 && exit 2 ;;
     esac
     shift
 done
 
-[ ${#parts[@]} -gt 0 ] || parts=(packages programs jit-proxy windows images sbom)
+[ ${#parts[@]} -gt 0 ] || parts=(packages programs aot-server jit-proxy windows images sbom)
 if $is_built && [ "${parts[*]}" != packages ]; then fail "--no-build works only with the part 'packages'."; fi
 for architecture in "${architectures[@]}"; do
-    if [[ ${parts[*]} == *programs* ]] && is_foreign "$architecture" && ! command -v "$(tools_of "$architecture")-gcc" > /dev/null; then
+    if [[ ${parts[*]} =~ programs|aot ]] && is_foreign "$architecture" && ! command -v "$(tools_of "$architecture")-gcc" > /dev/null; then
         fail "Programs for $architecture need $(tools_of "$architecture")-gcc. Install it, or choose the other --architecture."
     fi
 done
@@ -166,6 +183,10 @@ version=${version:-$(cd "$root" && find_version)}
 for part in "${parts[@]}"; do
     if compgen -G "$output/$part/*" > /dev/null; then fail "$output/$part is not empty. Remove it, or choose another --output."; fi
 done
+
+if $is_gated; then
+    "$root/tests/release.sh" || fail "The release gate has not passed. For a build of your own, name its parts, or add --no-gate."
+fi
 
 mkdir -p "$output"
 output=$(cd "$output" && pwd)
@@ -194,5 +215,5 @@ done
 cp CHANGELOG.md "$output"
 cd "$output"
 shopt -s nullglob
-sha256sum CHANGELOG.md {images,jit-proxy,packages,programs,sbom,windows}/* > SHA256SUMS
+sha256sum CHANGELOG.md {aot-server,images,jit-proxy,packages,programs,sbom,windows}/* > SHA256SUMS
 echo "Release $version is in $output."

@@ -1,6 +1,6 @@
 # New Debian systems with systemd and sshd, in the network of network.sh. Tests read this file with "source", and continue in $work.
 source "$repository/tests/deployments/network.sh"
-programs=$(realpath "$1") packaging=$repository/deploy/packaging system=$repository/artifacts/debian-system
+programs=$(realpath "$1") earlier=$(realpath "${2:-$1}") packaging=$repository/deploy/packaging system=$repository/artifacts/debian-system
 
 if [ ! -e "$system.complete" ]; then
     apt-get install -qq --no-install-recommends debootstrap systemd-container openssh-client openssl iproute2 binutils
@@ -11,7 +11,7 @@ fi
 
 isolate "$@"
 cd $work
-"$packaging/debian/make.sh" "$programs" 1.0.0-dev.1 .
+"$packaging/debian/make.sh" "$earlier" 1.0.0-dev.1 .
 "$packaging/debian/make.sh" "$programs" 1.0.0 .
 
 mkdir bin

@@ -2,7 +2,7 @@
 # Tests the Helm chart with a real API server, scheduler and controllers, and with pods.py for the kubelet. It follows the manual: the
 # installation, an application without a secret, an upgrade and lost volumes under load, a new installation, and a restore.
 set -euo pipefail
-if [ $# -ne 1 ]; then echo "usage: helm.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
+if [ $# -ne 1 ]; then echo "usage: helm.sh FOLDER-WITH-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$repository/tests/deployments/network.sh"
 source "$repository/tests/deployments/control-plane.sh"

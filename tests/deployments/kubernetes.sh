@@ -4,7 +4,7 @@
 # replaces one whose volume is lost, and upgrades them while one is down. It also installs and upgrades the proxy.
 # It needs Kubernetes 1.34 or later, whose API server can copy the zone of a node to its pods.
 set -euo pipefail
-if [ $# -ne 1 ]; then echo "usage: kubernetes.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
+if [ $# -ne 1 ]; then echo "usage: kubernetes.sh FOLDER-WITH-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$repository/tests/deployments/network.sh"
 programs=$(realpath "$1") packaging=$repository/deploy/packaging

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Tests the Debian package and three-machines.sh on three new Debian systems with systemd and sshd: installation, an upgrade under load,
-# a reboot and the removal.
+# a reboot and the removal. With a second folder, the package before the upgrade has those programs.
 set -euo pipefail
-if [ $# -ne 1 ]; then echo "usage: machines.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
+if [[ $# != [12] ]]; then echo "usage: machines.sh FOLDER-WITH-PROGRAMS [FOLDER-WITH-EARLIER-PROGRAMS]" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$repository/tests/deployments/debian.sh"
 
@@ -26,6 +26,9 @@ stop_writing coordctl
 [ "$before" != "$(ssh "${machines[0]}" systemctl show --property=MainPID coordinator)" ] || fail "The upgrade did not restart the member."
 ssh "${machines[0]}" 'grep -q LOG_LEVEL /etc/default/coordinator' || fail "The upgrade replaced the settings."
 [ "$(ssh "${machines[0]}" stat --format=%U:%a /var/lib/coordinator/data)" = coordinator:700 ] || fail "Others can read the data."
+if [ $# -eq 2 ]; then
+    for machine in "${machines[@]:1}"; do eventually ssh "$machine" 'journalctl --unit=coordinator | grep "Orleans grains host"'; done
+fi
 
 echo "== A reboot"
 kill "$booted" && wait "$booted"

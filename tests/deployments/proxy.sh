@@ -2,7 +2,7 @@
 # Tests the proxy's Debian package on a new Debian system with systemd: installation, an upgrade and reloads under load, invalid settings,
 # a crash, a start without the store, a join, and the removal.
 set -euo pipefail
-if [ $# -ne 1 ]; then echo "usage: proxy.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
+if [ $# -ne 1 ]; then echo "usage: proxy.sh FOLDER-WITH-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 type -P curl dig dnsperf haproxy wrk | [ "$(wc -l)" -eq 5 ] ||
     apt-get install -qq --no-install-recommends curl bind9-dnsutils dnsperf haproxy wrk

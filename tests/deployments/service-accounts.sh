@@ -2,7 +2,7 @@
 # Signs in with the tokens of a real API server. The clients for .NET, Node and Python each hold a lock while their token is replaced, and
 # while the member restarts without the API server. Run "npm ci" in sdk/node first.
 set -euo pipefail
-if [ $# -ne 1 ]; then echo "usage: service-accounts.sh FOLDER-WITH-NATIVE-PROGRAMS" >&2 && exit 2; fi
+if [ $# -ne 1 ]; then echo "usage: service-accounts.sh FOLDER-WITH-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 source "$repository/tests/deployments/network.sh"
 programs=$(realpath "$1")

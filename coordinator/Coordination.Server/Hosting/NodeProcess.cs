@@ -32,6 +32,7 @@ internal static class NodeProcess
         var stopLimit = StopMax + (2 * run.Options.ElectionTimeout);
         using var signals = new ProcessSignals(reloads: systemd.IsOn);
         StopLimit.StartOnSignals(stopLimit);
+        BundledAssemblies.LoadAll();
         try
         {
             await using var node = await StartNodeAsync(run, systemd, signals.Stopping);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the Debian packages of the server and of the proxy from native programs. deploy/release/make.sh calls it.
+# Makes the Debian packages of the server and of the proxy from self-contained programs. deploy/release/make.sh calls it.
 set -euo pipefail
 if [ $# -ne 3 ]; then echo "usage: make.sh PROGRAMS-FOLDER VERSION OUTPUT-FOLDER" >&2 && exit 2; fi
 
@@ -27,7 +27,7 @@ Version: $version
 Architecture: $architecture
 Maintainer: ${DEB_MAINTAINER:-The Coordination authors <root@localhost>}
 Installed-Size: $(du --summarize --apparent-size --block-size=1K "$root" | cut -f 1)
-Depends: libc6 (>= $glibc), libgcc-s1, libssl3 | libssl3t64, adduser, init-system-helpers
+Depends: libc6 (>= $glibc), libgcc-s1, libstdc++6, libssl3 | libssl3t64, adduser, init-system-helpers
 Section: net
 Priority: optional
 Description: $3

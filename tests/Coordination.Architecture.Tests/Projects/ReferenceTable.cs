@@ -231,9 +231,6 @@ internal static class ReferenceTable
     {
         ["Coordination.Linearizability"] = new("tests", [], []),
 
-        // The server and coordctl as native programs.
-        ["CompiledPrograms"] = new("tests", ["Coordination.Ctl", "Coordination.Proxy", "Coordination.Server"], []),
-
         // What tests of several projects share. It knows nothing of the product, so all tests may use it.
         [Fixtures] = new("tests", [], ["xunit.v3.assert", "xunit.v3.extensibility.core"]),
 
