@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Builds the server of the last commit in docs/reference/releases.md, unless it is built already, and prints its path.
+# That release's host for the tests of Orleans is then in the folder silo-host, beside the server's folder.
 # Exits with 3 if git's history lacks the commit, as in a shallow clone.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -12,8 +13,11 @@ if [ ! -d "$folder/server" ]; then
     git archive "$commit" | tar --extract --directory "$folder/source"
 
     # Trimming only makes the console smaller.
-    dotnet build "$folder/source/coordinator/Coordination.Server" --configuration Release --property:PublishTrimmed=false \
-        --nologo --verbosity quiet >&2
+    for project in coordinator/Coordination.Server tests/Coordination.Orleans.SiloHost; do
+        dotnet build "$folder/source/$project" --configuration Release --property:PublishTrimmed=false --nologo --verbosity quiet >&2
+    done
+    rm -rf "$folder/silo-host"
+    mv "$folder/source/artifacts/bin/Coordination.Orleans.SiloHost/release" "$folder/silo-host"
     mv "$folder/source/artifacts/bin/Coordination.Server/release" "$folder/server"
     rm -rf "$folder/source"
 fi

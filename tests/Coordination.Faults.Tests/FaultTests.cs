@@ -7,7 +7,15 @@ namespace Coordination.Faults.Tests;
 /// </summary>
 public sealed class FaultTests(SharedCluster cluster) : IClassFixture<SharedCluster>
 {
-    public static TheoryData<string> Names => new(FaultCatalog.All.Select(fault => fault.Name));
+    /// <summary>One fault of each kind, for the landing gate.</summary>
+    private static readonly string[] Typical = ["kill-leader", "pause-leader", "cut-leader", "delays", "resets", "clock-leader"];
+
+    public static TheoryData<string> TypicalNames => new(Typical);
+
+    public static TheoryData<string> Names => new(FaultCatalog.All.Select(fault => fault.Name).Except(Typical));
+
+    [Theory, MemberData(nameof(TypicalNames))]
+    public Task A_typical_fault_breaks_no_promise(string name) => cluster.Play(name, PartitionChange.None);
 
     [Theory, MemberData(nameof(Names))]
     public Task A_fault_breaks_no_promise(string name) => cluster.Play(name, PartitionChange.None);

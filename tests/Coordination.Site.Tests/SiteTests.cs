@@ -2,7 +2,7 @@ using Coordination.Site.Tests.Deployment;
 
 namespace Coordination.Site.Tests;
 
-/// <summary>A minute in the life of one site. It begins with the ordinary build, and the upgrade installs the native one.</summary>
+/// <summary>A minute in the life of one site. It begins with the JIT build, and the upgrade installs the named one.</summary>
 [Collection(nameof(TestSite))]
 public sealed class SiteTests(SiteTests.SharedSite shared) : IClassFixture<SiteTests.SharedSite>
 {

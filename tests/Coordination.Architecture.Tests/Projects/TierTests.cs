@@ -15,7 +15,7 @@ public sealed partial class TierTests
     [InlineData("Tier=System", "Tier=Long")]
     public void Exactly_one_command_selects_a_test_with_these_traits(params string[] traits)
     {
-        var commands = RepositoryTree.Read("tests/Directory.Build.targets").Lines.Concat(RepositoryTree.Read("tests/system.sh").Lines)
+        var commands = RepositoryTree.Read("tests/Directory.Build.targets").Lines.Concat(RepositoryTree.Read("tests/runner.sh").Lines)
             .Select(static line => TraitFilter().Matches(line)).Where(static filters => filters.Count > 0);
 
         Assert.Single(commands, filters => filters.All(filter =>

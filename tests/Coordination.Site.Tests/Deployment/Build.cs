@@ -10,7 +10,7 @@ internal sealed record Build(string Server, string Ctl, string Proxy)
         CoordinatorExecutable.FindOrdinary(), BuiltProgram.Find("Coordination.Ctl", "coordctl"),
         BuiltProgram.Find("Coordination.Proxy", "coordination-proxy"));
 
-    /// <summary>Gets the programs that the variables name. In a full run of the tests, these are compiled natively.</summary>
+    /// <summary>Gets the programs that the variables name. In the gates, these are the published programs.</summary>
     public static Build Named { get; } = new(
         CoordinatorExecutable.Find(), BuiltProgram.FindNamed("COORDCTL_EXECUTABLE") ?? Ordinary.Ctl,
         BuiltProgram.FindNamed("PROXY_EXECUTABLE") ?? Ordinary.Proxy);

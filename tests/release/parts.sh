@@ -1,0 +1,76 @@
+# The parts of the release gate, in their order. GateTests checks that every test program, explicit test and script is in one.
+. tests/release/steps.sh
+
+# part NAME NEEDED-PARTS PURPOSE COMMANDS
+parts=()
+declare -A needs purposes commands
+part() { parts+=("$1") needs[$1]=$2 purposes[$1]=$3 commands[$1]=$4; }
+
+part landing '' 'the landing gate' .ci/run
+part build '' 'the solution and the packaged server' 'build_tests; publish_server'
+part previous '' 'the build of the previous release' tests/previous-release.sh
+
+# All tiers of an area, with new seeds.
+part store build 'consensus, storage, partitions and the API' \
+    'run_programs "Partitioning Api Simulation StateMachine Storage Replication Transport Raft Linearizability Snapshots Primitives"'
+part server build "the node, and conformance with etcd" 'run_programs "Server Conformance Programs"'
+part faults 'build previous' 'faults of clusters, and the test site' 'run_programs "Faults Site"'
+part clients build 'the clients, recipes and integrations' 'run_programs "Recipes Client Integrations"'
+part proxy build "the proxy, DNS and Consul's API" 'run_programs "Proxy Consul Discovery"'
+part orleans build 'silos and providers' 'run_programs "Orleans Silo"'
+part tools build 'coordctl, the console and dev mode' 'run_programs "Ctl WebConsole Tool Benchmarks Fixtures Architecture"'
+part packages build 'packages and examples' 'run_programs Packages; run_programs Examples'
+part older-framework build 'the client libraries on .NET 8' \
+    'COORDINATOR_EXECUTABLE=$published/coordinator tests/older-framework.sh net8.0'
+part first-start '' "the README's first command in a new copy" tests/first-start.sh
+part manual '' 'the site with the API reference' deploy/manual/build.sh
+
+part upgrades 'build previous' 'silos and clients of the previous release' '
+    EARLIER_SILO_HOST=$(dirname "$(tests/previous-release.sh)")/../silo-host/Coordination.Orleans.SiloHost explicit Orleans UpgradeTests
+    SITE_EARLIER_SERVER=$(tests/previous-release.sh) SITE_MIXED_CLIENTS=1 SITE_PATIENCE=180 SITE_STEPS=2 explicit Site LongRunTests'
+part simulator build 'new seeds for each kind of world' '
+    simulate
+    simulate --replicas production
+    for world in witness sites partial-failures failed-allocations; do simulate "--$world"; done'
+part mutants-1 '' 'the first half of the planted bugs' 'tests/mutants/run.sh --only "$(seq -w -s , 1 42)"'
+part mutants-2 '' 'the other planted bugs' 'tests/mutants/run.sh --only "$(seq -s , 43 99)"'
+part long-faults build 'random faults, membership changes and memory limits' \
+    'FAULT_ROUNDS=30 MEMORY_RUNS=3 explicit Faults LongRunTests MemberChangeTests MemoryEndTests'
+part long-clients build 'locks and watches under faults' 'explicit Recipes LockTortureTests; explicit Client WatchRunTests'
+part long-proxy build 'access rules, handovers and rollouts' 'explicit Proxy AccessPropertyTests HandoverTests RolloutJudgeTests'
+part certificates build 'renewals by ACME' 'explicit Proxy CaddyTests RenewalTrialTests UnknownNameTests'
+part sites build 'random steps of two test sites, and the loss of a site' '
+    SITE_SEEDS=2 explicit Site LongRunTests
+    explicit Site FarSiteTrial
+    SITE_CUTS=2 explicit Faults NearSiteTrial'
+part soak build 'leaks under a steady load' 'SITE_SOAK_MINUTES=24 explicit Site SoakTests'
+part shows build 'the long examples' 'explicit Examples LedgerTests OrleansClusterTests'
+part peers build 'Patroni, Prometheus, oauth2-proxy and Consul' '
+    use_debian postgresql
+    use_conda consul=1.7.3 oauth2-proxy=7.15.1 prometheus=2.34.0
+    explicit Consul PatroniTests PrometheusTests
+    explicit Proxy OAuth2ProxyTests
+    offline explicit Consul ComparisonTests'
+
+# What a release ships.
+part programs '' 'the archives for Linux' make_programs
+part native 'build programs' 'the landing tests with the Native AOT binaries' '
+    export COORDINATOR_EXECUTABLE=$native/coordinator COORDCTL_EXECUTABLE=$native/coordctl PROXY_EXECUTABLE=$native/coordination-proxy
+    run_landing_tests'
+part debian programs 'the Debian packages, and an upgrade from the Native AOT server' '
+    tests/deployments/machines.sh "$shipped" "$native"
+    tests/deployments/proxy.sh "$shipped"'
+part helm programs 'the Helm chart' 'use_kubernetes; tests/deployments/helm.sh "$shipped"'
+part kubernetes programs 'the manifests and service accounts' '
+    use_kubernetes
+    env --chdir=sdk/node npm ci --no-audit --no-fund
+    tests/deployments/kubernetes.sh "$shipped"
+    tests/deployments/service-accounts.sh "$shipped"'
+part nomad programs 'a site that moves from Consul' '
+    use_conda consul=1.7.3 nomad=1.11.3 traefik=3.7.1 vault=2.0.1
+    tests/deployments/consul.sh "$shipped" "$results/conda/bin"'
+part windows '' 'the programs under Wine' '
+    use_debian wine wine64 curl
+    deploy/release/make.sh --output "$results" windows
+    tests/deployments/windows.sh "$results"/windows/*.tar.gz'
+part arm '' 'the programs under qemu' 'use_debian qemu-user etcd-client curl bind9-dnsutils; tests/deployments/arm.sh'
