@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Options;
-using Yarp.ReverseProxy.Configuration;
 
 namespace Coordination.Proxy;
 
@@ -96,52 +95,20 @@ internal sealed class ProxyPlanner(RegistryNames names, IOptions<CoordinationPro
 
     /// <summary>Returns the plan of a service; the previous one if its input has not changed.</summary>
     private Planned PlanService(
-        string name, IReadOnlyList<ImmutableSortedDictionary<string, ServiceInstance>> instances, bool isDeparted,
-        HashSet<string> inDocument)
-    {
-        var remote = Array.FindAll(_sites.Find(name), site => _protection!.AllowsFailover(name, site.Site));
-        var rollout = _rollouts.GetValueOrDefault(name);
-        if (_services.TryGetValue(name, out var planned) && planned.Plan.Cluster.ClusterId == name
-            && planned.Instances.SequenceEqual(instances, ReferenceEqualityComparer.Instance)
-            && ReferenceEquals(planned.Document, _document) && planned.Rollout == rollout
-            && planned.Remote.SequenceEqual(remote) && planned.LocalStatus == _sites.LocalStatus)
-        {
-            return planned;
-        }
-
-        var plan = MakePlan(name, [.. instances.SelectMany(variant => variant.Values)], remote, isDeparted, inDocument.Contains(name));
-        return new Planned(instances, _document, rollout, remote, _sites.LocalStatus, plan);
-    }
-
-    private ServicePlan MakePlan(
-        string name, IReadOnlyList<ServiceInstance> instances, RemoteService[] remote, bool isDeparted, bool hasDocumentRoutes)
+        string name, ImmutableSortedDictionary<string, ServiceInstance>[] instances, bool isRemoved, HashSet<string> inDocument)
     {
         var origin = names.Split(name);
-        var policy = _document.Services.GetValueOrDefault(name, ServicePolicy.Default);
+        var remote = Array.FindAll(_sites.Find(name), site => _protection!.AllowsFailover(name, site.Site));
 
         // A route of SERVICE@SITE would bypass the access rules of the local service, and would lead to the other site's leader.
-        policy = options?.Value.DocumentRoutesOnly == true || names.IsSite(origin.Registry) ? policy with { Expose = false } : policy;
-        policy = policy.With(_rollouts.GetValueOrDefault(name));
-        var sites = remote.Length == 0 ? null : new SiteInstances(_sites.LocalStatus, isDeparted ? [] : instances, remote);
-        if (instances.Count == 0 && remote is [var first, ..])
-        {
-            (instances, origin) = ([.. RemoteInstances.Of(first)], (name, first.Site));
-        }
-
-        var plan = ServicePlanner.Plan(name, origin, instances, policy, hasDocumentRoutes, sites);
-        return isDeparted && sites is null ? WithoutInstances(plan) : plan;
+        var isHidden = options?.Value.DocumentRoutesOnly == true || names.IsSite(origin.Registry);
+        var input = new ServiceInput(
+            name, origin, instances, isRemoved, _document.Services.GetValueOrDefault(name, ServicePolicy.Default),
+            inDocument.Contains(name), isHidden, _rollouts.GetValueOrDefault(name), remote, _sites.LocalStatus);
+        return _services.TryGetValue(name, out var planned) && planned.Input.IsSame(input)
+            ? planned
+            : new Planned(input, ServicePlanner.Plan(input));
     }
 
-    /// <summary>
-    /// Returns the plan of a service without instances. Its order is at least 0, so that it does not take requests from available services.
-    /// </summary>
-    private static ServicePlan WithoutInstances(ServicePlan plan) => new(
-        plan.Cluster with { Destinations = ImmutableDictionary<string, DestinationConfig>.Empty },
-        [.. plan.Routes.Select(route => route with { IsRemoved = true, Order = Math.Max(route.Order, 0) })],
-        []);
-
-    /// <summary>The plan of a service with its input.</summary>
-    private sealed record Planned(
-        IReadOnlyList<ImmutableSortedDictionary<string, ServiceInstance>> Instances, ProxyDocument Document, RolloutSplit? Rollout,
-        RemoteService[] Remote, SiteStatus LocalStatus, ServicePlan Plan);
+    private sealed record Planned(ServiceInput Input, ServicePlan Plan);
 }

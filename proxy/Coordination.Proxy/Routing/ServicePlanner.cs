@@ -9,21 +9,23 @@ internal static class ServicePlanner
     /// <summary>Includes draining instances; see <see cref="DrainingReserve"/>.</summary>
     private static readonly InstanceFilter Routable = new() { IncludesDraining = true };
 
-    /// <summary>Makes the plan.</summary>
-    /// <param name="service">The name of the service in the proxy.</param>
-    /// <param name="origin">Its name in its registry, and the registry's name.</param>
-    /// <param name="instances">All its instances.</param>
-    /// <param name="documentPolicy">Its settings in the document.</param>
-    /// <param name="hasDocumentRoutes">Whether the document has routes to it, which replace its default route.</param>
-    /// <param name="sites">Its instances in each site, if other sites have it. The other parameters then only declare routes.</param>
-    public static ServicePlan Plan(
-        string service, (string Service, string Registry) origin, IReadOnlyList<ServiceInstance> instances,
-        ServicePolicy documentPolicy, bool hasDocumentRoutes, SiteInstances? sites)
+    public static ServicePlan Plan(ServiceInput input)
     {
+        var (service, origin) = (input.Name, input.Origin);
+        ServiceInstance[] declaring = [.. input.Instances.SelectMany(static spelling => spelling.Values)];
+
+        // Another service can have the address of a removed instance.
+        var local = input.IsRemoved ? [] : declaring;
+        var sites = input.Remote.Length == 0 ? null : new SiteInstances(input.LocalStatus, local, input.Remote);
+        if (declaring.Length == 0 && input.Remote is [var first, ..])
+        {
+            (declaring, origin) = ([.. RemoteInstances.Of(first)], (service, first.Site));
+        }
+
         List<Refusal> refusals = [];
-        var (policy, routes) = ServiceDeclaration.Read(service, origin, instances, documentPolicy, hasDocumentRoutes, refusals);
-        policy = policy with { Sites = sites?.Describe() };
-        var destinations = FindDestinations(service, sites?.Local ?? instances, refusals);
+        var settings = (input.IsHidden ? input.Policy with { Expose = false } : input.Policy).With(input.Rollout);
+        var (policy, routes) = ServiceDeclaration.Read(service, origin, declaring, settings, input.HasDocumentRoutes, refusals);
+        var destinations = FindDestinations(service, local, refusals);
 
         // The errors of remote instances are reported for SERVICE@SITE.
         foreach (var (id, remote) in sites is null ? [] : FindDestinations(service, [.. sites.Remote.SelectMany(RemoteInstances.Of)], []))
@@ -31,7 +33,12 @@ internal static class ServicePlanner
             destinations[id] = remote;
         }
 
-        return new ServicePlan(ClusterFactory.Create(service, policy, destinations), routes, refusals);
+        var cluster = ClusterFactory.Create(service, policy with { Sites = sites?.Describe() }, destinations);
+
+        // The order of a service without instances is at least 0, so that it does not take requests from available services.
+        return input.IsRemoved && sites is null
+            ? new(cluster, [.. routes.Select(static route => route with { IsRemoved = true, Order = Math.Max(route.Order, 0) })], [])
+            : new(cluster, routes, refusals);
     }
 
     private static Dictionary<string, DestinationConfig> FindDestinations(
