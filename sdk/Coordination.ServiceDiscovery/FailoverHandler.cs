@@ -12,10 +12,12 @@ internal sealed class FailoverHandler(RegistryEndpointProviderFactory registry) 
     private const int AttemptsMax = 10;
 
     private static readonly HttpRequestOptionsKey<Uri> Address = new("Coordination.ServiceDiscovery.Address");
+    private static readonly HttpRequestOptionsKey<Uri?> Unresolved = new("Coordination.ServiceDiscovery.Unresolved");
 
     /// <inheritdoc/>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        request.Options.Set(Unresolved, request.RequestUri);
         for (var attempt = 1; ; attempt++)
         {
             try
@@ -45,13 +47,18 @@ internal sealed class FailoverHandler(RegistryEndpointProviderFactory registry) 
         || (failure is OperationCanceledException { InnerException: TimeoutException timeout }
             && timeout.Message.Contains(nameof(SocketsHttpHandler.ConnectTimeout), StringComparison.Ordinal));
 
-    /// <summary>Records the address that a request is sent to.</summary>
+    /// <summary>Records the address that a request is sent to, and prevents unsafe repeats if it is that of a service.</summary>
     internal sealed class AddressHandler : DelegatingHandler
     {
         /// <inheritdoc/>
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             request.Options.Set(Address, request.RequestUri!);
+            if (request.Options.TryGetValue(Unresolved, out var url) && url?.Authority != request.RequestUri!.Authority)
+            {
+                HttpRepeats.Prevent(request);
+            }
+
             return base.SendAsync(request, cancellationToken);
         }
     }

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Text.Json.Nodes;
+using Coordination.Recipes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 
@@ -64,13 +65,8 @@ internal sealed class ServerRelay(IReadOnlyList<Uri> servers, SslClientAuthentic
         await http.Response.WriteAsync(new JsonObject { ["code"] = 14, ["message"] = reason }.ToJsonString());
     }
 
-    private static bool HasNoConnection(Exception failure) => failure
-        is HttpRequestException
-        {
-            HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError
-                or HttpRequestError.NameResolutionError,
-        }
-        or OperationCanceledException { InnerException: TimeoutException };
+    private static bool HasNoConnection(Exception failure) =>
+        HttpRepeats.IsUnsent(failure) || failure is OperationCanceledException { InnerException: TimeoutException };
 
     private static SocketsHttpHandler CreateHandler(SslClientAuthenticationOptions? tls)
     {
@@ -94,6 +90,7 @@ internal sealed class ServerRelay(IReadOnlyList<Uri> servers, SslClientAuthentic
             request.Content.Headers.TryAddWithoutValidation(HeaderNames.ContentType, original.ContentType);
         }
 
+        HttpRepeats.Prevent(request);
         return request;
     }
 

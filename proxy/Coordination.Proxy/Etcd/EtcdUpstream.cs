@@ -33,7 +33,7 @@ internal sealed class EtcdUpstream : IDisposable
             ConnectCallback = (connection, cancellationToken) =>
                 ConnectAsync(connector, tls, connection.InitialRequestMessage.Version, cancellationToken),
         };
-        Client = new HttpMessageInvoker(_handler);
+        Client = new HttpMessageInvoker(new SingleSendHandler(_handler));
     }
 
     /// <summary>Gets the URL of requests, with any member.</summary>

@@ -44,8 +44,6 @@ internal sealed class HttpProxy(V2Members members, bool isReadOnly)
             {
                 return;
             }
-
-            members.Report(url);
         }
 
         await RefuseAsync(
@@ -60,6 +58,7 @@ internal sealed class HttpProxy(V2Members members, bool isReadOnly)
         return http.Response.WriteAsync(json, http.RequestAborted);
     }
 
+    /// <summary>Returns false if the member has failed, and the next one may get the request.</summary>
     private async Task<bool> TryForwardAsync(HttpContext http, string url, byte[] body)
     {
         using var request = new HttpRequestMessage(
@@ -73,14 +72,22 @@ internal sealed class HttpProxy(V2Members members, bool isReadOnly)
             }
         }
 
+        HttpRepeats.Prevent(request);
         HttpResponseMessage response;
         try
         {
             response = await members.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, http.RequestAborted);
         }
-        catch (HttpRequestException)
+        catch (HttpRequestException failure)
         {
-            return false;
+            members.Report(url);
+            if (HttpRepeats.IsIdempotent(http.Request.Method) || HttpRepeats.IsUnsent(failure))
+            {
+                return false;
+            }
+
+            await RefuseAsync(http, StatusCodes.Status502BadGateway, "httpproxy: no response; the request may have been applied");
+            return true;
         }
 
         using (response)

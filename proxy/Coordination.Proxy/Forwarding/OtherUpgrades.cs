@@ -13,6 +13,16 @@ internal static class OtherUpgrades
     /// </summary>
     private static readonly string[] LeftOut = ["websocket", "SPDY/", "h2", "h3", "HTTP", "TLS"];
 
+    /// <summary>YARP sends each upgrade to SPDY as a GET, which the HTTP client would repeat.</summary>
+    public static void RestoreMethod(HttpContext context, HttpRequestMessage request)
+    {
+        if (request.Method == HttpMethod.Get && !HttpMethods.IsGet(context.Request.Method)
+            && context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true })
+        {
+            request.Method = HttpMethod.Parse(context.Request.Method);
+        }
+    }
+
     public static void Offer(HttpContext context, HttpRequestMessage request)
     {
         if (context.Request.Headers.Upgrade is [{ } protocol] && request.Version == HttpVersion.Version11

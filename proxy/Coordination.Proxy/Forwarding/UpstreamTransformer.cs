@@ -13,6 +13,7 @@ internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEje
     public override async ValueTask TransformRequestAsync(
         HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix, CancellationToken cancellationToken)
     {
+        OtherUpgrades.RestoreMethod(httpContext, proxyRequest);
         await transforms.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
         var request = httpContext.Request;
         proxyRequest.RequestUri = RequestTarget.Restore(

@@ -1,4 +1,3 @@
-using System.Net.Http;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace Coordination.Proxy;
@@ -11,22 +10,15 @@ internal static class RetryRules
     /// (RFC 9110, section 9.2.2), or no connection was made, so that no instance can have received it.
     /// </summary>
     public static bool IsSafe(string method, bool isBodyUnread, ForwarderError error, Exception? exception) =>
-        isBodyUnread && (IsIdempotent(method) ? IsOfDestination(error) : IsUnsent(error, exception));
+        isBodyUnread && (HttpRepeats.IsIdempotent(method) ? IsOfDestination(error) : IsUnsent(error, exception));
 
     /// <summary>Returns whether a request was not sent, because no connection was made.</summary>
-    public static bool IsUnsent(ForwarderError error, Exception? exception) => error == ForwarderError.Request
-        && exception is HttpRequestException
-        {
-            HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
-                or HttpRequestError.SecureConnectionError,
-        };
+    public static bool IsUnsent(ForwarderError error, Exception? exception) =>
+        error == ForwarderError.Request && HttpRepeats.IsUnsent(exception);
 
     /// <summary>Returns whether the instance or the network failed, and not the client or the proxy.</summary>
     public static bool IsOfDestination(ForwarderError error) => error
         is ForwarderError.Request or ForwarderError.RequestTimedOut or ForwarderError.RequestBodyDestination
         or ForwarderError.ResponseHeaders or ForwarderError.ResponseBodyDestination or ForwarderError.UpgradeRequestDestination
         or ForwarderError.UpgradeResponseDestination;
-
-    private static bool IsIdempotent(string method) => HttpMethods.IsGet(method) || HttpMethods.IsHead(method)
-        || HttpMethods.IsPut(method) || HttpMethods.IsDelete(method) || HttpMethods.IsOptions(method) || HttpMethods.IsTrace(method);
 }

@@ -50,7 +50,8 @@ internal sealed class UpstreamClients(
             NewConfig = context.NewConfig,
             NewMetadata = context.NewMetadata,
         };
-        return new AttemptTracingHandler(new SignInHandler(handler, () => CreatePrivateHandler(settings)), context.ClusterId);
+        var connections = new SignInHandler(handler, () => CreatePrivateHandler(settings));
+        return new AttemptTracingHandler(new SingleSendHandler(connections), context.ClusterId);
     }
 
     private SocketsHttpHandler CreatePrivateHandler(ForwarderHttpClientContext context)

@@ -49,16 +49,18 @@ public sealed class UnusualMessageTests(ScriptedProxy fixture) : IClassFixture<S
         Assert.Contains(part, received, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_connection_is_upgraded_to_any_protocol()
+    [Theory]
+    [InlineData("Upgrade: tcp")]
+    [InlineData("Upgrade: SPDY/3.1")]
+    public async Task A_connection_is_upgraded_to_any_protocol(string header)
     {
-        const string Upgrade = "Connection: Upgrade\r\nUpgrade: tcp\r\n\r\n";
+        var upgrade = $"Connection: Upgrade\r\n{header}\r\n\r\n";
         await using var instance = new ScriptedInstance
         {
-            Respond = static request => (request.Headers.Contains("Upgrade: tcp") ? $"HTTP/1.1 101 X\r\n{Upgrade}" : "pong\n", false),
+            Respond = request => (request.Headers.Contains(header) ? $"HTTP/1.1 101 X\r\n{upgrade}" : "pong\n", false),
         };
         var url = await fixture.Add(instance);
-        using var connection = await RawHttp.Open(url, $"POST {url.AbsolutePath} HTTP/1.1\r\nHost: x\r\n{Upgrade}");
+        using var connection = await RawHttp.Open(url, $"POST {url.AbsolutePath} HTTP/1.1\r\nHost: x\r\n{upgrade}");
         using var reader = new StreamReader(connection.GetStream());
         List<string> lines = [];
         while (await reader.ReadLineAsync(Token) is { Length: > 0 } line)
@@ -68,7 +70,7 @@ public sealed class UnusualMessageTests(ScriptedProxy fixture) : IClassFixture<S
 
         await connection.GetStream().WriteAsync("ping\n\n"u8.ToArray(), Token);
 
-        Assert.Contains("Upgrade: tcp", lines);
+        Assert.Contains(header, lines);
         Assert.Equal("pong", await reader.ReadLineAsync(Token));
         Assert.Equal(["POST / HTTP/1.1", "ping"], instance.Requests.Select(static request => request.Line));
     }
