@@ -1,6 +1,8 @@
 using System.Text;
+using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
+using Coordination.Ctl.Running;
 using Coordination.Recipes;
 
 namespace Coordination.Ctl.Overview;
@@ -70,7 +72,13 @@ internal static class ElectionsCommand
         using var signals = new ProcessSignals();
         try
         {
-            var leader = await new Election(invocation.Client.Root, name).HandOverAsync(parsed.Text("hand-over"), wait, signals.Stopping);
+            var (store, candidate) = (invocation.Client.Root, parsed.Text("hand-over"));
+
+            // The candidates of 'run --leader a/b' wait in elections/a/b.
+            var isInFull = !await HasCandidateAsync(store, name, candidate, signals.Stopping)
+                && await HasCandidateAsync(store, ElectionName.Of(name).Full, candidate, signals.Stopping);
+            var election = new Election(store, isInFull ? ElectionName.Of(name).Full : name);
+            var leader = await election.HandOverAsync(candidate, wait, signals.Stopping);
             var listing = new Listing("election", "state", "proposal", "token");
             listing.Add(name, new Cell("leader", CellColor.Green), leader.Proposal.ToString(), leader.FencingToken.Value);
             invocation.Output.Write(listing.ToReply(string.Empty));
@@ -83,6 +91,19 @@ internal static class ElectionsCommand
         catch (OperationCanceledException) when (signals.Stopping.IsCancellationRequested)
         {
             return ExitCode.Interrupted;
+        }
+    }
+
+    private static async Task<bool> HasCandidateAsync(CoordinationNamespace store, string election, string name, CancellationToken stop)
+    {
+        try
+        {
+            var (candidates, _) = await WaiterKeys.ReadAsync(store, $"{election}/", stop);
+            return candidates.Exists(candidate => Handover.HasName(candidate, name));
+        }
+        catch (RequestRefusedException refusal) when (refusal.Error == CoordinationError.PermissionDenied)
+        {
+            return false;
         }
     }
 }

@@ -43,7 +43,7 @@ internal static class RunCommand
         Flags =
         [
             Flag.Text("service", "the name of the service"),
-            Flag.Text("leader", "the election to lead; a name without a slash is below elections/"),
+            Flag.Text("leader", "the election to lead, with or without elections/"),
             Flag.Number("priority", "of the waiting candidates, the one with the highest priority leads next"),
             Flag.Text("id", "the ID of the instance and the name of the candidate; unique by default"),
             .. InstanceFlags,

@@ -66,7 +66,7 @@ internal sealed class RunSettings
     public string Id { get; }
 
     /// <summary>Gets the name of the election in the store; null for none.</summary>
-    public string? Election { get; }
+    public ElectionName? Election { get; }
 
     public int Priority { get; }
 
@@ -85,9 +85,9 @@ internal sealed class RunSettings
 
     private static CommandException Invalid(string message) => CommandException.BadArguments(message);
 
-    private static string ReadElection(string name) => name.Length == 0
+    private static ElectionName ReadElection(string name) => name.Length == 0
         ? throw Invalid("--leader needs the name of an election")
-        : name.Contains('/', StringComparison.Ordinal) ? name : ShortNames.Elections + name;
+        : ElectionName.Of(name);
 
     private ServiceInstance ReadInstance(ParsedArguments parsed) => new()
     {
@@ -101,7 +101,7 @@ internal sealed class RunSettings
         Zone = parsed.Text("zone") is { Length: > 0 } zone ? zone : null,
         Version = parsed.Text("version") is { Length: > 0 } version ? version : null,
         Weight = ReadNumber(parsed, "weight", 0, int.MaxValue),
-        Election = Election,
+        Election = Election?.Full,
     };
 
     private static Dictionary<string, int> ReadPorts(ParsedArguments parsed)

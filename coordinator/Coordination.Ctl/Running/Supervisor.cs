@@ -21,7 +21,7 @@ internal sealed class Supervisor(
         using var sessions = new ProgramSessions();
         while (true)
         {
-            Leadership? leadership = null;
+            ProgramLeadership? leadership = null;
             try
             {
                 await using var group = new ProgramGroup(children);
@@ -46,21 +46,21 @@ internal sealed class Supervisor(
 
     private static Task AwaitCancellationAsync(CancellationToken token) => Task.Delay(Timeout.Infinite, token);
 
-    private Task<Leadership> CampaignAsync(string name)
+    private Task<ProgramLeadership> CampaignAsync(ElectionName name)
     {
         // A candidate that does not lead has started, too.
-        var text = $"waiting to lead {name}";
+        var text = $"waiting to lead {name.Full}";
         log.Write(text);
         systemd.Ready(text);
-        var election = new Election(
-            client.Root, name, new ElectionOptions { TimeToLive = settings.TimeToLive, Priority = settings.Priority });
-        _ = election.WarnOfNamesakeAsync(log, signals.Stopping);
-        return log.RetryAsync($"take part in {name}", token => election.CampaignAsync(settings.Id, token), signals.Stopping);
+        var options = new ElectionOptions { TimeToLive = settings.TimeToLive, Priority = settings.Priority };
+        var campaign = new ProgramCampaign(client.Root, name, options, settings.Id, log);
+        return log.RetryAsync($"take part in {name.Full}", campaign.RunAsync, signals.Stopping);
     }
 
     /// <summary>Returns the exit code; null if the program was stopped to end the leadership.</summary>
-    private async Task<int?> RunOnceAsync(ProgramGroup group, Leadership? leadership, ProgramSessions sessions)
+    private async Task<int?> RunOnceAsync(ProgramGroup group, ProgramLeadership? held, ProgramSessions sessions)
     {
+        var leadership = held?.Main;
         var variables = EnvironmentVariables.Read();
         variables[CrashRecovery.Variable] = sessions.Path;
         if (leadership is not null)
@@ -78,7 +78,7 @@ internal sealed class Supervisor(
 
             variables[RunCommand.TokenVariable] = leadership.FencingToken.Value.ToString(CultureInfo.InvariantCulture);
             variables[RunCommand.KeyVariable] = leadership.Candidate.ToString();
-            log.Write($"leading {settings.Election} with the token {leadership.FencingToken}; starting the program");
+            log.Write($"leading {leadership.Election} with the token {leadership.FencingToken}; starting the program");
         }
 
         var program = await group.StartAsync(settings.Path, settings.Arguments, variables);
@@ -86,7 +86,8 @@ internal sealed class Supervisor(
         await using var watch = leadership is null ? null : new LeadershipWatch(leadership, group, settings.TimeToLive);
         await using var instance = new ProgramInstance(client, settings, leadership, log, systemd.Ready);
         var ending = watch?.Ending ?? CancellationToken.None;
-        var handover = leadership?.HandoverToken ?? CancellationToken.None;
+        using var handovers = held?.WatchHandover();
+        var handover = handovers?.Token ?? CancellationToken.None;
         var failure = leadership is null ? CancellationToken.None : instance.Critical;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(signals.Stopping, ending, handover, failure);
         await Task.WhenAny(program.Exit, AwaitCancellationAsync(stop.Token));
@@ -97,7 +98,7 @@ internal sealed class Supervisor(
         await StopAsync(program, group, instance, ending);
         if (reason is not null)
         {
-            log.Write($"stopped the program, because the leadership of {settings.Election} {reason}");
+            log.Write($"stopped the program, because the leadership of {leadership?.Election} {reason}");
         }
 
         return reason is not null && !signals.Stopping.IsCancellationRequested ? null : await program.Exit;

@@ -65,13 +65,9 @@ public sealed class Election
         while (true)
         {
             var session = await _store.Leases.OpenSessionAsync(TimeToLive, cancellationToken).ConfigureAwait(false);
-            var candidacy = new Candidacy(_store, this, session, _priority);
             try
             {
-                var handle = await candidacy.CampaignAsync(
-                    token => _lock.AcquireInSessionAsync(session, proposal, token, endsSession: true), cancellationToken)
-                    .ConfigureAwait(false);
-                return new Leadership(_store, Name, handle, candidacy);
+                return await CampaignWithSessionAsync(session, proposal, cancellationToken).ConfigureAwait(false);
             }
             catch (LockLostException)
             {
@@ -170,6 +166,16 @@ public sealed class Election
                 yield return leader;
             }
         }
+    }
+
+    /// <summary>Campaigns once. The session ends when the campaign fails or the leadership ends.</summary>
+    /// <exception cref="LockLostException">The session was lost during the wait.</exception>
+    internal async Task<Leadership> CampaignWithSessionAsync(LeaseSession session, Value proposal, CancellationToken cancellationToken)
+    {
+        var candidacy = new Candidacy(_store, this, session, _priority);
+        var handle = await candidacy.CampaignAsync(
+            token => _lock.AcquireInSessionAsync(session, proposal, token, endsSession: true), cancellationToken).ConfigureAwait(false);
+        return new Leadership(_store, Name, handle, candidacy);
     }
 
     /// <inheritdoc cref="ShortNames.WarnOfNamesakeAsync"/>

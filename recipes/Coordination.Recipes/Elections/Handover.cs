@@ -5,6 +5,10 @@ internal sealed class Handover(CoordinationNamespace store, Election election)
 {
     private readonly Key _key = election.Name.Append(SuccessionKeys.Handover);
 
+    /// <summary>Returns whether a name is the proposal or the lease of a candidate.</summary>
+    public static bool HasName(KeyValue candidate, string name) =>
+        candidate.Value == name || name.Equals(candidate.Lease.ToString(), StringComparison.OrdinalIgnoreCase);
+
     /// <inheritdoc cref="Election.HandOverAsync"/>
     public async Task<Leader> RunAsync(string candidate, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -54,7 +58,7 @@ internal sealed class Handover(CoordinationNamespace store, Election election)
         .KeyValues);
 
     private KeyValue Choose(List<KeyValue> queue, string name) =>
-        queue.FindAll(key => key.Value == name || name.Equals(key.Lease.ToString(), StringComparison.OrdinalIgnoreCase)) switch
+        queue.FindAll(key => HasName(key, name)) switch
         {
             [var only] => only,
             [] when queue.Count == 0 => throw new InvalidOperationException($"The election {election.Name} has no candidates."),

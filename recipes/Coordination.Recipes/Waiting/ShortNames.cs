@@ -46,8 +46,12 @@ internal static partial class ShortNames
             var found = await store.KeyValues.GetRangeAsync(KeyRange.Prefix($"{other}/"), Sample, cancellationToken).ConfigureAwait(false);
 
             // Without the prefix, only the value shows whether a key belongs to a lock or to an election.
-            if (found.KeyValues.Any(key => key.Key == $"{other}/{key.Lease}"
-                && (!hasPrefix || HolderDocument.IsOfLock(key.Value.Bytes.Span) == (prefix == Locks))))
+            var namesake = found.KeyValues.OrderBy(static key => key.CreateRevision).FirstOrDefault(key =>
+                key.Key == $"{other}/{key.Lease}" && (!hasPrefix || HolderDocument.IsOfLock(key.Value.Bytes.Span) == (prefix == Locks)));
+
+            // 'coordctl run' can hold both names with one lease.
+            if (namesake is not null && await store.KeyValues.GetAsync($"{name}/{namesake.Lease}", cancellationToken: cancellationToken)
+                .ConfigureAwait(false) is { KeyValue: null })
             {
                 LogNamesake(logger, name, other, prefix + shortName);
             }

@@ -42,10 +42,11 @@ public sealed class RunSettingsTests
         Assert.Equal(TimeSpan.FromSeconds(seconds), Read($"{flags} --port 1 -- sh").DrainTimeout);
 
     [Theory]
-    [InlineData("orders", "elections/orders")]
-    [InlineData("team/orders", "team/orders")]
-    public void A_short_name_is_the_election_of_hosts_with_that_name(string name, string election) =>
-        Assert.Equal(election, Read($"--leader {name} -- sh").Election);
+    [InlineData("orders", "elections/orders", null)]
+    [InlineData("team/orders", "elections/team/orders", "team/orders")]
+    [InlineData("elections/team/orders", "elections/team/orders", null)]
+    public void A_short_name_is_the_election_of_hosts_with_that_name(string name, string full, string? literal) =>
+        Assert.Equal(new ElectionName(full, literal), Read($"--leader {name} -- sh").Election);
 
     [Fact]
     public async Task The_health_changes_after_the_configured_failures()

@@ -69,6 +69,21 @@ public sealed class CoordinationClientExtensionsTests(SharedServers servers)
         Assert.Equal(isReported, log.Messages.Reader.TryRead(out _));
     }
 
+    [Fact]
+    public async Task A_leader_of_both_names_is_not_reported()
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        using var log = new CategoryLog<Election>();
+        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromMinutes(5), Cancelled);
+        var election = new Election(client.Root, "elections/mail/eu");
+        await using var full = await election.CampaignWithSessionAsync(session, "me", Cancelled);
+        await using var literal = await new Election(client.Root, "mail/eu").CampaignWithSessionAsync(session, "me", Cancelled);
+
+        await election.WarnOfNamesakeAsync(log, Cancelled);
+
+        Assert.False(log.Messages.Reader.TryRead(out _));
+    }
+
     [Theory, EveryServer(AndGrains = true)]
     public async Task A_message_counts_as_failed_without_an_acknowledgement_unless_the_loop_was_cancelled(ServerKind kind)
     {
