@@ -43,9 +43,11 @@ public static class CoordinationBuilderProxyExtensions
         var (shared, own) = (client.Options, proxy.ConfigureClient);
         proxy.ConfigureClient = options =>
         {
-            if (options.Tls is null)
+            // The client's endpoints no longer have the CA of their connection setting, which applies to that cluster only.
+            var isSameCluster = options.Endpoints.Intersect(client.Endpoints).Any();
+            if (options.Tls is null && !options.Endpoints.All(EndpointAddress.IsPlain))
             {
-                (options.Tls, options.ReloadTls) = (shared.Tls, shared.ReloadTls);
+                (options.Tls, options.ReloadTls) = (isSameCluster ? shared.TlsInUse : shared.Tls, shared.ReloadTls);
             }
 
             (options.RequestTimeout, options.AttemptTimeout) = (shared.RequestTimeout, shared.AttemptTimeout);

@@ -27,11 +27,8 @@ public static class CoordinationClientHostExtensions
         {
             if (builder.Configuration.GetConnectionString(connectionName) is { Length: > 0 } endpoints)
             {
-                settings.Endpoints.Clear();
-                foreach (var endpoint in endpoints.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
-                {
-                    settings.Endpoints.Add(new Uri(endpoint, UriKind.RelativeOrAbsolute));
-                }
+                SettingsReader.ReplaceEndpoints(
+                    settings, endpoints.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
             }
 
             configure?.Invoke(settings);

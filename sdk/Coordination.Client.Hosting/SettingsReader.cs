@@ -12,19 +12,25 @@ internal static class SettingsReader
     {
         new WithoutEndpoints(configuration).Bind(settings);
         settings.Misspelt.AddRange(MisspeltSettings.Find(configuration));
-        var section = configuration.GetSection(nameof(CoordinationSettings.Endpoints));
-        foreach (var text in section.GetChildren().Select(child => child.Value).Prepend(section.Value).OfType<string>())
+        if (ConfiguredList.Find(configuration.GetSection(nameof(CoordinationSettings.Endpoints))) is { } endpoints)
         {
-            foreach (var endpoint in text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+            ReplaceEndpoints(settings, endpoints);
+        }
+    }
+
+    public static void ReplaceEndpoints(CoordinationSettings settings, IEnumerable<string> endpoints)
+    {
+        settings.Endpoints.Clear();
+        settings.TextEndpoints.Clear();
+        foreach (var endpoint in endpoints)
+        {
+            if (Uri.TryCreate(endpoint, UriKind.RelativeOrAbsolute, out var address))
             {
-                if (Uri.TryCreate(endpoint, UriKind.RelativeOrAbsolute, out var address))
-                {
-                    settings.Endpoints.Add(address);
-                }
-                else
-                {
-                    settings.TextEndpoints.Add(endpoint);
-                }
+                settings.Endpoints.Add(address);
+            }
+            else
+            {
+                settings.TextEndpoints.Add(endpoint);
             }
         }
     }

@@ -61,7 +61,7 @@ public sealed class CoordinationClientOptions
     /// <summary>
     /// Gets or sets the TLS options for <c>https</c> endpoints, such as trusted authorities and the client certificate. Changes of this
     /// object apply to new connections, so that a program can replace its certificate. To send intermediate certificates, too, set
-    /// <see cref="SslClientAuthenticationOptions.ClientCertificateContext"/>.
+    /// <see cref="SslClientAuthenticationOptions.ClientCertificateContext"/>. With these options, <c>http</c> endpoints are errors.
     /// </summary>
     /// <value>
     /// The default is null: no client certificate, and the CA in an endpoint that ends with <c>#ca=...</c>, or else those of the system.
@@ -183,6 +183,8 @@ public sealed class CoordinationClientOptions
     /// <summary>Gets <see cref="Tls"/>, or else options for the CA in the endpoints; null without both.</summary>
     internal SslClientAuthenticationOptions? TlsInUse => Tls ?? (Authority is { } text ? EndpointAuthority.CreateTls(text) : null);
 
+    private bool HasTls => Tls is not null || Authority is not null;
+
     private string? Authority => EndpointAuthority.FindText(string.Join(',', WrittenEndpoints));
 
     private IEnumerable<string> WrittenEndpoints => Endpoints.Select(endpoint => endpoint?.OriginalString ?? "").Concat(TextEndpoints);
@@ -194,7 +196,9 @@ public sealed class CoordinationClientOptions
     public IReadOnlyList<string> FindErrors()
     {
         List<string> errors = [];
-        if (ReadEndpoints(errors).Count == 0 && errors.Count == 0)
+        var endpoints = ReadEndpoints(errors);
+        errors.AddRange(endpoints.Select(FindTlsError).OfType<string>());
+        if (endpoints.Count == 0 && errors.Count == 0)
         {
             errors.Add($"{nameof(Endpoints)} is empty: name at least one server.");
         }
@@ -248,6 +252,12 @@ public sealed class CoordinationClientOptions
     /// <summary>Returns the addresses of the servers, and adds an error for each entry that is not an address.</summary>
     internal IReadOnlyList<Uri> ReadEndpoints(List<string> errors) =>
     [
-        .. WrittenEndpoints.SelectMany(text => EndpointAddress.Read(text, hasTls: Tls is not null || Authority is not null, errors)),
+        .. WrittenEndpoints.SelectMany(text => EndpointAddress.Read(text, HasTls, errors)),
     ];
+
+    /// <summary>Returns why the TLS settings forbid an address; null if they allow it.</summary>
+    internal string? FindTlsError(Uri address) => HasTls && EndpointAddress.IsPlain(address)
+        ? $"The endpoint 'http://{address.Authority}' has no TLS, but a CA or another TLS setting is given. "
+            + "Use https://, or remove that setting."
+        : null;
 }

@@ -1,3 +1,4 @@
+using Coordination.Client.Hosting;
 using Coordination.Orleans.Embedded;
 using Coordination.Server;
 using Microsoft.Extensions.Configuration;
@@ -33,8 +34,8 @@ internal sealed class EmbeddedClusteringBuilder : IProviderBuilder<ISiloBuilder>
         {
             ProviderSection.CheckKeys(configurationSection, Keys);
             configurationSection.Bind(store);
-            AddList(configurationSection[nameof(store.Seeds)], store.Seeds);
-            AddList(configurationSection[nameof(store.InitialMembers)], store.InitialMembers);
+            ReadList(configurationSection.GetSection(nameof(store.Seeds)), store.Seeds);
+            ReadList(configurationSection.GetSection(nameof(store.InitialMembers)), store.InitialMembers);
             if (FindTls(configurationSection) is { } tls)
             {
                 store.ConfigureNode = node => node with { PeerTls = tls };
@@ -46,18 +47,18 @@ internal sealed class EmbeddedClusteringBuilder : IProviderBuilder<ISiloBuilder>
         builder.UseEmbeddedCoordinationClustering(store =>
         {
             ProviderSection.CheckKeys(configurationSection, Keys);
-            configurationSection.GetSection(nameof(store.Seeds)).Bind(store.Seeds);
-            AddList(configurationSection[nameof(store.Seeds)], store.Seeds);
+            ReadList(configurationSection.GetSection(nameof(store.Seeds)), store.Seeds);
             store.Tls = FindTls(configurationSection) ?? store.Tls;
         });
 
     private static TlsOptions? FindTls(IConfigurationSection section) =>
         section.GetSection(Tls).Get<TlsOptions>(static binder => binder.ErrorOnUnknownConfiguration = true);
 
-    /// <summary>The binder reads only arrays, but a variable usually has its URLs in one text.</summary>
-    private static void AddList(string? text, IList<Uri> urls)
+    /// <summary>Replaces the binder's list, which has the arrays of all sources and lacks URLs in one text.</summary>
+    private static void ReadList(IConfigurationSection section, IList<Uri> urls)
     {
-        foreach (var url in text?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [])
+        urls.Clear();
+        foreach (var url in ConfiguredList.Find(section) ?? [])
         {
             urls.Add(new Uri(url, UriKind.RelativeOrAbsolute));
         }

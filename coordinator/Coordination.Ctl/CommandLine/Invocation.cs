@@ -75,9 +75,10 @@ internal sealed class Invocation(ParsedArguments parsed) : IAsyncDisposable
     private IReadOnlyList<(string Name, Uri Address)> ReadAddresses(CoordinationClientOptions options)
     {
         var endpoints = Settings.Text("discovery-srv") is { Length: > 0 } domain
-            ? ServiceRecords.FindEndpoints(domain, Settings.Text("discovery-srv-name"), Settings.Is("insecure-discovery"))
+            ? ServiceRecords.FindEndpoints(
+                domain, Settings.Text("discovery-srv-name"), acceptsPlain: options.Tls is null && Settings.Is("insecure-discovery"))
             : Settings.Text("endpoints");
-        return ConnectionSettings.ReadAddresses(endpoints, options.Tls is not null || !Settings.Is("insecure-transport"));
+        return ConnectionSettings.ReadAddresses(endpoints, options, prefersTls: !Settings.Is("insecure-transport"));
     }
 
     private static OutputFormat ReadFormat(string name) => name switch

@@ -50,7 +50,7 @@ internal sealed class Connection : IDisposable
         var members = await CallAsync(static (server, call) => server.Cluster.MemberListAsync(new(), call));
         string[] urls =
         [
-            .. members.Members.SelectMany(member => withWitness ? member.ClientURLs.Concat(member.StatusURLs) : member.ClientURLs)
+            .. members.Members.SelectMany(member => SelectUsable(member.ClientURLs.Concat(withWitness ? member.StatusURLs : [])))
                 .Distinct(StringComparer.Ordinal),
         ];
         var former = Servers;
@@ -130,6 +130,11 @@ internal sealed class Connection : IDisposable
 
         _signingIn.Dispose();
     }
+
+    /// <summary>Omits a member's URLs that the TLS options forbid. If it has no others, they stay, and their calls fail.</summary>
+    private IEnumerable<string> SelectUsable(IEnumerable<string> urls) => urls
+        .GroupBy(url => Uri.TryCreate(url, UriKind.Absolute, out var address) && _options.FindTlsError(address) is null)
+        .OrderByDescending(static usable => usable.Key).Take(1).SelectMany(static best => best);
 
     /// <summary>Selects the next server, unless a concurrent call has already done so.</summary>
     private void Leave(ServerEndpoint failed)

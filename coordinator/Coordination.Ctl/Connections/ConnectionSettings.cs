@@ -41,6 +41,17 @@ internal static class ConnectionSettings
             : all;
     }
 
+    /// <summary>Returns the addresses in a text with commas, for calls with the given options.</summary>
+    /// <exception cref="CommandException">An address is invalid, or the TLS options forbid it.</exception>
+    public static IReadOnlyList<(string Name, Uri Address)> ReadAddresses(
+        string text, CoordinationClientOptions options, bool prefersTls = false)
+    {
+        var all = ReadAddresses(text, hasTls: options.Tls is not null || prefersTls);
+        return all.Select(server => options.FindTlsError(server.Address)).OfType<string>().FirstOrDefault() is { } error
+            ? throw CommandException.BadArguments(error)
+            : all;
+    }
+
     /// <summary>Returns the TLS options of the global flags. Without <c>--cacert</c>, the CA in the endpoints or context applies.</summary>
     public static SslClientAuthenticationOptions? ReadTls(ParsedArguments parsed, bool skipsVerification) => ReadTls(
         parsed.Text("cacert"), parsed.Text("cert"), parsed.Text("key"), skipsVerification,

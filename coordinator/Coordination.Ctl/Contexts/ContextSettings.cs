@@ -29,8 +29,8 @@ internal static class ContextSettings
             .ToDictionary(static flag => flag, flag => Files.Contains(flag) ? Path.GetFullPath(parsed.Text(flag)) : parsed.Text(flag));
         if (!context.ContainsKey("discovery-srv"))
         {
-            context["endpoints"] = string.Join(
-                ',', ConnectionSettings.ReadAddresses(parsed.Text("endpoints"), tls is not null).Select(static address => address.Name));
+            var addresses = ConnectionSettings.ReadAddresses(parsed.Text("endpoints"), new CoordinationClientOptions { Tls = tls });
+            context["endpoints"] = string.Join(',', addresses.Select(static address => address.Name));
         }
 
         if (EndpointAuthority.FindText(parsed.Text("endpoints")) is { } authority)

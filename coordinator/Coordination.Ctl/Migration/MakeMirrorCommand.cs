@@ -102,10 +102,11 @@ internal static class MakeMirrorCommand
             Password = password ?? inUrl?.Password,
             HasOnlyGivenUser = true,
             Tls = ConnectionSettings.ReadTls(
-                parsed.Text("dest-cacert"), parsed.Text("dest-cert"), parsed.Text("dest-key"), skipsVerification: false),
+                parsed.Text("dest-cacert"), parsed.Text("dest-cert"), parsed.Text("dest-key"), skipsVerification: false,
+                EndpointAuthority.FindText(parsed[0])),
         };
-        var hasTls = options.Tls is not null || !parsed.Is("dest-insecure-transport");
-        return new Connection(ConnectionSettings.ReadAddresses(parsed[0], hasTls), options, parsed.Duration("command-timeout"));
+        var servers = ConnectionSettings.ReadAddresses(parsed[0], options, prefersTls: !parsed.Is("dest-insecure-transport"));
+        return new Connection(servers, options, parsed.Duration("command-timeout"));
     }
 
     /// <summary>Copies the current values, page by page, and returns their revision.</summary>

@@ -80,13 +80,14 @@ internal static class MigrateCommand
         var options = new CoordinationClientOptions
         {
             Tls = ConnectionSettings.ReadTls(
-                parsed.Text("from-cacert"), parsed.Text("from-cert"), parsed.Text("from-key"), skipsVerification: false),
+                parsed.Text("from-cacert"), parsed.Text("from-cert"), parsed.Text("from-key"), skipsVerification: false,
+                EndpointAuthority.FindText(parsed.Text("from"))),
             UserName = user[0].Length > 0 ? user[0] : inUrl?.Name,
             Password = user.Length > 1 ? user[1] : inUrl?.Password,
             HasOnlyGivenUser = true,
         };
         return new Connection(
-            ConnectionSettings.ReadAddresses(parsed.Text("from"), options.Tls is not null), options, parsed.Duration("command-timeout"));
+            ConnectionSettings.ReadAddresses(parsed.Text("from"), options), options, parsed.Duration("command-timeout"));
     }
 
     private static async Task CopyAsync(ParsedArguments parsed, Connection source)

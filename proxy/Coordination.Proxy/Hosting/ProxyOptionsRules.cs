@@ -16,7 +16,7 @@ internal static class ProxyOptionsRules
         else
         {
             // The client calls them Endpoints, and these options Coordinators.
-            errors.AddRange(StoreClient.OptionsOf(options, tls: null, loggers: null, meters: null).FindErrors()
+            errors.AddRange(StoreClient.OptionsOf(options, CreateEmptyTls(options.CoordinatorTls), loggers: null, meters: null).FindErrors()
                 .Select(error => error.Replace(
                     nameof(CoordinationClientOptions.Endpoints), nameof(options.Coordinators), StringComparison.Ordinal)));
         }
@@ -101,11 +101,15 @@ internal static class ProxyOptionsRules
 
             if (registry.Coordinators.Count > 0 || options.Coordinators.Count > 0)
             {
-                foreach (var error in RegistrySet.OptionsOf(options, registry, tls: null, loggers: null, meters: null).FindErrors())
+                var tls = CreateEmptyTls(registry.Tls ?? options.CoordinatorTls);
+                foreach (var error in RegistrySet.OptionsOf(options, registry, tls, loggers: null, meters: null).FindErrors())
                 {
                     yield return $"The registry '{registry.Name}': {error}";
                 }
             }
         }
     }
+
+    /// <summary>The client's validation only needs to know whether there are TLS settings. Their files are checked separately.</summary>
+    private static System.Net.Security.SslClientAuthenticationOptions? CreateEmptyTls(TlsFiles? files) => files is null ? null : new();
 }

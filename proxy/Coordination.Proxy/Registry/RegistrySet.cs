@@ -48,13 +48,16 @@ internal sealed class RegistrySet : IAsyncDisposable
         IMeterFactory? meters)
     {
         var isSameCluster = registry.Coordinators.Count == 0;
+
+        // Another cluster without TLS does not inherit the TLS settings of the first one.
+        var isPlain = registry.Tls is null && registry.Coordinators.All(EndpointAddress.IsPlain);
         var client = new CoordinationClientOptions
         {
             Namespace = registry.Namespace,
             UserName = registry.UserName ?? (isSameCluster ? first.UserName : null),
             Password = registry.Password ?? (isSameCluster ? first.Password : null),
             Zone = isSameCluster ? first.Zone : null,
-            Tls = (isSameCluster ? first.JoinedTls : null) ?? tls,
+            Tls = isSameCluster ? first.JoinedTls ?? tls : isPlain ? null : tls,
             LoggerFactory = loggers,
             MeterFactory = meters,
 

@@ -96,6 +96,12 @@ internal sealed class Endpoint : IDisposable
             // which is the task of the pool.
             ConnectCallback = (context, cancellationToken) =>
             {
+                // Validation does not see the addresses that come from a member list.
+                if (options.FindTlsError(address) is { } error)
+                {
+                    throw new IOException(error);
+                }
+
                 options.ReloadTls?.Invoke();
                 return ConnectAsync((EndPoint?)socket ?? context.DnsEndPoint, tls, context.DnsEndPoint.Host, cancellationToken);
             },

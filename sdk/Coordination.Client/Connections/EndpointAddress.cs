@@ -65,6 +65,9 @@ internal static class EndpointAddress
         return end > start && address.AsSpan(start..end).Contains(':') ? address.Remove(start, end + 1 - start) : address;
     }
 
+    /// <summary>Returns whether calls to an address cross the network without TLS.</summary>
+    public static bool IsPlain(Uri address) => address.IsAbsoluteUri && address.Scheme == Uri.UriSchemeHttp;
+
     /// <summary>Returns the file of a unix socket; null for an address of the network.</summary>
     public static string? FindSocketFile(Uri address) =>
         address.Scheme is "unix" or "unixs"

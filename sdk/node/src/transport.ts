@@ -61,7 +61,8 @@ export class Transport {
 
   constructor(options: ConnectionOptions) {
     const urls = [options.endpoints].flat().flatMap((list) => list.split(","));
-    this.#endpoints = urls.filter((url) => url.trim() !== "").map((url) => parseEndpoint(url, options.tls !== undefined));
+    const needsTls = options.tls !== undefined || urls.some((url) => url.includes("#ca="));
+    this.#endpoints = urls.filter((url) => url.trim() !== "").map((url) => parseEndpoint(url, needsTls));
     if (this.#endpoints.length === 0) {
       throw new TypeError("endpoints is empty; name at least one member");
     }
@@ -215,7 +216,8 @@ export function segment(name: string): string {
 function parseEndpoint(endpoint: string, needsTls: boolean): URL {
   const shown = endpoint.replace(/[^/]*@/, "");
   if (!(needsTls ? /^https:\/\//i : /^https?:\/\//i).test(endpoint.trim())) {
-    throw new TypeError(`the endpoint "${shown}" must begin with ${needsTls ? "https://, because tls is set" : "http:// or https://"}`);
+    const schemes = needsTls ? "https://, because tls or a CA is set" : "http:// or https://";
+    throw new TypeError(`the endpoint "${shown}" must begin with ${schemes}`);
   }
 
   // The error of the constructor would contain the password.

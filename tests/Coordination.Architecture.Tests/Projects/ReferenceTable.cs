@@ -207,7 +207,8 @@ internal static class ReferenceTable
 
         // The only package that brings the server: it runs inside the application.
         ["Coordination.Orleans.Embedded"] = new(
-            "sdk", ["Coordination.Client", "Coordination.Orleans", "Coordination.Server", "Coordination.Silo"],
+            "sdk",
+            ["Coordination.Client", "Coordination.Client.Hosting", "Coordination.Orleans", "Coordination.Server", "Coordination.Silo"],
             ["Microsoft.Orleans.", .. Hosted]),
 
         // Routes and settings as users declare them, for the proxy, and for the explanations of coordctl and the console.
