@@ -56,6 +56,9 @@ public sealed class PartitionReplica
     /// <summary>Gets a value that indicates whether the replica is the leader.</summary>
     public bool IsLeader => _loop.Published.IsLeader;
 
+    /// <summary>Gets a value that indicates whether this replica knows a leader.</summary>
+    public bool HasLeader => _loop.Published.Leader != 0;
+
     /// <summary>
     /// Gets a task that completes when the replica can serve: when it has first applied an entry of the current leader's term.
     /// </summary>

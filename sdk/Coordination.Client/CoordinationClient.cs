@@ -63,6 +63,9 @@ public sealed class CoordinationClient : IAsyncDisposable
     /// <summary>Gets the zone of the options; null for none.</summary>
     internal string? Zone => _connections.Zone;
 
+    /// <summary>Gets the id of the cluster that requests are restricted to; null if there is none.</summary>
+    internal string? PinnedCluster => _connections.Endpoints.Pin?.Id;
+
     /// <summary>Gets the client for keys and values in the namespace of the options.</summary>
     public KeyValueClient KeyValues => _root.KeyValues;
 

@@ -1,3 +1,4 @@
+using Coordination.Api.Calls;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Abstractions;
 using Microsoft.AspNetCore.Http.Features;
@@ -5,7 +6,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Coordination.Api.Unary;
 
 /// <summary>Passes each request to a method of the <see cref="UnaryCatalog"/>, or to ASP.NET's pipeline.</summary>
-internal sealed class UnaryApplication<TContext>(IHttpApplication<TContext> behind, UnaryCatalog catalog) : IHttpApplication<UnaryContext>
+internal sealed class UnaryApplication<TContext>(IHttpApplication<TContext> behind, UnaryCatalog catalog, ExpectedCluster cluster)
+    : IHttpApplication<UnaryContext>
     where TContext : notnull
 {
     public UnaryContext CreateContext(IFeatureCollection contextFeatures)
@@ -17,7 +19,9 @@ internal sealed class UnaryApplication<TContext>(IHttpApplication<TContext> behi
     }
 
     public Task ProcessRequestAsync(UnaryContext context) =>
-        context.IsUnary ? context.Method.InvokeAsync(context.Features) : behind.ProcessRequestAsync((TContext)context.Behind);
+        !cluster.TryAdmit(context.Features) ? Task.CompletedTask
+        : context.IsUnary ? context.Method.InvokeAsync(context.Features)
+        : behind.ProcessRequestAsync((TContext)context.Behind);
 
     public void DisposeContext(UnaryContext context, Exception? exception)
     {

@@ -15,6 +15,7 @@ internal sealed class Connection : IDisposable
 {
     private const string AuthenticationDisabled = "etcdserver: authentication is not enabled";
     private static readonly Metadata.Entry NeedsLeader = new("hasleader", "true");
+    private static readonly Metadata.Entry AnyCluster = new(ClusterGuard.Header, ClusterGuard.Any);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly CoordinationClientOptions _options;
@@ -22,11 +23,12 @@ internal sealed class Connection : IDisposable
     private Metadata? _headers;
     private int _current;
 
-    public Connection(IEnumerable<(string Name, Uri Address)> servers, CoordinationClientOptions options, TimeSpan timeout)
+    public Connection(IReadOnlyList<(string Name, Uri Address)> servers, CoordinationClientOptions options, TimeSpan timeout)
     {
         _options = options;
         Timeout = timeout;
-        Servers = [.. servers.Select(server => new ServerEndpoint(server.Name, new Endpoint(server.Address, options)))];
+        var pin = servers.DistinctBy(static server => server.Address).Count() is > 1 and var count ? new ClusterPin(count) : null;
+        Servers = [.. servers.Select(server => new ServerEndpoint(server.Name, new Endpoint(server.Address, options, pin)))];
     }
 
     /// <summary>Gets the servers, in the order of <c>--endpoints</c>.</summary>
@@ -91,15 +93,17 @@ internal sealed class Connection : IDisposable
 
         // A member that is cut off would use up the time. If none has a leader, some calls work without one.
         return await RetryAsync(
-            only: null, server => SendAsync(server, call, Servers.Count > 1 && attempts++ < Servers.Count, limit.Token), limit.Token);
+            only: null,
+            server => SendAsync(server, call, Servers.Count > 1 && attempts++ < Servers.Count ? [NeedsLeader] : [], limit.Token),
+            limit.Token);
     }
 
-    /// <summary>Sends a call to one server, and waits until it can be reached.</summary>
+    /// <summary>Sends a call to one server of any cluster, and waits until it can be reached.</summary>
     /// <exception cref="RpcException">The server refused the call, or did not respond in time.</exception>
     public async Task<T> CallAsync<T>(ServerEndpoint server, Func<Endpoint, CallOptions, AsyncUnaryCall<T>> call)
     {
         using var limit = new CancellationTokenSource(Timeout);
-        return await RetryAsync(server, chosen => SendAsync(chosen, call, needsLeader: false, limit.Token), limit.Token);
+        return await RetryAsync(server, chosen => SendAsync(chosen, call, [AnyCluster], limit.Token), limit.Token);
     }
 
     /// <summary>Opens a stream on a server that responds.</summary>
@@ -185,12 +189,12 @@ internal sealed class Connection : IDisposable
     }
 
     private async Task<T> SendAsync<T>(
-        ServerEndpoint server, Func<Endpoint, CallOptions, AsyncUnaryCall<T>> call, bool needsLeader, CancellationToken timeout)
+        ServerEndpoint server, Func<Endpoint, CallOptions, AsyncUnaryCall<T>> call, Metadata added, CancellationToken timeout)
     {
         try
         {
             var headers = await SignInAsync(server, timeout);
-            using var running = call(server.Calls, new CallOptions(needsLeader ? [.. headers, NeedsLeader] : headers, null, timeout));
+            using var running = call(server.Calls, new CallOptions([.. headers, .. added], null, timeout));
             return await running.ResponseAsync;
         }
         catch (Exception error) when (error is RpcException or OperationCanceledException && timeout.IsCancellationRequested)

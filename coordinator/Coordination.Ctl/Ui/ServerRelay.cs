@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Text.Json.Nodes;
+using Coordination.Client;
 using Coordination.Recipes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
@@ -18,10 +19,10 @@ internal sealed class ServerRelay(IReadOnlyList<Uri> servers, SslClientAuthentic
     private static readonly string[] Forwarded = [HeaderNames.Authorization, HeaderNames.Accept, HeaderNames.XRequestedWith];
     private static readonly string[] OwnNames = ["127.0.0.1", "localhost"];
 
-    private readonly HttpClient _client = new(CreateHandler(tls)) { Timeout = Timeout.InfiniteTimeSpan };
+    private readonly List<HttpClient> _clients = CreateClients(servers, tls);
     private int _current;
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose() => _clients.ForEach(static client => client.Dispose());
 
     public async Task SendAsync(HttpContext http)
     {
@@ -41,7 +42,7 @@ internal sealed class ServerRelay(IReadOnlyList<Uri> servers, SslClientAuthentic
             try
             {
                 using var request = Create(http.Request, servers[server], content);
-                using var response = await _client.SendAsync(
+                using var response = await _clients[server].SendAsync(
                     request, HttpCompletionOption.ResponseHeadersRead, http.RequestAborted);
                 await ReturnAsync(response, http);
                 return;
@@ -67,6 +68,16 @@ internal sealed class ServerRelay(IReadOnlyList<Uri> servers, SslClientAuthentic
 
     private static bool HasNoConnection(Exception failure) =>
         HttpRepeats.IsUnsent(failure) || failure is OperationCanceledException { InnerException: TimeoutException };
+
+    private static List<HttpClient> CreateClients(IReadOnlyList<Uri> servers, SslClientAuthenticationOptions? tls)
+    {
+        var pin = new ClusterPin(servers.Distinct().Count());
+        return
+        [
+            .. from server in servers
+               select new HttpClient(new ClusterGuard(pin, server, null, CreateHandler(tls))) { Timeout = Timeout.InfiniteTimeSpan },
+        ];
+    }
 
     private static SocketsHttpHandler CreateHandler(SslClientAuthenticationOptions? tls)
     {

@@ -213,7 +213,7 @@ internal static class NodeServices
         {
             var replica = provider.GetRequiredService<PartitionReplica>();
             return new LeaderMonitor(
-                () => replica.GetStatus().Leader != 0, provider.GetRequiredService<EtcdServiceOptions>().ElectionTimeout,
+                () => replica.HasLeader, provider.GetRequiredService<EtcdServiceOptions>().ElectionTimeout,
                 provider.GetRequiredService<TimeProvider>());
         });
         services.AddSingleton<WitnessCalls>();
@@ -228,6 +228,7 @@ internal static class NodeServices
         services.AddSingleton(static provider => provider.GetRequiredService<LocalClients>().Anonymous);
         services.AddSingleton(typeof(ServicePerUser<>));
         services.AddSingleton<CallSetup>();
+        services.AddSingleton<ExpectedCluster>();
         AddUnaryServer(services);
     }
 
@@ -330,7 +331,7 @@ internal static class NodeServices
         services.AddSingleton<IServer>(provider => new UnaryServer(
             (IServer)ActivatorUtilities.CreateInstance(provider, behind.ImplementationType ?? throw new InvalidOperationException(
                 "The services of etcd's API are added after the server that they stand in front of.")),
-            provider.GetRequiredService<UnaryCatalog>()));
+            provider.GetRequiredService<UnaryCatalog>(), provider.GetRequiredService<ExpectedCluster>()));
     }
 
     /// <summary>Starts the background tasks that keep the partitions as their map describes them.</summary>

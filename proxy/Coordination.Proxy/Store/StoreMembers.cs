@@ -36,7 +36,7 @@ internal sealed partial class StoreMembers : ITargetSource, IDisposable
     /// </summary>
     public IRelayTarget? Choose(IPAddress client, IReadOnlyList<IRelayTarget> tried)
     {
-        StoreMember[] left = [.. All.Where(member => !tried.Contains(member))];
+        StoreMember[] left = [.. All.Where(member => !tried.Contains(member) && member.Problem != StoreProbe.OtherCluster)];
         var start = left.Length == 0 ? 0 : (int)(Interlocked.Increment(ref _turn) % (uint)left.Length);
         return left.Select((member, place) => (Member: member, Turn: (place + left.Length - start) % left.Length))
             .OrderByDescending(candidate => candidate.Member.IsHealthy)

@@ -51,7 +51,7 @@ internal sealed class StoreMonitor : BackgroundService
     {
         var all = _members.All;
         await Task.WhenAll(all.Select(async member =>
-            _members.RecordProbe(member, await _probe.FindProblemAsync(member, cancellationToken))));
+            _members.RecordProbe(member, await _probe.FindProblemAsync(member, _store.Client.PinnedCluster, cancellationToken))));
         _members.CloseUnhealthy();
         if (isListed || !all.Any(member => member.IsListed))
         {

@@ -10,6 +10,8 @@ namespace Coordination.Proxy;
 /// <summary>Checks the health of a member of the store's cluster by its <c>/health</c> endpoint. Any thread.</summary>
 internal sealed class StoreProbe : IDisposable
 {
+    public const string OtherCluster = "it belongs to another cluster.";
+
     public static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(2);
 
     private readonly HttpClient _client;
@@ -32,12 +34,19 @@ internal sealed class StoreProbe : IDisposable
     }
 
     /// <summary>Returns the error of a member; null if it is healthy.</summary>
-    public async Task<string?> FindProblemAsync(StoreMember member, CancellationToken cancellationToken)
+    public async Task<string?> FindProblemAsync(StoreMember member, string? cluster, CancellationToken cancellationToken)
     {
         try
         {
-            using var response = await _client.GetAsync(new Uri(member.Url, "/health"), cancellationToken);
-            return response.StatusCode == HttpStatusCode.OK ? null : $"its /health returns {(int)response.StatusCode}.";
+            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(member.Url, "/health"));
+            request.Headers.Add(ClusterGuard.Header, cluster ?? ClusterGuard.Any);
+            using var response = await _client.SendAsync(request, cancellationToken);
+            return response.StatusCode switch
+            {
+                HttpStatusCode.OK => null,
+                HttpStatusCode.PreconditionFailed => OtherCluster,
+                var status => $"its /health returns {(int)status}.",
+            };
         }
         catch (Exception failure) when (IsFailure(failure, cancellationToken))
         {

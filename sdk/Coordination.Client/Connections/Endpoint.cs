@@ -13,12 +13,15 @@ internal sealed class Endpoint : IDisposable
 {
     private readonly GrpcChannel? _channel;
     private readonly CoordinationClientOptions _options;
+    private readonly ClusterPin? _pin;
+    private readonly Action<Uri>? _onPinned;
     private readonly bool _servesBatches;
     private readonly ConcurrentDictionary<uint, WriteBatcher> _writes = new(concurrencyLevel: 1, capacity: 1);
 
-    public Endpoint(Uri address, CoordinationClientOptions options)
+    public Endpoint(Uri address, CoordinationClientOptions options, ClusterPin? pin = null, Action<Uri>? onPinned = null)
     {
         Address = address;
+        (_pin, _onPinned) = (pin, onPinned);
         _options = options;
         CallInvoker calls;
         if (options.CallInvokers is { } invokers)
@@ -27,7 +30,7 @@ internal sealed class Endpoint : IDisposable
         }
         else
         {
-            _channel = Connect(address, options);
+            _channel = Connect();
             calls = _channel.CreateCallInvoker();
         }
 
@@ -61,6 +64,11 @@ internal sealed class Endpoint : IDisposable
 
     public WatchProbe WatchProbe { get; }
 
+    /// <summary>Gets the URL of requests. Servers on unix sockets ignore the host name.</summary>
+    private Uri Url => EndpointAddress.FindSocketFile(Address) is null
+        ? Address
+        : new Uri(Address.Scheme == "unix" ? "http://localhost" : "https://localhost");
+
     /// <summary>Returns the sender of a partition's writes, which may share a call.</summary>
     public WriteBatcher WritesOf(uint partition) =>
         _writes.GetOrAdd(partition, static (_, self) => new WriteBatcher(self.Calls, self._servesBatches), this);
@@ -69,17 +77,42 @@ internal sealed class Endpoint : IDisposable
     /// Returns a new connection for one stream, or null if the endpoint uses no network. When a NAT gateway drops its state, the shared
     /// connection is silent until its ping times out. Closing that connection earlier would break the calls to a server that is only slow.
     /// </summary>
-    public GrpcChannel? ConnectSeparately() => _channel is null ? null : Connect(Address, _options);
+    public GrpcChannel? ConnectSeparately() => _channel is null ? null : Connect();
+
+    /// <summary>Sends a request without a user on a temporary connection, so that the <see cref="ClusterPin"/> sees the response.</summary>
+    public async Task IdentifyAsync()
+    {
+        using var http = new HttpClient(CreateHandler(Address, _options))
+        {
+            DefaultRequestVersion = HttpVersion.Version20,
+            DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Timeout = _options.RequestTimeout,
+        };
+        try
+        {
+            (await http.GetAsync(new Uri(Url, "/version"), HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false)).Dispose();
+        }
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        {
+            // The first call to this endpoint identifies it, or reports the failure.
+        }
+    }
 
     public void Dispose() => _channel?.Dispose();
 
-    private static GrpcChannel Connect(Uri address, CoordinationClientOptions options)
+    private GrpcChannel Connect() => GrpcChannel.ForAddress(Url, new GrpcChannelOptions
+    {
+        HttpHandler = CreateHandler(Address, _options),
+        DisposeHttpClient = true,
+        MaxReceiveMessageSize = null,
+        MaxSendMessageSize = null,
+        MaxRetryAttempts = null,
+    });
+
+    private HttpMessageHandler CreateHandler(Uri address, CoordinationClientOptions options)
     {
         var socket = EndpointAddress.FindSocketFile(address) is { } file ? new UnixDomainSocketEndPoint(file) : null;
-
-        // Servers on unix sockets ignore the host name.
-        var url = socket is null ? address : new Uri(address.Scheme == "unix" ? "http://localhost" : "https://localhost");
-        var tls = url.Scheme == Uri.UriSchemeHttps ? options.TlsInUse : null;
+        var tls = Url.Scheme == Uri.UriSchemeHttps ? options.TlsInUse : null;
         var handler = new SocketsHttpHandler
         {
             UseProxy = false,
@@ -106,14 +139,7 @@ internal sealed class Endpoint : IDisposable
                 return ConnectAsync((EndPoint?)socket ?? context.DnsEndPoint, tls, context.DnsEndPoint.Host, cancellationToken);
             },
         };
-        return GrpcChannel.ForAddress(url, new GrpcChannelOptions
-        {
-            HttpHandler = handler,
-            DisposeHttpClient = true,
-            MaxReceiveMessageSize = null,
-            MaxSendMessageSize = null,
-            MaxRetryAttempts = null,
-        });
+        return _pin is null ? handler : new ClusterGuard(_pin, address, _onPinned, handler);
     }
 
     /// <summary>

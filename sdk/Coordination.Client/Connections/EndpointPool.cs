@@ -27,7 +27,9 @@ internal sealed class EndpointPool : IDisposable
     public EndpointPool(CoordinationClientOptions options, Telemetry telemetry)
     {
         _telemetry = telemetry;
-        _endpoints = [.. options.ReadEndpoints([]).Distinct().Select(address => new Endpoint(address, options))];
+        Uri[] addresses = [.. options.ReadEndpoints([]).Distinct()];
+        Pin = addresses.Length > 1 ? new ClusterPin(addresses.Length) : null;
+        _endpoints = [.. addresses.Select(address => new Endpoint(address, options, Pin, IdentifyOthers))];
         _health = new Health[_endpoints.Count];
         _isNear = new bool[_endpoints.Count];
         _outages = [.. _endpoints.Select(_ => new EndpointOutage())];
@@ -67,6 +69,9 @@ internal sealed class EndpointPool : IDisposable
             }
         }
     }
+
+    /// <summary>Gets the choice of the cluster; null if there is only one endpoint.</summary>
+    public ClusterPin? Pin { get; }
 
     /// <summary>Gets all endpoints.</summary>
     public IReadOnlyList<Endpoint> All => _endpoints;
@@ -192,6 +197,15 @@ internal sealed class EndpointPool : IDisposable
         foreach (var endpoint in _endpoints)
         {
             endpoint.Dispose();
+        }
+    }
+
+    /// <summary>Finds the cluster's other endpoints while it is alive. The one in use may not return after a restore.</summary>
+    private void IdentifyOthers(Uri known)
+    {
+        foreach (var endpoint in _endpoints.Where(endpoint => endpoint.Address != known))
+        {
+            _ = endpoint.IdentifyAsync();
         }
     }
 

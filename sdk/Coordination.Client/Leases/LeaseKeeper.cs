@@ -52,7 +52,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         _attemptTimeout = options.AttemptTimeout;
         _schedule = new RenewalSchedule(Time, options.AttemptTimeout);
         Standby = options.CallInvokers is null && Time is SuspendAwareTime
-            ? new StandbyKeeper(endpoints.All, new BlockingGateway(options, authenticator), Time, AcceptFromStandby)
+            ? new StandbyKeeper(endpoints.All, new BlockingGateway(options, authenticator, endpoints.Pin), Time, AcceptFromStandby)
             : null;
     }
 

@@ -13,7 +13,7 @@ namespace Coordination.Client;
 /// Calls etcd's JSON gateway with blocking sockets. <see cref="HttpClient"/> cannot do that: even its synchronous calls open their
 /// connections on the thread pool. Each call has one HTTP/1.0 connection, whose end is the end of the response. Not thread-safe.
 /// </summary>
-internal sealed class BlockingGateway(CoordinationClientOptions options, Authenticator authenticator)
+internal sealed class BlockingGateway(CoordinationClientOptions options, Authenticator authenticator, ClusterPin? pin = null)
 {
     private const int ResponseBytesMax = 4 << 20;
     private const int TimeoutMilliseconds = 1_000;
@@ -130,6 +130,7 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
         var authorization = token is null ? "" : $"Authorization: {token.ReplaceLineEndings("")}\r\n";
         connection.Write(Encoding.UTF8.GetBytes(
             $"POST /v3/{path} HTTP/1.0\r\nHost: {(isLocal ? "localhost" : server.Authority)}\r\n{authorization}"
+            + $"{ClusterGuard.Header}: {pin?.Id ?? ClusterGuard.Any}\r\n"
             + $"Content-Type: application/json\r\nContent-Length: {Encoding.UTF8.GetByteCount(json)}\r\n\r\n{json}"));
         socket.ReceiveTimeout = timeoutMilliseconds;
         using var response = new MemoryStream();

@@ -5,6 +5,7 @@ import * as https from "node:https";
 import { unescape } from "node:querystring";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import { CLUSTER_HEADER, ClusterPin } from "./cluster.js";
 import { RefusedError, UnavailableError } from "./errors.js";
 import { backoffMs, Moment, pause } from "./time.js";
 
@@ -16,6 +17,9 @@ export const WATCH_MS = 5000;
 
 /** A long poll cannot tell a frozen member from a held lock, so a member with long polls gets a short read at this interval. */
 const PROBE_MS = 2000;
+
+/** A request without a user, whose response names the member's cluster. */
+const IDENTIFY: Request = { method: "GET", path: "/version" };
 
 const ABANDONED = new Error("another request to it has failed");
 
@@ -48,6 +52,7 @@ export interface Request {
 /** Sends requests to one member, and moves to the next when it fails. Every request of this package is safe to repeat. */
 export class Transport {
   readonly #endpoints: URL[];
+  readonly #pin: ClusterPin;
   readonly #user: { name: string; password: string } | undefined;
   readonly #plain = new http.Agent({ keepAlive: true });
   readonly #secure: https.Agent;
@@ -67,6 +72,7 @@ export class Transport {
       throw new TypeError("endpoints is empty; name at least one member");
     }
 
+    this.#pin = new ClusterPin(this.#endpoints.length);
     const named = this.#endpoints.find((endpoint) => endpoint.username !== "");
     this.#user =
       options.user !== undefined
@@ -170,10 +176,11 @@ export class Transport {
 
   async #exchange<T>(endpoint: URL, request: Request, signal: AbortSignal | undefined): Promise<T> {
     const isSecure = endpoint.protocol === "https:";
+    const expected = this.#pin.id;
     const outgoing = (isSecure ? https : http).request(endpoint, {
       method: request.method,
       path: endpoint.pathname.replace(/\/$/, "") + request.path,
-      headers: this.#createHeaders(),
+      headers: { ...(request === IDENTIFY ? { connection: "close" } : this.#createHeaders()), [CLUSTER_HEADER]: expected ?? "any" },
       agent: isSecure ? this.#secure : this.#plain,
       signal,
     });
@@ -189,11 +196,31 @@ export class Transport {
     try {
       const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
         outgoing.on("response", resolve).on("error", reject).end(request.body && JSON.stringify(request.body));
+      }).catch((error: unknown) => {
+        this.#pin.observe(endpoint, undefined, false);
+        throw error;
       });
-      return parseResponse(response.statusCode ?? 0, await text(response));
+      const body = await text(response);
+      this.#checkCluster(endpoint, expected, response.headers[CLUSTER_HEADER]?.toString());
+      return parseResponse(response.statusCode ?? 0, body);
     } finally {
       clearTimeout(timer);
       this.#polls.delete(outgoing);
+    }
+  }
+
+  #checkCluster(endpoint: URL, expected: string | undefined, named: string | undefined): void {
+    const cluster = named?.replace(";no-leader", "");
+    if (this.#pin.observe(endpoint, cluster, cluster !== undefined && cluster === named)) {
+      // Find the cluster's other endpoints while it is alive. This one may not return after a restore.
+      for (const other of this.#endpoints.filter((url) => url !== endpoint)) {
+        this.#exchange(other, IDENTIFY, undefined).catch(() => undefined);
+      }
+    }
+
+    const own = expected ?? this.#pin.id;
+    if (cluster !== undefined && own !== undefined && cluster !== own) {
+      throw new Error(`it belongs to cluster ${cluster}, but this client uses cluster ${own}; list the endpoints of one cluster only`);
     }
   }
 

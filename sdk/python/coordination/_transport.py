@@ -16,6 +16,7 @@ from typing import Any, TypeVar
 from urllib.parse import quote, unquote, urlsplit
 
 from ._cancellation import Cancellation, any_of
+from ._cluster import CLUSTER_HEADER, ClusterPin
 from ._endpoint import Endpoint, find_authority
 from ._errors import CoordinationError, RefusedError, UnavailableError
 from ._time import backoff, now
@@ -59,6 +60,7 @@ class Transport:
         if not self._endpoints:
             raise ValueError("endpoints is empty; name at least one member")
         self._current = self._endpoints[0]
+        self._pin = ClusterPin(len(self._endpoints))
         self._attempt_timeout, self._request_timeout = attempt_timeout, request_timeout
         self._mutex = threading.Lock()
 
@@ -106,11 +108,10 @@ class Transport:
         return headers
 
     def _send_to(self, endpoint: Endpoint, request: Request, cancel: Cancellation) -> Json:
-        body = None if request.body is None else json.dumps(request.body).encode()
-        headers, timeout = self._create_headers(), min(self._attempt_timeout, request.timeout)
+        headers = self._create_headers()
         with any_of(cancel, endpoint.failure if request.wait else None) as interruption:
             try:
-                return _parse(*endpoint.exchange(request.method, request.path, body, headers, timeout, request.wait, interruption))
+                return _parse(*self._exchange(endpoint, request, headers, interruption))
             except RefusedError as refusal:
                 # Another member may have the memory that this one lacks.
                 if refusal.status == 429:
@@ -122,6 +123,30 @@ class Transport:
                     self._leave(endpoint)
                     endpoint.reset()
                 raise UnavailableError(f"{endpoint.name} is unavailable: {error}") from error
+
+    def _exchange(self, endpoint: Endpoint, request: Request, headers: dict[str, str], cancel: Cancellation) -> tuple[int, bytes]:
+        body = None if request.body is None else json.dumps(request.body).encode()
+        expected, timeout = self._pin.id, min(self._attempt_timeout, request.timeout)
+        try:
+            status, content, named = endpoint.exchange(
+                request.method, request.path, body, {**headers, CLUSTER_HEADER: expected or "any"}, timeout, request.wait, cancel)
+        except (OSError, http.client.HTTPException):
+            self._pin.observe(endpoint, None, False)
+            raise
+        cluster = named.removesuffix(";no-leader") if named else None
+        if self._pin.observe(endpoint, cluster, cluster is not None and cluster == named):
+            # Find the cluster's other endpoints while it is alive. This one may not return after a restore.
+            for other in set(self._endpoints) - {endpoint}:
+                threading.Thread(target=self._identify, args=[other], name="coordination-identify", daemon=True).start()
+        own = expected or self._pin.id
+        if cluster and own and cluster != own:
+            raise http.client.HTTPException(
+                f"it belongs to cluster {cluster}, but this client uses cluster {own}; list the endpoints of one cluster only")
+        return status, content
+
+    def _identify(self, endpoint: Endpoint) -> None:
+        with suppress(OSError, http.client.HTTPException, ValueError):
+            self._exchange(endpoint, Request("GET", "/version"), {"Connection": "close"}, Cancellation())
 
     @contextmanager
     def _probing(self, endpoint: Endpoint, path: str) -> Iterator[None]:

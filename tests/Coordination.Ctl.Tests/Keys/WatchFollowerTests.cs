@@ -43,11 +43,15 @@ public sealed class WatchFollowerTests
         await CtlProgram.Run(healthy.Url, "put", "key", "value");
         using var connection = Connect(new(), minority.Url, healthy.Url);
 
+        // The healthy server stands in for the majority. A connection that has seen a leader would stay with that cluster.
+        await Eventually.Holds(async () => (await connection.CallAsync(
+            connection.Current, static (server, call) => server.Maintenance.StatusAsync(new(), call))).Leader == 0);
+
         Assert.Equal("value", await WatchFirstValueAsync(connection));
     }
 
     private static Connection Connect(CoordinationClientOptions options, params string[] urls) =>
-        new(urls.Select(static url => (url, new Uri(url))), options, Patience);
+        new([.. urls.Select(static url => (url, new Uri(url)))], options, Patience);
 
     private static async Task<string> WatchFirstValueAsync(Connection connection)
     {

@@ -21,6 +21,14 @@ public sealed class StoreMembersTests : IDisposable
     public void A_configured_member_is_enough_to_start() => Assert.Equal("http://seed:2379", Choose()?.Name);
 
     [Fact]
+    public void A_member_of_another_cluster_is_not_even_the_last_resort()
+    {
+        _members.RecordProbe(Member("http://seed:2379"), StoreProbe.OtherCluster);
+
+        Assert.Null(Choose());
+    }
+
+    [Fact]
     public void Listed_members_are_preferred_over_configured_ones_and_rotate()
     {
         Learn("http://a:1", "http://b:1");

@@ -1,0 +1,79 @@
+namespace Coordination.Client;
+
+/// <summary>
+/// Decides which cluster a client belongs to: the first one that responds with a leader. A restore or a wipe can change the cluster's id,
+/// so the client accepts a successor at the addresses of its own cluster. The Node and Python clients have the same rule. It uses no clock
+/// or network. Thread-safe.
+/// </summary>
+/// <param name="endpointCount">The number of distinct endpoints.</param>
+internal sealed class ClusterPin(int endpointCount)
+{
+    private readonly Lock _lock = new();
+
+    /// <summary>The endpoints at which the client's cluster has responded.</summary>
+    private readonly HashSet<Uri> _own = [];
+
+    /// <summary>The own endpoints at which another cluster with a leader has responded since.</summary>
+    private readonly HashSet<Uri> _replaced = [];
+
+    /// <summary>The cluster at each endpoint that was tried since the first replacement.</summary>
+    private readonly Dictionary<Uri, string?> _tried = [];
+    private volatile string? _id;
+
+    /// <summary>Gets the id of the client's cluster; null until it is known.</summary>
+    public string? Id => _id;
+
+    /// <summary>Records the result of a request, and returns whether <see cref="Id"/> has changed.</summary>
+    /// <param name="endpoint">The endpoint.</param>
+    /// <param name="cluster">The cluster that responded; null if the request failed, or the server names no cluster.</param>
+    /// <param name="hasLeader">Whether the member has a leader. One that is left over from before a restore has none.</param>
+    public bool Observe(Uri endpoint, string? cluster, bool hasLeader)
+    {
+        lock (_lock)
+        {
+            if (cluster is not null && cluster == _id)
+            {
+                if (hasLeader && _replaced.Count > 0)
+                {
+                    // The client's cluster is alive, so the other one is not its successor.
+                    _own.ExceptWith(_replaced);
+                    EndSearchLocked();
+                }
+
+                _own.Add(endpoint);
+            }
+            else if (hasLeader && _own.Contains(endpoint))
+            {
+                _replaced.Add(endpoint);
+            }
+
+            if (_replaced.Count > 0)
+            {
+                _tried[endpoint] = cluster;
+            }
+
+            if (!hasLeader || (_id is not null && !IsSuccessorLocked(endpoint, cluster)))
+            {
+                return false;
+            }
+
+            _id = cluster;
+            _own.Clear();
+            _own.Add(endpoint);
+            EndSearchLocked();
+            return true;
+        }
+    }
+
+    /// <summary>The counts distinguish an election in the client's cluster from a minority that was not restored.</summary>
+    private bool IsSuccessorLocked(Uri endpoint, string? cluster) =>
+        _replaced.Contains(endpoint) && _tried.Count == endpointCount && CountLocked(cluster) > CountLocked(_id);
+
+    private int CountLocked(string? cluster) => _tried.Values.Count(found => found == cluster);
+
+    private void EndSearchLocked()
+    {
+        _replaced.Clear();
+        _tried.Clear();
+    }
+}

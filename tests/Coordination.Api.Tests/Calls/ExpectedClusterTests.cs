@@ -1,0 +1,79 @@
+using System.Text.Json;
+using Coordination.Client;
+using Coordination.Processes;
+using Coordination.Recipes;
+using Coordination.Server;
+
+namespace Coordination.Api.Tests.Calls;
+
+public sealed class ExpectedClusterTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("own")]
+    [InlineData("own with a new id")]
+    public async Task A_client_skips_another_cluster_and_finds_its_own_after_a_wipe(string successor)
+    {
+        var url = LoopbackPorts.Find().ClientUrl;
+        await using var other = await StartAsync("other", LoopbackPorts.Find().ClientUrl);
+        await using var observer = new CoordinationClient($"{other.ClientUrl}");
+        var before = await observer.KeyValues.PutAsync("k", "other", cancellationToken: Token);
+        await using var client = new CoordinationClient(
+            new CoordinationClientOptions { Endpoints = { url, other.ClientUrl }, RequestTimeout = TimeSpan.FromMinutes(1) });
+        await using (await StartAsync("own", url))
+        {
+            await client.KeyValues.PutAsync("k", "lost", cancellationToken: Token);
+        }
+
+        var acquiring = new DistributedMutex(client.Root, "lock").AcquireAsync(Token);
+        var writing = client.KeyValues.PutAsync("written", "v", cancellationToken: Token);
+        await using var wiped = await StartAsync(successor, url);
+        await using var held = await acquiring;
+        await writing;
+
+        Assert.Null((await client.KeyValues.GetAsync("k", cancellationToken: Token)).KeyValue);
+        Assert.Equal(before.Revision + 1, (await observer.KeyValues.PutAsync("k", "other", cancellationToken: Token)).Revision);
+    }
+
+    [Fact]
+    public async Task Another_cluster_processes_no_call_stream_or_standby_request()
+    {
+        await using var other = await StartAsync("other", LoopbackPorts.Find().ClientUrl);
+        var (pin, options) = (new ClusterPin(endpointCount: 2), new CoordinationClientOptions());
+        pin.Observe(new Uri("http://own"), "1", hasLeader: true);
+        using var endpoint = new Client.Endpoint(other.ClientUrl, options, pin);
+        using var separate = endpoint.ConnectSeparately();
+        using var stream = new Protocol.Etcd.Lease.LeaseClient(separate).LeaseKeepAlive(cancellationToken: Token);
+        var gateway = new BlockingGateway(options, new Authenticator(options, new Telemetry(options)), pin);
+
+        Grpc.Core.RpcException[] refusals =
+        [
+            await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => stream.ResponseStream.MoveNext(Token)),
+            await Assert.ThrowsAsync<Grpc.Core.RpcException>(
+                () => endpoint.Leases.LeaseGrantAsync(new() { TTL = 600 }, cancellationToken: Token).ResponseAsync),
+        ];
+        var failure = Record.Exception(() => gateway.Post(other.ClientUrl, "lease/grant", """{"TTL":600}"""));
+
+        Assert.True(failure is JsonException or IOException, $"{failure}");
+        Assert.All(refusals, static refusal => Assert.Equal(FailureKind.NotDone, CallFailure.KindOf(refusal)));
+        Assert.Contains("this client uses cluster 1", CallFailure.ReasonOf(refusals[1]), StringComparison.Ordinal);
+        var leases = await endpoint.Leases.LeaseLeasesAsync(new(), [new(ClusterGuard.Header, ClusterGuard.Any)], cancellationToken: Token);
+        Assert.Empty(leases.Leases);
+    }
+
+    [Fact]
+    public async Task A_member_names_its_cluster_without_a_sign_in()
+    {
+        await using var node = await EmbeddedNodes.GuardedNode.StartAsync();
+        var pin = new ClusterPin(endpointCount: 2);
+        using var endpoint = new Client.Endpoint(node.Node.ClientUrl, new CoordinationClientOptions(), pin);
+
+        await endpoint.IdentifyAsync();
+
+        Assert.Equal($"{(await node.PutAsync("a", await node.SignInAsync("ada"))).Header.ClusterId:x}", pin.Id);
+    }
+
+    private static Task<CoordinatorNode> StartAsync(string cluster, Uri url) => CoordinatorNode.StartEmbeddedAsync(
+        options => options with { InitialClusterToken = cluster, ListenClientUrls = [url], AdvertiseClientUrls = [url] }, null, Token);
+}

@@ -1,0 +1,57 @@
+using System.Buffers.Text;
+using System.Security.Cryptography.X509Certificates;
+using Coordination.Processes.Languages;
+
+namespace Coordination.Recipes.Tests.Languages;
+
+[Trait("Tier", "System")]
+public sealed class OwnClusterTests
+{
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Clients_skip_another_cluster_and_find_their_own_with_a_new_id()
+    {
+        await ClientPackages.PrepareAsync();
+        var starts = 0;
+        await using var own = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => [$"--initial-cluster-token={++starts}"] };
+        await using var other = new ServerCluster(ServerCommand.Coordinator, 1);
+        await own.StartAll(Cancelled);
+        await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([own.Url, other.Url], Timeout: 3), async workers =>
+        {
+            await UntilServedAsync(workers);
+            await other.StartAll(Cancelled);
+            await own.Kill(0, Cancelled);
+
+            var results = await Task.WhenAll(workers.Select(static worker => worker.RunAsync("leader", "a")));
+
+            Assert.Equal(["unavailable", "unavailable", "unavailable"], results);
+            Directory.Delete(own.DataDirectoryOf(0), recursive: true);
+            await own.Restart(0, Cancelled);
+            await UntilServedAsync(workers);
+        });
+
+        static Task UntilServedAsync(Worker[] workers) =>
+            Task.WhenAll(workers.Select(static worker => Eventually.Equal("", () => worker.RunAsync("leader", "a"))));
+    }
+
+    [Theory]
+    [InlineData(Language.Node)]
+    [InlineData(Language.Python)]
+    public async Task A_setting_with_a_CA_rejects_plain_HTTP(Language language)
+    {
+        await ClientPackages.PrepareAsync();
+        using var authority = new TestCertificateAuthority();
+        using var certificate = X509CertificateLoader.LoadCertificateFromFile(authority.CertificateFile);
+        var address = $"127.0.0.1:{ReservedPorts.Next()}";
+        var setting = $"http://{address},https://{address}#ca={Base64Url.EncodeToString(certificate.RawData)}";
+        string[] words = language == Language.Node
+            ? ["node", "-e", $"import('./dist/index.js').then((sdk) => new sdk.Client({{ endpoints: '{setting}' }}))"]
+            : [ClientPackages.Python, "-c", $"import coordination; coordination.Client('{setting}')"];
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(
+            () => ClientPackages.RunAsync(language == Language.Node ? "node" : "python", words[0], words[1..]));
+
+        Assert.Contains("must begin with https://", failure.Message, StringComparison.Ordinal);
+    }
+}
