@@ -1,9 +1,9 @@
-using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Requests;
 using Grpc.Core;
+using Microsoft.AspNetCore.Connections.Features;
 
 namespace Coordination.Api.Access;
 
@@ -27,7 +27,7 @@ internal sealed class BasicSignIn(AccessControl access, SignIns signIns, Passwor
             && AuthenticationHeaderValue.TryParse(headers.Authorization, out var given)
             && Scheme.Equals(given.Scheme, StringComparison.OrdinalIgnoreCase))
         {
-            http.Features.Set(await SignInAsync(given.Parameter, http.Connection.RemoteIpAddress).ConfigureAwait(false));
+            http.Features.Set(await SignInAsync(given.Parameter, http).ConfigureAwait(false));
         }
     }
 
@@ -39,21 +39,24 @@ internal sealed class BasicSignIn(AccessControl access, SignIns signIns, Passwor
             : [];
     }
 
-    private async Task<BasicUser> SignInAsync(string? credentials, IPAddress? address)
+    private async Task<BasicUser> SignInAsync(string? credentials, HttpContext http)
     {
         if (Decode(credentials) is not [var name, var password])
         {
             return new BasicUser(string.Empty, null, EtcdErrors.InvalidCredentials);
         }
 
-        if (access.Rules.FindUser(name) is { } known && passwords.IsKnown(password, known.PasswordHash))
+        var local = access.Rules.FindUser(name);
+        var connection = ConnectionUser.Of(http.Features.Get<IConnectionItemsFeature>()?.Items);
+        if (local is not null && connection?.TryResume(name, passwords.IsKnown(password, local.PasswordHash)) == true)
         {
-            return new BasicUser(name, new Caller(access, name) { Since = known.Since });
+            return new BasicUser(name, new Caller(access, name) { Since = local.Since });
         }
 
         try
         {
-            var (user, _) = await signIns.VerifyAsync(name, password, address).ConfigureAwait(false);
+            var (user, _) = await signIns.VerifyAsync(name, password, http.Connection.RemoteIpAddress, local).ConfigureAwait(false);
+            connection?.OnSignedIn(name);
             return new BasicUser(name, new Caller(access, user.Name) { Since = user.Since });
         }
         catch (RpcException refusal)

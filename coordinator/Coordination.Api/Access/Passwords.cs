@@ -21,7 +21,7 @@ internal sealed class Passwords : IDisposable
     /// <summary>A hash for unknown users. It is verified, too, so that the time of a response does not show which users exist.</summary>
     private readonly Lazy<string> _noHash;
 
-    private readonly SemaphoreSlim _cores = new(Math.Max(1, Environment.ProcessorCount / 2));
+    private readonly SemaphoreSlim _cores = new(Concurrency);
     private readonly VerifiedPasswords _verified;
     private readonly int _cost;
     private int _waiting;
@@ -33,6 +33,9 @@ internal sealed class Passwords : IDisposable
         _verified = new VerifiedPasswords(
             (password, hash) => RunAsync(() => Hash.Verify(password, hash)), options.AuthTokenLifetime, time);
     }
+
+    /// <summary>Gets the number of hashes that are computed together.</summary>
+    public static int Concurrency { get; } = Math.Max(1, Environment.ProcessorCount / 2);
 
     /// <summary>Hashes a new password.</summary>
     /// <exception cref="Grpc.Core.RpcException">The password is too long, or too many requests are waiting.</exception>

@@ -10,16 +10,18 @@ namespace Coordination.Api.Access;
 
 /// <summary>Verifies the names and passwords of users. A password can be the token of a service account. Thread-safe.</summary>
 internal sealed class SignIns(
-    PartitionReplica home, UserDirectory directory, Passwords passwords, SignInDelays delays, AccessMetrics metrics,
+    PartitionReplica home, UserDirectory directory, Passwords passwords, GuessLimit guesses, AccessMetrics metrics,
     IServiceAccounts? accounts = null)
 {
-    /// <summary>Verifies a password. After repeated failures that takes some seconds more.</summary>
+    /// <summary>Verifies a password. The <see cref="GuessLimit"/> can delay or refuse that.</summary>
     /// <param name="name">The name of the user.</param>
     /// <param name="password">The password.</param>
     /// <param name="address">The address of the client; null if it has none.</param>
+    /// <param name="local">The user as this member knows it, if a known password may sign in without the leader.</param>
     /// <returns>The user, and the auth revision for which the password was verified.</returns>
     /// <exception cref="Grpc.Core.RpcException">The name or password is wrong, or access control is disabled.</exception>
-    public async Task<(StoredUser User, ulong Revision)> VerifyAsync(string name, string password, IPAddress? address)
+    public async Task<(StoredUser User, ulong Revision)> VerifyAsync(
+        string name, string password, IPAddress? address, StoredUser? local = null)
     {
         // Tokens cannot be guessed, so the wrong passwords of others do not delay them.
         if (accounts is not null && await FindByAccountAsync(accounts, name, password).ConfigureAwait(false) is { } pod)
@@ -27,7 +29,16 @@ internal sealed class SignIns(
             return pod;
         }
 
-        await delays.WaitAsync(name, address).ConfigureAwait(false);
+        if (local is not null)
+        {
+            // Wrong passwords must count here, because the read below fails without a leader.
+            var isKnown = passwords.IsKnown(password, local.PasswordHash);
+            if (await guesses.CheckAsync(name, password, local.PasswordHash, address).ConfigureAwait(false) && isKnown)
+            {
+                return (local, AccessRows.GetStatus(home.View.Metadata).Revision);
+            }
+        }
+
         while (true)
         {
             var current = await directory.ReadAsync().ConfigureAwait(false);
@@ -37,10 +48,9 @@ internal sealed class SignIns(
             }
 
             var user = AccessRows.FindUser(current, name);
-            var isVerified = await passwords.VerifyAsync(password, user?.PasswordHash).ConfigureAwait(false);
+            var isVerified = await guesses.CheckAsync(name, password, user?.PasswordHash, address).ConfigureAwait(false);
             if (user is null || !isVerified)
             {
-                delays.OnFailed(name, address);
                 metrics.OnSignInFailed();
 
                 // Clients retry AuthFailed. A pod's retry succeeds after its token is replaced or its grant is added.

@@ -106,7 +106,7 @@ internal static class NodeServices
             () => provider.GetRequiredService<UserDirectory>().ReadAsync()));
         services.AddSingleton<SignedInUsers>();
         services.AddSingleton<Passwords>();
-        services.AddSingleton<SignInDelays>();
+        services.AddSingleton<GuessLimit>();
         services.AddSingleton<SignIns>();
         services.AddSingleton<BasicSignIn>();
         services.AddSingleton<AccessMetrics>();

@@ -11,7 +11,7 @@ internal sealed class Authenticator
     /// <summary>The message of a server without authentication. It can be enabled later.</summary>
     private const string NotEnabled = "etcdserver: authentication is not enabled";
 
-    /// <summary>Servers delay all sign-ins of an address that has more than one failure in 10 seconds.</summary>
+    /// <summary>Servers up to 0.3.0 delay all sign-ins of an address that has more than one failure in 10 seconds.</summary>
     private static readonly TimeSpan RejectedPauseMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RejectedPauseMin = TimeSpan.FromSeconds(2);
 

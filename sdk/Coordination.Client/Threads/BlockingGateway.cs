@@ -18,10 +18,10 @@ internal sealed class BlockingGateway(CoordinationClientOptions options, Authent
     private const int ResponseBytesMax = 4 << 20;
     private const int TimeoutMilliseconds = 1_000;
 
-    /// <summary>A server counts a wrong password even if the client has stopped waiting, and then delays sign-ins by up to 5 s.</summary>
+    /// <summary>After wrong passwords, servers up to 0.3.0 delay sign-ins by up to 5 s.</summary>
     private const int SignInTimeoutMilliseconds = 7_000;
 
-    /// <summary>Servers delay the sign-ins of an address that often sends a wrong password.</summary>
+    /// <summary>Servers up to 0.3.0 delay the sign-ins of an address that often sends a wrong password.</summary>
     private static readonly TimeSpan RejectedPause = TimeSpan.FromSeconds(30);
 
     private string? _token;

@@ -58,6 +58,45 @@ public sealed class HttpSignInTests
         Assert.Equal(HttpStatusCode.Forbidden, (await node.AskAsync("GET", "/v1/services", "ada:new:secret")).Status);
     }
 
+    [Fact]
+    public async Task Workers_with_an_old_password_are_rejected_and_all_others_sign_in()
+    {
+        await using var node = await GuardedNode.StartAsync();
+
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(async _ =>
+        {
+            var old = new AuthenticateRequest { Name = "ada", Password = "old" };
+            var refusal = await Assert.ThrowsAsync<RpcException>(
+                () => node.Auth.AuthenticateAsync(old, cancellationToken: Cancelled).ResponseAsync);
+            Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
+            Assert.Equal(HttpStatusCode.Unauthorized, (await node.AskAsync("GET", "/v1/services", "ada:old")).Status);
+            Assert.Equal(HttpStatusCode.Unauthorized, (await node.AskAsync("GET", "/v1/services", "deleted:old")).Status);
+
+            await node.SignInAsync("ada");
+            Assert.Equal(HttpStatusCode.OK, (await node.AskAsync("GET", "/v1/services", Root)).Status);
+            var gateway = await node.AskAsync("POST", "/v3/auth/authenticate", null, """{"name":"ada","password":"ada-secret"}""");
+            Assert.Equal(HttpStatusCode.OK, gateway.Status);
+        }));
+    }
+
+    [Fact]
+    public async Task Parallel_guesses_are_refused_while_a_signed_in_connection_continues()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var credentials = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(Root));
+        using var holder = new HttpClient { DefaultRequestHeaders = { { "Authorization", $"Basic {credentials}" } } };
+        var url = new Uri(node.Node.ClientUrl, "/v1/services");
+        await holder.GetStringAsync(url, Cancelled);
+
+        var guesses = Task.WhenAll(Enumerable.Range(0, 100).Select(i => node.AskAsync("GET", "/v1/services", $"root:guess {i}")));
+        while (!guesses.IsCompleted)
+        {
+            await holder.GetStringAsync(url, Cancelled);
+        }
+
+        Assert.Contains(await guesses, static response => response.Status == HttpStatusCode.TooManyRequests);
+    }
+
     /// <summary>Releases of etcd's client before 3.4.11 send the expired token with the request for a new one.</summary>
     [Fact]
     public async Task A_client_can_sign_in_again_with_an_invalid_token()
