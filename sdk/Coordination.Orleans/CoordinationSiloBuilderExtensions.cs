@@ -62,16 +62,19 @@ public static class CoordinationSiloBuilderExtensions
             IPostConfigureOptions<CoordinationGrainStorageOptions>,
             DefaultStorageProviderSerializerOptionsConfigurator<CoordinationGrainStorageOptions>>());
         builder.Services.TryAddSingleton<SharedStateKeys>();
-        builder.Services.AddGrainStorage(name, static (services, name) =>
+        ObservedStateFactory.AddTo(builder.Services);
+        var registered = builder.Services;
+        registered.AddGrainStorage(name, (services, name) =>
         {
             var options = services.GetRequiredService<IOptionsMonitor<CoordinationGrainStorageOptions>>().Get(name);
             var keys = ProviderStore.OfService(services, options, ProviderStore.States);
-            var shared = services.GetRequiredService<SharedStateKeys>();
-            shared.AddStorage(keys);
+            var number = services.GetRequiredService<SharedStateKeys>().Add(keys);
+            var isAlone = registered.Count(static service => service.IsKeyedService && service.ServiceType == typeof(IGrainStorage)) == 1;
             return new CoordinationGrainStorage(
-                new StateStore(keys), options.GrainStorageSerializer, services.GetRequiredService<IActivatorProvider>(), options.SpaceWait)
+                new StateStore(keys), options.GrainStorageSerializer, services.GetRequiredService<IActivatorProvider>(),
+                services.GetRequiredService<IGrainContextAccessor>(), options.SpaceWait)
             {
-                CheckUse = (grain, state, isChange) => shared.Check(name, keys, grain, state, isChange),
+                GetUse = isAlone ? null : (activation, state) => StateUse.Of(activation, name, (number, state)),
             };
         });
         return builder;

@@ -11,12 +11,13 @@ namespace Coordination.Orleans;
 /// overwrite what it has not read. Thread-safe.
 /// </summary>
 internal sealed class CoordinationGrainStorage(
-    StateStore store, IGrainStorageSerializer serializer, IActivatorProvider activators, TimeSpan spaceWait = default) : IGrainStorage
+    StateStore store, IGrainStorageSerializer serializer, IActivatorProvider activators, IGrainContextAccessor grains, TimeSpan spaceWait)
+    : IGrainStorage
 {
     private static readonly TimeSpan SpacePause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Gets the action that receives the grain and the state's name before each call, and whether the call is a change.</summary>
-    public Action<GrainId, string, bool>? CheckUse { get; init; }
+    /// <summary>Gets the function that returns an activation's use of a named state; null if the silo has no other storage.</summary>
+    public Func<IGrainContext, string, StateUse>? GetUse { get; init; }
 
     /// <inheritdoc/>
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
@@ -34,11 +35,16 @@ internal sealed class CoordinationGrainStorage(
     public async Task ReadStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        CheckUse?.Invoke(grainId, stateName, false);
+        var use = UseOf(grainId, stateName);
         if (await store.FindAsync(grainId, stateName, cancellationToken).ConfigureAwait(false) is not var (value, version))
         {
             Reset(grainState);
             return;
+        }
+
+        if (use is { IsObserved: false })
+        {
+            use.MarkSeen();
         }
 
         grainState.State = serializer.Deserialize<T>(new BinaryData(value.Bytes));
@@ -52,7 +58,7 @@ internal sealed class CoordinationGrainStorage(
     public async Task WriteStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        CheckUse?.Invoke(grainId, stateName, true);
+        UseOf(grainId, stateName)?.CheckChange(grainId);
         var value = serializer.Serialize(grainState.State).ToMemory();
         var version = VersionOf(stateName, grainId, grainState);
         try
@@ -77,7 +83,7 @@ internal sealed class CoordinationGrainStorage(
     public async Task ClearStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        CheckUse?.Invoke(grainId, stateName, true);
+        UseOf(grainId, stateName)?.CheckChange(grainId);
         var version = VersionOf(stateName, grainId, grainState);
         if (!await store.TryClearAsync(grainId, stateName, version, cancellationToken).ConfigureAwait(false))
         {
@@ -93,6 +99,9 @@ internal sealed class CoordinationGrainStorage(
     private static InconsistentStateException Changed(string stateName, GrainId grain, string? etag) => new(
         $"The state '{stateName}' of grain {grain} was changed since this activation read it.", storedEtag: "unknown",
         currentEtag: etag ?? "none");
+
+    private StateUse? UseOf(GrainId grain, string stateName) =>
+        grains.GrainContext is { } activation && activation.GrainId == grain ? GetUse?.Invoke(activation, stateName) : null;
 
     /// <summary>Repeats a write while the store is full, because it may only need some seconds to compact its history.</summary>
     private async Task<StateVersion?> TryWriteAsync(

@@ -1,39 +1,25 @@
-using System.Collections.Concurrent;
-using Orleans.Runtime;
-
 namespace Coordination.Orleans;
 
 /// <summary>
-/// Stops a grain from overwriting its own state through a second storage with the same keys. Storages can share a prefix otherwise, and
+/// Finds the storages of a silo that have the same keys. They can share them while each state of a grain is in only one of them, and
 /// adding their names to the keys would hide existing states. Thread-safe.
 /// </summary>
-internal sealed class SharedStateKeys(IGrainContextAccessor grains)
+internal sealed class SharedStateKeys
 {
-    private readonly ConcurrentDictionary<ProviderStore, int> _storages = new();
+    private readonly Lock _lock = new();
+    private readonly List<ProviderStore> _storages = [];
 
-    public void AddStorage(ProviderStore keys) => _storages.AddOrUpdate(keys, 1, static (_, count) => count + 1);
-
-    /// <summary>Records that the current activation uses a state. Only the storage that uses it first may change it.</summary>
-    /// <exception cref="OrleansException">Another storage has the state.</exception>
-    public void Check(string storage, ProviderStore keys, GrainId grain, string state, bool isChange)
+    /// <summary>Returns a number that is equal for storages with the same keys, also if each has its own client.</summary>
+    public int Add(ProviderStore keys)
     {
-        if (_storages[keys] == 1 || grains.GrainContext is not { } activation || activation.GrainId != grain)
+        lock (_lock)
         {
-            return;
-        }
-
-        if (activation.GetComponent(typeof(Owners)) is not Owners owners)
-        {
-            activation.SetComponent(owners = []);
-        }
-
-        if (!owners.TryAdd((keys, state), storage) && isChange && owners[(keys, state)] != storage)
-        {
-            throw new OrleansException(
-                $"The storage '{storage}' would overwrite the state '{state}' that grain {grain} has in '{owners[(keys, state)]}'. "
-                + "Give one storage another Prefix, or one state another name.");
+            _storages.Add(keys);
+            return _storages.FindIndex(other => AreSame(other, keys));
         }
     }
 
-    private sealed class Owners : Dictionary<(ProviderStore Keys, string State), string>;
+    private static bool AreSame(ProviderStore one, ProviderStore other) =>
+        $"{one.Client.Root.Prefix}{one.Prefix}" == $"{other.Client.Root.Prefix}{other.Prefix}"
+        && one.Client.Endpoints.Intersect(other.Client.Endpoints).Any();
 }

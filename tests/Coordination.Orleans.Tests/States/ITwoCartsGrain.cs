@@ -12,4 +12,15 @@ public interface ITwoCartsGrain : IGrainWithStringKey
 
     [Alias("Read")]
     Task<int> Read(int position);
+
+    /// <summary>Copies the first state to another one unless that exists, and then stores the first one.</summary>
+    [Alias("Archive")]
+    Task Archive(int position, int items);
+
+    /// <summary>Reads the cart from a storage without a declared state, and returns whether it exists.</summary>
+    [Alias("IsIn")]
+    Task<bool> IsIn(string storage);
+
+    [Alias("Deactivate")]
+    Task Deactivate();
 }

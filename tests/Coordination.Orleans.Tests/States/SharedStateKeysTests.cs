@@ -1,29 +1,104 @@
 using Coordination.Orleans.Tests.Embedded;
-using Microsoft.Extensions.DependencyInjection;
-using Orleans;
+using Microsoft.Extensions.Hosting;
 using Orleans.Hosting;
 using Orleans.Runtime;
 
 namespace Coordination.Orleans.Tests.States;
 
-public sealed class SharedStateKeysTests
+public sealed class SharedStateKeysTests(SharedStateKeysTests.Storages storages) : IClassFixture<SharedStateKeysTests.Storages>
 {
-    [Fact]
-    public async Task A_grain_cannot_overwrite_or_clear_its_state_through_a_second_storage()
+    private const int Live = 0;
+    private const int SameKey = 1;
+    private const int OtherName = 2;
+    private const int OtherPrefix = 3;
+    private const int SameKeyOtherClient = 4;
+    private const int OtherStore = 5;
+
+    private readonly ITwoCartsGrain _grain = storages.Host.GetGrain<ITwoCartsGrain>($"{Guid.NewGuid()}");
+
+    public static MatrixTheoryData<int, int> WritesAndClears { get; } = new([SameKey, SameKeyOtherClient], [11, 0]);
+
+    [Theory]
+    [MemberData(nameof(WritesAndClears))]
+    public async Task A_grain_cannot_overwrite_or_clear_its_state_through_a_second_storage(int second, int items)
     {
-        await using var silos = new LocalSilos();
-        var host = await LocalSilos.StartAsync(silos.BuildMember(0, silos.AddSeed(), after: static silo => silo
-            .AddCoordinationGrainStorage("live").AddCoordinationGrainStorage("old")
-            .AddCoordinationGrainStorage("apart", static options => options.Prefix = "orleans/apart/")));
-        var grain = host.Services.GetRequiredService<IGrainFactory>().GetGrain<ITwoCartsGrain>("1");
-        await Task.WhenAll(grain.Store(0, 10), grain.Store(2, 12), grain.Store(3, 13));
+        await _grain.Store(Live, 10);
 
-        foreach (var items in (int[])[11, 0])
+        await AssertRefusedAsync(() => _grain.Store(second, items));
+    }
+
+    [Theory]
+    [MemberData(nameof(WritesAndClears))]
+    public async Task A_grain_that_takes_its_state_for_an_archived_copy_cannot_change_the_original(int archive, int items)
+    {
+        await _grain.Store(Live, 10);
+        await _grain.Deactivate();
+
+        await AssertRefusedAsync(() => _grain.Archive(archive, items));
+        Assert.Equal(10, await _grain.Read(archive));
+    }
+
+    [Fact]
+    public async Task A_grain_that_finds_the_copy_by_calling_a_storage_cannot_clear_the_original()
+    {
+        Assert.False(await _grain.IsIn("undeclared"));
+        await _grain.Store(Live, 10);
+        Assert.True(await _grain.IsIn("undeclared"));
+
+        await AssertRefusedAsync(() => _grain.Store(Live, 0));
+    }
+
+    [Theory]
+    [InlineData(OtherName)]
+    [InlineData(OtherPrefix)]
+    [InlineData(OtherStore)]
+    public async Task A_grain_archives_its_state_in_another_key(int archive)
+    {
+        await _grain.Store(Live, 10);
+        await _grain.Deactivate();
+
+        await _grain.Archive(archive, 0);
+
+        Assert.Equal((0, 10), (await _grain.Read(Live), await _grain.Read(archive)));
+    }
+
+    [Fact]
+    public async Task A_grain_that_uses_the_second_storage_only_while_it_has_no_state_writes_and_clears_it()
+    {
+        Assert.Equal(0, await _grain.Read(SameKey));
+        foreach (var items in (int[])[10, 11, 0])
         {
-            var refusal = await Assert.ThrowsAsync<OrleansException>(() => grain.Store(1, items));
-            Assert.Contains("'old' would overwrite the state 'cart'", $"{refusal}", StringComparison.Ordinal);
+            await _grain.Store(Live, items);
+            await _grain.Deactivate();
+            Assert.Equal(items, await _grain.Read(Live));
         }
+    }
 
-        Assert.Equal((10, 12, 13), (await grain.Read(0), await grain.Read(2), await grain.Read(3)));
+    private async Task AssertRefusedAsync(Func<Task> change)
+    {
+        var refusal = await Assert.ThrowsAsync<OrleansException>(change);
+        Assert.Contains("Give the state another name in", $"{refusal}", StringComparison.Ordinal);
+        Assert.Equal(10, await _grain.Read(Live));
+    }
+
+    /// <summary>A silo with the storages of <see cref="TwoCartsGrain"/>. Its default storage has a client of its own.</summary>
+    public sealed class Storages(Stores stores) : IAsyncLifetime
+    {
+        private readonly LocalSilos _silos = new();
+        private readonly CoordinationClient _remote = new(stores.NewClientOptions(ServerKind.Coordinator));
+
+        public IHost Host { get; private set; } = null!;
+
+        public async ValueTask InitializeAsync() =>
+            Host = await LocalSilos.StartAsync(_silos.BuildMember(0, _silos.AddSeed(), after: silo => silo
+                .AddCoordinationGrainStorage("live").AddCoordinationGrainStorage("old").AddCoordinationGrainStorage("undeclared")
+                .AddCoordinationGrainStorage("apart", static options => options.Prefix = "orleans/apart/")
+                .AddCoordinationGrainStorage("remote", options => options.Client = _ => _remote)));
+
+        public async ValueTask DisposeAsync()
+        {
+            await _silos.DisposeAsync();
+            await _remote.DisposeAsync();
+        }
     }
 }
