@@ -8,7 +8,7 @@ namespace Coordination.Orleans;
 
 /// <summary>
 /// The keys of the states of one service. A state has its <i>plain</i> key, or a key in one of the <i>shards</i>. No escaped name of a
-/// grain type begins with <c>%s</c>, so the keys cannot collide.
+/// grain type begins with <c>%s</c> or <c>%w</c>, so the keys cannot collide.
 /// </summary>
 /// <param name="Prefix">The beginning of all these keys, with a slash at the end.</param>
 internal sealed record StateKeys(string Prefix)
@@ -35,6 +35,13 @@ internal sealed record StateKeys(string Prefix)
         $"{(shard is { } number ? PrefixOf(number) : Prefix)}{ProviderStore.NameOf(grain)}/{EscapedName.Escape(stateName)}";
 
     public string PrefixOf(int shard) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}%shard{shard}/");
+
+    /// <summary>
+    /// Returns the marker of <see cref="StateTransactions"/>. That of a shard must be in its partition. That of the plain keys is beside
+    /// them, because scripts expect only states below their prefix.
+    /// </summary>
+    public Key MarkerOf(int? shard) =>
+        shard is { } number ? $"{PrefixOf(number)}%writes" : $"{Prefix[..^(ProviderStore.States.Length + 1)]}writes";
 
     /// <summary>Returns the key with which a running process announces that it supports shards.</summary>
     public Key AnnouncementOf(string member) => $"{Prefix}%shards-known/{EscapedName.Escape(member)}";

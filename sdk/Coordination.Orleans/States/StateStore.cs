@@ -17,8 +17,9 @@ namespace Coordination.Orleans;
 internal sealed class StateStore(ProviderStore store)
 {
     private readonly StateKeys _keys = new(store.Prefix);
-    private readonly BatchingWriter _plainWriter = new(new StateTransactions(store));
-    private readonly BatchingWriter?[] _shardWriters = new BatchingWriter?[StateKeys.ShardsMax];
+
+    /// <summary>The writer of each shard, followed by that of the plain keys.</summary>
+    private readonly BatchingWriter?[] _writers = new BatchingWriter?[StateKeys.ShardsMax + 1];
 
     /// <summary>The number of shards; 0 until it has been read from the store.</summary>
     private volatile int _shards;
@@ -91,9 +92,8 @@ internal sealed class StateStore(ProviderStore store)
 
     private async Task<StateVersion?> TryPutAsync(ConditionalPut put, int? shard, CancellationToken cancellationToken)
     {
-        var writer = shard is { } number
-            ? LazyInitializer.EnsureInitialized(ref _shardWriters[number], () => new(new StateTransactions(store)))
-            : _plainWriter;
+        var writer = LazyInitializer.EnsureInitialized(
+            ref _writers[shard ?? StateKeys.ShardsMax], () => new(new StateTransactions(store, _keys.MarkerOf(shard))));
         return await writer.TryPutAsync(put, cancellationToken).ConfigureAwait(false) is { } revision ? new(revision, shard) : null;
     }
 

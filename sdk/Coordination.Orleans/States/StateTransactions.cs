@@ -12,7 +12,8 @@ namespace Coordination.Orleans;
 /// </list>
 /// </summary>
 /// <param name="store">The states.</param>
-internal sealed class StateTransactions(ProviderStore store)
+/// <param name="markerKey">The marker, and the beginning of the fences.</param>
+internal sealed class StateTransactions(ProviderStore store, Key markerKey)
 {
     private const int AttemptsMax = 3;
 
@@ -22,8 +23,6 @@ internal sealed class StateTransactions(ProviderStore store)
     /// <summary>The time without markers and fences after the store has refused them.</summary>
     private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromMinutes(1);
 
-    /// <summary>Beside the states, because scripts expect only states below their prefix.</summary>
-    private readonly Key _marker = $"{store.Prefix[..^(ProviderStore.States.Length + 1)]}writes";
     private long _pauseEnd;
 
     /// <summary>Applies all writes or none.</summary>
@@ -60,9 +59,9 @@ internal sealed class StateTransactions(ProviderStore store)
             try
             {
                 await (fence is null ? Task.CompletedTask : SetFenceAsync(fence, cancellationToken)).ConfigureAwait(false);
-                fence = isFenced ? $"{_marker}/{id}-{attempt}" : null;
+                fence = isFenced ? $"{markerKey}/{id}-{attempt}" : null;
                 var transaction = store.CreateTransaction(puts);
-                transaction = id is null ? transaction : transaction.Then(Operation.Put(_marker, id));
+                transaction = id is null ? transaction : transaction.Then(Operation.Put(markerKey, id));
                 transaction = fence is null ? transaction : transaction.When(Condition.Missing(fence));
                 var result = await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
                 return result.Succeeded ? result.Revision
@@ -99,7 +98,7 @@ internal sealed class StateTransactions(ProviderStore store)
             }
 
             var then = new ReadOptions { Revision = id is null ? throw lost : found.ModRevision };
-            if ((await store.KeyValues.GetAsync(_marker, then, cancellationToken).ConfigureAwait(false)).KeyValue is { } marker
+            if ((await store.KeyValues.GetAsync(markerKey, then, cancellationToken).ConfigureAwait(false)).KeyValue is { } marker
                 && marker.Value.ToString() == id)
             {
                 return marker.ModRevision;

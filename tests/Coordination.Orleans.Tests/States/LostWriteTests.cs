@@ -11,6 +11,7 @@ public sealed class LostWriteTests(Stores stores) : IAsyncDisposable
 {
     private readonly GrpcChannel _channel = GrpcChannel.ForAddress(stores[ServerKind.Coordinator]);
     private readonly HeldWrites _writes = new();
+    private readonly LostResponses _responses = new();
     private readonly string _service = stores.NewName();
     private CoordinationClient? _client;
 
@@ -67,6 +68,28 @@ public sealed class LostWriteTests(Stores stores) : IAsyncDisposable
         await Assert.ThrowsAsync<OutcomeUnknownException>(() => silo.WriteAsync("1", "6", etag));
     }
 
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task In_the_partition_of_a_shard_each_lost_write_gets_its_outcome()
+    {
+        await using var server = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Stores.Token);
+        using var channel = server.Ports[0].OpenChannel();
+        using var silo = CreateSilo(channel);
+        await silo.UseShardsAsync();
+        await _client!.Partitions.CreateAsync(silo.States.Prefix.Append("%shard0/"), replicas: 1, Stores.Token);
+        var first = await silo.WriteAsync("0", "5");
+
+        _responses.IsNextLost = true;
+        await silo.AssertHasAsync("0", "6", await silo.WriteAsync("0", "6", first));
+
+        _writes.Failures.Enqueue("The connection broke.");
+        await Assert.ThrowsAsync<InconsistentStateException>(() => silo.WriteAsync("0", "6", first));
+
+        _writes.Failures.Enqueue("The connection broke.");
+        await silo.ClearAsync("2", await silo.WriteAsync("2", "job"));
+        Assert.False((await new KV.KVClient(channel).TxnAsync(_writes.Held[^1], cancellationToken: Stores.Token)).Succeeded);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await (_client?.DisposeAsync() ?? ValueTask.CompletedTask);
@@ -76,7 +99,7 @@ public sealed class LostWriteTests(Stores stores) : IAsyncDisposable
     private StateService CreateSilo(GrpcChannel? channel = null)
     {
         var settings = stores.NewClientOptions(ServerKind.Coordinator);
-        settings.CallInvokers = _ => (channel ?? _channel).Intercept(_writes);
+        settings.CallInvokers = _ => (channel ?? _channel).Intercept(_writes, _responses);
         return new StateService(stores, ServerKind.Coordinator, _service, _client = new CoordinationClient(settings));
     }
 

@@ -18,7 +18,8 @@ public sealed class ShardTests(Stores stores)
         await Task.WhenAll(shards.Select((_, grain) => silo.WriteAsync($"{grain}", "new")));
 
         Assert.Equal(
-            shards.Select(static (shard, grain) => $"%shard{shard}/basket/{grain}/state").Append("%shards").Order(StringComparer.Ordinal),
+            shards.Select(static (shard, grain) => $"%shard{shard}/basket/{grain}/state")
+                .Concat(["%shards", "%shard0/%writes", "%shard1/%writes", "%shard2/%writes"]).Order(StringComparer.Ordinal),
             await silo.ListKeysAsync());
     }
 
@@ -80,7 +81,7 @@ public sealed class ShardTests(Stores stores)
             }
         }));
 
-        Assert.Equal(81, (await one.ListKeysAsync()).Count);
+        Assert.Equal(81, (await one.ListKeysAsync()).Count(static key => !key.EndsWith("/%writes", StringComparison.Ordinal)));
     }
 
     [Theory]

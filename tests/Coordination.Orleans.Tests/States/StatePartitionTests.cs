@@ -44,7 +44,7 @@ public sealed class StatePartitionTests : IAsyncLifetime
         foreach (var shard in (string[])["%shard0/", "%shard1/", "%shard2/"])
         {
             Assert.Contains(new Key(Prefix + shard), await client.Partitions.ListPrefixesAsync(Token));
-            Assert.InRange(await CountAsync(client, shard), 1, 18);
+            Assert.InRange(await CountAsync(client, $"{shard}counter/"), 1, 18);
         }
 
         await Eventually.Holds(async () => await CountAsync(client, "%shards-known/") == 0);
