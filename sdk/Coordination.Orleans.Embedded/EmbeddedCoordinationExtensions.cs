@@ -99,8 +99,7 @@ public static class EmbeddedCoordinationExtensions
             throw new OrleansConfigurationException($"{nameof(options.Seeds)} is empty. Set it to the seeds of the silos.");
         }
 
-        // A rolling deploy can replace all gateways within Orleans' default of a minute. The period is also the time for which the client
-        // avoids a gateway that has announced its stop.
+        // A rolling deploy can replace all gateways within Orleans' default of a minute.
         builder.Configure<GatewayOptions>(static gateways => gateways.GatewayListRefreshPeriod = 2 * CallDrain.Duration);
         builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<GatewayStore>(services, options));
         return builder.UseCoordinationClustering(static clustering =>

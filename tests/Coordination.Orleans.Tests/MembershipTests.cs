@@ -169,12 +169,21 @@ public sealed class MembershipTests(Stores stores)
         {
             client.Services.AddSingleton(silo.Services.GetRequiredService<CoordinationClient>());
             client.Configure<ClusterOptions>(options => (options.ServiceId, options.ClusterId) = (service, "blue"));
+            client.Configure<GatewayOptions>(static options => options.GatewayListRefreshPeriod = TimeSpan.FromSeconds(2));
             client.UseCoordinationClustering();
         });
         using var host = builder.Build();
-        var gateways = await host.Services.GetRequiredService<IGatewayListProvider>().GetGatewaysAsync(Token);
+        var list = host.Services.GetRequiredService<IGatewayListProvider>();
+        var gateways = await list.GetGatewaysAsync(Token);
 
         Assert.Equal(new IPEndPoint(IPAddress.Loopback, active.ProxyPort), Assert.Single(gateways).ToIPEndPoint());
+
+        // Clients avoid the address of a stopping silo for long, unless it has restarted.
+        Assert.Equal(TimeSpan.FromSeconds(30), list.MaxStaleness);
+        active.SiloAddress = SiloAddress.New(active.SiloAddress.Endpoint, active.SiloAddress.Generation + 1);
+        await table.InsertRowAsync(active, (await table.ReadAllAsync(Token)).Version.Next(), Token);
+        await list.GetGatewaysAsync(Token);
+        Assert.Equal(TimeSpan.FromSeconds(2), list.MaxStaleness);
     }
 
     private static async Task<IMembershipTable> OpenAsync(IHost silo)
