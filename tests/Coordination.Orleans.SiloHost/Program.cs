@@ -58,6 +58,9 @@ builder.UseOrleans(silo =>
     {
         // Silos on a busy machine respond late, and must not declare each other dead.
         silo.Configure<ClusterMembershipOptions>(static membership => membership.ProbeTimeout = TimeSpan.FromMinutes(1));
+
+        // A successor compiles the code of the store during the handover, which can take more than the default of 20 seconds there.
+        silo.Configure<HostOptions>(static host => host.ShutdownTimeout = TimeSpan.FromMinutes(2));
     }
 });
 var host = builder.Build();

@@ -264,7 +264,15 @@ internal sealed partial class ElasticMember : IAsyncDisposable
             return;
         }
 
-        if (await _cluster.FindMembersAsync(_stopping.Token) is { } members && members.All(other => other.ID != member))
+        // A leaving process has no next round, and the others can change their leader right after a removal.
+        var members = await _cluster.FindMembersAsync(_stopping.Token);
+        while (members is null && node is not null && _leaving.IsCancellationRequested)
+        {
+            await Task.Delay(WaitInterval, _time, _stopping.Token);
+            members = await _cluster.FindMembersAsync(_stopping.Token);
+        }
+
+        if (members is not null && members.All(other => other.ID != member))
         {
             _folder.Clear();
             LogCleared(member.Value);
@@ -331,7 +339,10 @@ internal sealed partial class ElasticMember : IAsyncDisposable
             await HandOverPartitionsAsync(node);
             var answer = await _reporter.SendAsync(ProcessState.Leaving, _stopping.Token);
             answered = answer is null ? answered : _time.GetTimestamp();
-            if (answer?.State == ProcessState.Stopped || _time.GetElapsedTime(answered) > LeaderWaitMax)
+
+            // A busy leader answers reports late, but continues the handover.
+            if (answer?.State == ProcessState.Stopped
+                || (_time.GetElapsedTime(answered) > LeaderWaitMax && await _cluster.FindMembersAsync(_stopping.Token) is null))
             {
                 await _reporter.SendAsync(ProcessState.Stopped, _stopping.Token);
                 _released.TrySetResult();

@@ -12,6 +12,12 @@ internal sealed class ProcessReports(TimeProvider time)
     /// <summary>The time for which a report is valid. Processes repeat it every second.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(3);
 
+    /// <summary>
+    /// A leaving process sends no reports while it transfers leaderships or closes its node. If it seemed to stay in that time, the leader
+    /// would remove its successor.
+    /// </summary>
+    private static readonly TimeSpan LeavingLifetime = TimeSpan.FromSeconds(30);
+
     /// <summary>The time for which the last report of a stopped process is valid.</summary>
     private static readonly TimeSpan StoppedLifetime = TimeSpan.FromHours(1);
 
@@ -87,8 +93,12 @@ internal sealed class ProcessReports(TimeProvider time)
         }
     }
 
-    private bool IsValid(Report report) =>
-        time.GetElapsedTime(report.Received) < (report.State == ProcessState.Stopped ? StoppedLifetime : Lifetime);
+    private bool IsValid(Report report) => time.GetElapsedTime(report.Received) < report.State switch
+    {
+        ProcessState.Stopped => StoppedLifetime,
+        ProcessState.Leaving => LeavingLifetime,
+        _ => Lifetime,
+    };
 
     private sealed record Report(ProcessState State, ProcessPlace Place, long Since, long Received);
 }

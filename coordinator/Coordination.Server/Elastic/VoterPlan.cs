@@ -95,6 +95,12 @@ internal sealed class VoterPlan(
         }
 
         var healthy = _voters.Count(IsHealthy);
+        if (healthy == 0 && _voters.Any(seat => seat.State == ProcessState.Member && Stays(seat)))
+        {
+            // The other processes are not stopping. They have only missed a probe, as all do when the leader is busy.
+            return null;
+        }
+
         var hasMajority = healthy >= MajorityOf(_voters.Length);
         if (healthy == 0 || (hasMajority && !first.IsNeeded))
         {

@@ -42,6 +42,8 @@ public sealed class VoterPlanTests
     [InlineData("ok leaving", "remove 2")]
     [InlineData("leaving announcing stopped", "release 1")]
     [InlineData("leaving", "release 1")]
+    [InlineData("leaving down down", "release 1")]
+    [InlineData("leaving silent silent silent", "wait")]
     public void Without_a_standby_the_cluster_shrinks_only_to_keep_its_majority(string members, string step) =>
         Assert.Equal(step, Plan(members, hasStandby: false));
 
