@@ -105,7 +105,10 @@ internal sealed partial class EndedSiloDetector(
         {
             var silos = (await table.ReadAllAsync(starting).ConfigureAwait(false)).Members
                 .Where(static row => row.Item1.Status != SiloStatus.Dead).Select(static row => row.Item1.SiloAddress).ToList();
-            await Task.WhenAll(silos.Select(silo => CheckOneAsync(silo, silos))).ConfigureAwait(false);
+
+            // A store that has just started with the silos can change its leader. A silo that is skipped costs several probe timeouts.
+            await Task.WhenAll(silos.Select(silo => Retry.UntilAnsweredAsync(_ => CheckOneAsync(silo, silos), starting)))
+                .ConfigureAwait(false);
         }
         catch (CoordinationException failure)
         {
@@ -113,14 +116,17 @@ internal sealed partial class EndedSiloDetector(
             LogStartFailed(failure.Message);
         }
 
-        async Task CheckOneAsync(SiloAddress silo, List<SiloAddress> all)
+        async Task<bool> CheckOneAsync(SiloAddress silo, List<SiloAddress> all)
         {
             // Orleans would declare an earlier silo with this address dead in any case.
             if (await SiloPort.RefusesConnectionsAsync(silo.Endpoint, starting).ConfigureAwait(false)
                 && (self.SiloAddress.IsSuccessorOf(silo) || !await AnswersAsync(silo, all, answerMax, starting).ConfigureAwait(false)))
             {
                 await DeclareDeadAsync(silo, static (_, _) => true, starting).ConfigureAwait(false);
+                return true;
             }
+
+            return false;
         }
     }
 

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using Grpc.Core.Interceptors;
+using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans;
 using Orleans.Configuration;
@@ -78,6 +80,29 @@ public sealed class EndedSiloTests(Stores stores)
         await stop.CancelAsync();
         await joining.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         Assert.Equal(SiloStatus.Active, membership.TryGet(running)?.Item1.Status);
+    }
+
+    [Fact]
+    public async Task A_new_silo_declares_an_ended_one_dead_before_it_joins_although_a_response_of_the_store_is_lost()
+    {
+        var responses = new LostResponses();
+        using var channel = GrpcChannel.ForAddress(stores[ServerKind.Coordinator]);
+        var settings = stores.NewClientOptions(ServerKind.Coordinator);
+        settings.CallInvokers = _ => channel.Intercept(responses);
+        await using var client = new CoordinationClient(settings);
+        using var host = stores.BuildSilo(ServerKind.Coordinator, stores.NewName(), configure: silo =>
+            silo.ConfigureEndpoints(IPAddress.Loopback, ReservedPorts.Next(), gatewayPort: 0).Services.AddSingleton(client));
+        var table = host.Services.GetRequiredService<IMembershipTable>();
+        var ended = await AddSiloAsync(table);
+
+        responses.IsNextLost = true;
+        var joining = host.StartAsync(Stores.Token);
+
+        var membership = await Eventually.Returns(
+            () => table.ReadAllAsync(Stores.Token), read => read.Members.Any(row => !row.Item1.SiloAddress.Equals(ended)));
+        Assert.Equal(SiloStatus.Dead, membership.TryGet(ended)?.Item1.Status);
+        await joining;
+        await host.StopAsync(Stores.Token);
     }
 
     private static async Task<SiloAddress> AddSiloAsync(IMembershipTable table)
