@@ -23,6 +23,7 @@ public sealed class SiloHost : IAsyncDisposable
 
     private TaskCompletionSource _isActive = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _started;
+    private Task? _stop;
 
     private SiloHost(SiloDependencies node)
     {
@@ -59,17 +60,26 @@ public sealed class SiloHost : IAsyncDisposable
     /// <summary>
     /// Stops the silo, within the limits of <see cref="SiloHostOptions.StopTimeout"/> and <see cref="SiloHostOptions.KillTimeout"/>.
     /// </summary>
-    public async Task StopAsync()
-    {
-        await _stopping.CancelAsync();
-        await _running;
-    }
+    public Task StopAsync() => LazyInitializer.EnsureInitialized(ref _stop, StopOrAbandonAsync);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
-        _stopping.Dispose();
+        if (_running.IsCompleted)
+        {
+            _stopping.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// The limit covers the whole loop. Orleans builds, starts and disposes a silo largely synchronously and without a token, which takes
+    /// many seconds on a busy machine. An abandoned loop ends its silo later.
+    /// </summary>
+    private async Task StopOrAbandonAsync()
+    {
+        var ended = Task.WhenAll(_stopping.CancelAsync(), _running);
+        await Task.WhenAny(ended, Task.Delay(_node.Options.StopTimeout + _node.Options.KillTimeout, _node.Time)).Unwrap();
     }
 
     [SuppressMessage(

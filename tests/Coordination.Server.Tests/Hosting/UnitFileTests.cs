@@ -44,7 +44,8 @@ public sealed class UnitFileTests : IDisposable
 
         program.Terminate();
         await socket.ReceiveUntilAsync("STOPPING=1");
-        Assert.Equal(0, await program.ExitAsync());
+        var code = await program.ExitAsync();
+        Assert.True(code == 0, $"exit code {code}: {program.Errors}{await File.ReadAllTextAsync(log, CancellationToken)}");
     }
 
     /// <summary>A removed member answers the request first, and its exit code says that the service must not be restarted.</summary>

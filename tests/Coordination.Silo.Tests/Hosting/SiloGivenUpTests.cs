@@ -50,7 +50,25 @@ public sealed class SiloGivenUpTests
         Assert.InRange(_probe.Disposed, _probe.Begun, int.MaxValue);
     }
 
-    private SiloHost Start(TimeSpan startTimeout, ILoggerFactory? loggers = null)
+    [Fact]
+    public async Task Stopping_a_node_does_not_wait_for_a_silo_that_blocks_its_thread()
+    {
+        using var barrier = new Barrier(2);
+        await using var host = Start(EmbeddedSilos.Patience, change: options => options with
+        {
+            StopTimeout = TimeSpan.FromMilliseconds(10),
+            KillTimeout = TimeSpan.FromMilliseconds(10),
+            Extend = _ => barrier.SignalAndWait(EmbeddedSilos.Patience, Token),
+        });
+        await Eventually.Holds(() => barrier.ParticipantsRemaining == 1);
+
+        await host.StopAsync();
+
+        Assert.True(barrier.SignalAndWait(TimeSpan.Zero, Token), "The stop has waited for the silo.");
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => host.WaitUntilActiveAsync(Token));
+    }
+
+    private SiloHost Start(TimeSpan startTimeout, ILoggerFactory? loggers = null, Func<SiloHostOptions, SiloHostOptions>? change = null)
     {
         var options = new SiloHostOptions
         {
@@ -63,6 +81,7 @@ public sealed class SiloGivenUpTests
             RebuildDelayMax = TimeSpan.FromMilliseconds(200),
             Extend = _probe.AddTo,
         };
+        options = change?.Invoke(options) ?? options;
         return SiloHost.Start(
             new SiloDependencies(options, _table, new FakeHosting(1), loggers ?? NullLoggerFactory.Instance, TimeProvider.System));
     }
