@@ -1,5 +1,6 @@
 using Coordination.Client;
 using Coordination.EmbeddedNodes;
+using Coordination.Server;
 
 namespace Coordination.Api.Tests.Json;
 
@@ -18,7 +19,10 @@ internal sealed class HttpApi : HttpCalls, IAsyncDisposable
 
     public CoordinationClient Client { get; private set; }
 
-    public static async Task<HttpApi> StartAsync() => new(await SingleNode.StartAsync());
+    public CoordinatorNode Node => _node.Node;
+
+    public static async Task<HttpApi> StartAsync(Func<NodeOptions, NodeOptions>? configure = null) =>
+        new(await SingleNode.StartAsync(configure));
 
     public async Task RestartAsync()
     {

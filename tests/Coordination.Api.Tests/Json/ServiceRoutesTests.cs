@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Coordination.EmbeddedNodes;
 using Coordination.Recipes;
 
 namespace Coordination.Api.Tests.Json;
@@ -133,13 +134,15 @@ public sealed class ServiceRoutesTests
     [Fact]
     public async Task An_instance_without_heartbeats_is_gone_after_its_time_and_watchers_are_told()
     {
-        await using var api = await HttpApi.StartAsync();
+        var clock = new NodeClock();
+        await using var api = await HttpApi.StartAsync(clock.Configure);
         using var watch = await api.WatchAsync("/v1/services/orders/watch");
         var empty = await watch.NextAsync();
-        var began = TimeProvider.System.GetTimestamp();
         var registered = await api.DoAsync("PUT", Instance, """{"address":"10.0.0.7","ttl":"2s"}""");
 
         var added = await watch.NextAsync();
+        Assert.True(await ExistsAfterAsync(TimeSpan.FromSeconds(2) - NodeClock.Tick));
+        Assert.False(await ExistsAfterAsync(NodeClock.Tick));
         var removed = await watch.NextAsync();
 
         Assert.Equal("application/x-ndjson", watch.MediaType);
@@ -147,8 +150,16 @@ public sealed class ServiceRoutesTests
         Assert.Equal((false, "added"), ((bool)added["snapshot"]!, (string)added["changes"]![0]!["kind"]!));
         Assert.Equal(("removed", "a"), ((string)removed["changes"]![0]!["kind"]!, (string)removed["changes"]![0]!["instance"]!["id"]!));
         Assert.Equal("2s", (string)registered["ttl"]!);
-        Assert.InRange(TimeProvider.System.GetElapsedTime(began), TimeSpan.FromSeconds(2), TimeSpan.MaxValue);
         Assert.Equal("the instance is not registered", await api.RefuseAsync(HttpStatusCode.NotFound, 5, "POST", Instance + "/heartbeat"));
+
+        async Task<bool> ExistsAfterAsync(TimeSpan time)
+        {
+            await clock.PassAsync(time, api.Node);
+
+            // The write is applied after everything that the ticks have proposed.
+            await api.Client.KeyValues.PutAsync("barrier", "", cancellationToken: Cancelled);
+            return (await api.Client.KeyValues.GetAsync("services/orders/a", cancellationToken: Cancelled)).KeyValue is not null;
+        }
     }
 
     [Fact]
