@@ -11,6 +11,11 @@ public sealed class FullFollowerTests
 {
     private const int Full = 2;
     private const string LeftBehind = "coordination: the server lags behind because its disk is full; use another member";
+    private const string UnhealthyCluster = "etcdserver: unhealthy cluster";
+
+    /// <summary>This refusal changes nothing, so the repeated membership change must succeed.</summary>
+    private static readonly WaitOptions Unhealthy =
+        WaitOptions.Despite<RpcException>(static refusal => refusal.Status.Detail == UnhealthyCluster);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -71,17 +76,14 @@ public sealed class FullFollowerTests
 
         // A learner is accepted once all members have been connected for long enough.
         var learner = new MemberAddRequest { IsLearner = true, PeerURLs = { "http://127.0.0.1:1" } };
-        await Eventually.Holds(async () =>
-            await Record.ExceptionAsync(() => cluster.MemberAddAsync(learner, cancellationToken: Token).ResponseAsync)
-                is null or RpcException { Status.Detail: "etcdserver: Peer URLs already exists" });
+        await Eventually.Succeeds(() => cluster.MemberAddAsync(learner, cancellationToken: Token).ResponseAsync, Unhealthy, disks.Describe);
         var removal = cluster.MemberRemoveAsync(new() { ID = ids[0] }, cancellationToken: Token);
 
-        Assert.Equal("etcdserver: unhealthy cluster", (await Assert.ThrowsAsync<RpcException>(() => removal.ResponseAsync)).Status.Detail);
+        Assert.Equal(UnhealthyCluster, (await Assert.ThrowsAsync<RpcException>(() => removal.ResponseAsync)).Status.Detail);
 
         // The removal is also refused while a busy member responds late.
-        await Eventually.Holds(async () =>
-            await Record.ExceptionAsync(() => cluster.MemberRemoveAsync(new() { ID = ids[1] }, cancellationToken: Token).ResponseAsync)
-                is null or RpcException { StatusCode: StatusCode.NotFound });
+        await Eventually.Succeeds(
+            () => cluster.MemberRemoveAsync(new() { ID = ids[1] }, cancellationToken: Token).ResponseAsync, Unhealthy, disks.Describe);
     }
 
     [Fact]
@@ -96,19 +98,14 @@ public sealed class FullFollowerTests
         int[] replicas = [.. partition.Replicas.Select(replica => Array.IndexOf(ids, replica.MemberId))];
         var (healthy, full, removed) = (replicas[0], replicas[1], replicas[2]);
         await disks.LeaveFreeAsync(full, megabytes: 1);
-        await Eventually.Holds(
-            async () => await Record.ExceptionAsync(() => disks.Client(full).GrantAsync(ttl: 600))
-                is RpcException { Status.Detail: LeftBehind },
-            disks.Describe);
+        await UntilRefusedAsync(disks, () => disks.Client(full).GrantAsync(ttl: 600), LeftBehind);
 
         var cluster = new Protocol.Etcd.Cluster.ClusterClient(disks.Channel(healthy));
         var removal = new MemberRemoveRequest { ID = ids[removed] };
-        await Eventually.Holds(
-            async () => await Record.ExceptionAsync(() => cluster.MemberRemoveAsync(removal, cancellationToken: Token).ResponseAsync)
-                is null or RpcException { StatusCode: StatusCode.NotFound },
-            disks.Describe);
+        await Eventually.Succeeds(
+            () => cluster.MemberRemoveAsync(removal, cancellationToken: Token).ResponseAsync, Unhealthy, disks.Describe);
 
-        await Eventually.Succeeds(() => disks.Client(healthy).PutAsync("p/a"), WaitOptions.Despite<RpcException>(), disks.Describe);
+        await Eventually.Succeeds(() => disks.Client(healthy).PutAsync("p/a"), SmallDisks.Unavailable, disks.Describe);
     }
 
     [Fact]
@@ -118,10 +115,7 @@ public sealed class FullFollowerTests
 
         await disks.Cluster.Kill(1, Token);
 
-        await Eventually.Holds(
-            async () => await Record.ExceptionAsync(() => disks.Client().PutAsync("b/0"))
-                is RpcException { Status.Detail: SmallDisks.DiskFull },
-            disks.Describe);
+        await UntilRefusedAsync(disks, () => disks.Client().PutAsync("b/0"), SmallDisks.DiskFull);
     }
 
     [Fact]
@@ -190,7 +184,7 @@ public sealed class FullFollowerTests
             if (freeMegabytes is { } megabytes)
             {
                 await disks.LeaveFreeAsync(Full, megabytes);
-                await Eventually.Holds(() => RefusesLeasesAsync(disks), disks.Describe);
+                await UntilRefusedAsync(disks, () => disks.Client(Full).GrantAsync(ttl: 600), LeftBehind);
             }
 
             return disks;
@@ -202,6 +196,20 @@ public sealed class FullFollowerTests
         }
     }
 
-    private static async Task<bool> RefusesLeasesAsync(SmallDisks disks) =>
-        await Record.ExceptionAsync(() => disks.Client(Full).GrantAsync(ttl: 600)) is RpcException { Status.Detail: LeftBehind };
+    /// <summary>Repeats a call until it is refused for a reason. Any unrelated error fails the test.</summary>
+    private static Task UntilRefusedAsync(SmallDisks disks, Func<Task> call, string reason) => Eventually.FindsNoProblem(
+        async () =>
+        {
+            try
+            {
+                await call();
+                return "the call still succeeds";
+            }
+            catch (RpcException refusal) when (refusal.Status.Detail == reason || refusal.Status.Detail == SmallDisks.DiskFull)
+            {
+                // A full member refuses writes itself until it knows that a majority continues without it.
+                return refusal.Status.Detail == reason ? null : refusal.Message;
+            }
+        },
+        disks.Describe, SmallDisks.Unavailable);
 }
