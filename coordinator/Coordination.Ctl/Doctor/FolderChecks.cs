@@ -35,12 +35,16 @@ internal static class FolderChecks
             throw CommandException.BadArguments("the directories belong to different clusters; examine those of one at a time");
         }
 
-        if (all.Select(static one => one.Member.Identity).Where(static identity => identity.Incarnation is not { IsPending: true })
-            .DistinctBy(static identity => identity.PeerClusterId).Count() > 1)
+        var histories = all.Where(static one => one.Member is { Logs.Count: > 0 } or { Identity.IsWitness: true })
+            .Where(static one => one.Member.Identity.Incarnation is not { IsPending: true })
+            .DistinctBy(static one => one.Member.Identity.PeerClusterId).ToList();
+        if (histories.Count > 1)
         {
-            var latest = all.MaxBy(static one => one.Member.Identity.Incarnation?.Term ?? 0).Folder;
-            throw CommandException.BadArguments(
-                $"some directories are from before the restore or --force-new-cluster that {latest} continues; leave them out");
+            var (folder, latest) = histories.MaxBy(static one => one.Member.Identity.Incarnation?.Term ?? 0);
+            throw CommandException.BadArguments(latest.Identity.Incarnation is { IsBootstrap: true }
+                ? $"{histories[0].Folder} and {histories[1].Folder} have the data of different clusters, because members began again with "
+                    + "empty directories; examine those of one cluster at a time"
+                : $"some directories are from before the restore or --force-new-cluster that {folder} continues; leave them out");
         }
 
         return

@@ -4,15 +4,15 @@ using System.Security.Cryptography;
 namespace Coordination.Replication.Directories;
 
 /// <summary>
-/// Identifies the history that a cluster began with a restore or with <c>--force-new-cluster</c>. Members of different incarnations reject
-/// each other, although their ids are the same (<c>docs/adr/0034-incarnations.md</c>).
+/// Identifies the history that a cluster began with empty directories, a restore or <c>--force-new-cluster</c>. Members of different
+/// incarnations reject each other, although their ids are the same (<c>docs/adr/0034-incarnations.md</c>).
 /// </summary>
 /// <param name="Id">
 /// A random number, which replaces the cluster id in the peer protocol. While pending, it identifies only this directory, and is 0 until
 /// the first start.
 /// </param>
 /// <param name="Term">The first term of partition 0; 0 while pending.</param>
-/// <param name="Source">The hash of the restored state; 0 after <c>--force-new-cluster</c>.</param>
+/// <param name="Source">The hash of the restored state; 0 without a restore.</param>
 public sealed record Incarnation(ulong Id, ulong Term, ulong Source)
 {
     /// <summary>The number of terms that are skipped if the clock is behind an earlier incarnation.</summary>
@@ -26,6 +26,12 @@ public sealed record Incarnation(ulong Id, ulong Term, ulong Source)
 
     /// <summary>Gets a value that indicates whether a restored directory has yet to agree with the other members.</summary>
     public bool IsPending => Term == 0;
+
+    /// <summary>Gets a value that indicates whether the cluster began with empty directories. Such incarnations have no order.</summary>
+    public bool IsBootstrap => Term == 1;
+
+    /// <summary>Returns the incarnation of a cluster that begins with empty directories.</summary>
+    public static Incarnation Bootstrap(ulong id) => new(id, Term: 1, Source: 0);
 
     /// <summary>Returns a random id, which is never 0.</summary>
     public static ulong NewId() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;

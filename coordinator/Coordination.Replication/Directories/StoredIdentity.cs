@@ -26,7 +26,7 @@ public sealed record StoredIdentity(ulong ClusterId, ulong MemberId, IReadOnlyLi
     /// </summary>
     public long? RestoredRevision { get; init; }
 
-    /// <summary>Gets the incarnation; null if the cluster was never restored or started with <c>--force-new-cluster</c>.</summary>
+    /// <summary>Gets the incarnation; null until a new cluster has begun, and if a release up to 0.3.0 began it.</summary>
     public Incarnation? Incarnation { get; init; }
 
     /// <summary>Gets the id of the cluster in the peer protocol.</summary>

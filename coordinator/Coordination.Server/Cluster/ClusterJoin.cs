@@ -55,7 +55,7 @@ internal sealed class ClusterJoin(NodeOptions options, MemberListReader reader, 
                     }
 
                     var identity = Identify(answer, self);
-                    var problem = identity.IsWitness
+                    var problem = identity is { IsWitness: true, HasJoined: true }
                         ? await reader.RequestWitnessAsync(url, identity, cancellationToken)
                         : null;
                     if (problem is null)
@@ -109,7 +109,8 @@ internal sealed class ClusterJoin(NodeOptions options, MemberListReader reader, 
                 }),
             ])
         {
-            HasJoined = true,
+            // A cluster that has not begun lists only its initial members, and they must agree on the incarnation.
+            HasJoined = cluster.Vote is null,
             Incarnation = cluster.Report?.Incarnation,
         };
     }

@@ -83,7 +83,7 @@ internal sealed class ClusterNetwork : IAsyncDisposable
                     open, watches, members, replicas.Participants, witnesses, skipped, local.Incarnation, local.Options, time,
                     local.Loggers),
                 local.Meters, local.Loggers);
-            var connects = !local.TakesOver && !local.Incarnation.IsPending;
+            var connects = !local.TakesOver && !local.Incarnation.IsUndecided;
             foreach (var member in identity.Members.Where(member => connects && member.Id != identity.MemberId))
             {
                 await replicas.Network.SetAsync(new MemberId(member.Id), [.. member.PeerUrls.Select(static url => new Uri(url))]);

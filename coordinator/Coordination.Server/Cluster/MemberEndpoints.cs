@@ -79,7 +79,12 @@ internal static class MemberEndpoints
     private static async Task AnswerAsync(
         HttpContext context, ClusterMembers members, Participants participants, LocalIncarnation incarnation)
     {
-        if (incarnation.FindReport() is { } report)
+        // In this order, a member that decides right now sends one of the headers. Without both, it would look like an earlier release.
+        if (incarnation.Agreement is { } agreement)
+        {
+            context.Response.Headers[BootstrapVote.Header] = agreement.Vote.ToString();
+        }
+        else if (incarnation.FindReport() is { } report)
         {
             context.Response.Headers[IncarnationReport.Header] = report.ToString();
         }

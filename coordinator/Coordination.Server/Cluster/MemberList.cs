@@ -16,6 +16,9 @@ internal sealed record MemberList(ulong ClusterId, IReadOnlyList<ClusterMember> 
     /// <summary>Gets the incarnation of the responding member, which a response without a list can have too; null for none.</summary>
     public IncarnationReport? Report { get; init; }
 
+    /// <summary>Gets the vote of a responding member that is empty and waits for the other initial members; otherwise null.</summary>
+    public BootstrapVote? Vote { get; init; }
+
     /// <summary>Returns whether a member has run before. It votes a moment before it publishes its client URLs, so both count.</summary>
     public bool HasRun(ulong member) => Participants.Contains(member) || Members.Any(known => known.Id == member && known.HasStarted);
 }

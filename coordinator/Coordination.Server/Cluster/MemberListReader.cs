@@ -65,6 +65,7 @@ internal sealed class MemberListReader(OutgoingTls? tls)
             return new MemberList(cluster, [.. json.RootElement.EnumerateArray().Select(Read)])
             {
                 Report = report,
+                Vote = answer.Headers.TryGetValues(BootstrapVote.Header, out var votes) ? BootstrapVote.Parse(votes.First()) : null,
                 Participants =
                 [
                     .. json.RootElement.EnumerateArray().Where(static member => IsSet(member, MemberEndpoints.ParticipationField))

@@ -98,7 +98,7 @@ internal sealed class LocalMember : IAsyncDisposable
             {
                 // Only the leader may know that this member has run. Initial members check later, because they need their peer port.
                 await new BootstrapCheck(identity, reader, options.TimeProvider, logging.Loggers.CreateLogger<BootstrapCheck>())
-                    .RunAsync(cancellationToken);
+                    .RunAsync(agreement: null, cancellationToken);
             }
 
             if (!directory.HasIdentity)

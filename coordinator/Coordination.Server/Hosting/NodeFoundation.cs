@@ -88,7 +88,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
 
     /// <summary>
     /// Gets a task that completes with the reason when the node cannot continue: the store failed, or this member was removed from the
-    /// cluster, or the cluster was restored without it.
+    /// cluster, or another incarnation has replaced the cluster.
     /// </summary>
     public Task<Exception> Ended => Task.WhenAny(Store.Failed, _peers.Removed, _watch.Outdated).Unwrap();
 
@@ -109,10 +109,12 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
         {
             member.Incarnation.Prepare(member.TakesOver);
             network = await ClusterNetwork.StartAsync(member);
-            if (await BootstrapAsync(member, progress, cancellationToken) is { } incarnation)
+            if (member.Incarnation.IsUndecided)
             {
+                progress?.Report(StartPhase.Joining);
+                member.Incarnation.Join(await BootstrapAsync(member, cancellationToken));
+
                 // A new network, so that no connection remains that was accepted under the previous id.
-                member.Incarnation.Join(incarnation);
                 (var previous, network) = (network, null);
                 await previous.DisposeAsync();
                 network = await ClusterNetwork.StartAsync(member);
@@ -120,6 +122,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
 
             progress?.Report(StartPhase.Recovering);
             store = await OpenStoreAsync(member, network, cancellationToken);
+            BootstrapAgreement.DeleteVote(member.Directory.Path);
             network.Attach(store);
             member.Members.Attach(store.Default.Metadata);
             member.Incarnation.Attach(store.Default);
@@ -157,26 +160,12 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
     }
 
     /// <summary>Waits for the other members at the first start. Prevents a member that lost its data from starting again.</summary>
-    /// <returns>The incarnation that a restored or empty directory has to join; otherwise null.</returns>
-    private static async Task<Incarnation?> BootstrapAsync(
-        LocalMember member, IProgress<StartPhase>? progress, CancellationToken cancellationToken)
-    {
-        if (member.Incarnation.IsPending)
-        {
-            progress?.Report(StartPhase.Joining);
-            return await member.Incarnation.AgreeAsync(cancellationToken);
-        }
-
-        var identity = member.Identity;
-        if (member.Directory.IsNew && identity.Members.Count > 1 && !identity.HasJoined)
-        {
-            progress?.Report(StartPhase.Joining);
-            var check = new BootstrapCheck(identity, member.Reader, member.Time, member.Loggers.CreateLogger<BootstrapCheck>());
-            return await check.RunAsync(cancellationToken);
-        }
-
-        return null;
-    }
+    /// <returns>The incarnation that a restored or empty directory has to join; null if its cluster has none.</returns>
+    private static async Task<Incarnation?> BootstrapAsync(LocalMember member, CancellationToken cancellationToken) =>
+        member.Incarnation.Agreement is { } agreement
+            ? await new BootstrapCheck(member.Identity, member.Reader, member.Time, member.Loggers.CreateLogger<BootstrapCheck>())
+                .RunAsync(agreement, cancellationToken)
+            : await member.Incarnation.AgreeAsync(cancellationToken);
 
     private static async Task<PartitionHost> OpenStoreAsync(
         LocalMember member, ClusterNetwork network, CancellationToken cancellationToken)

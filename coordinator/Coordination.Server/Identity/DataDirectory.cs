@@ -103,7 +103,7 @@ internal sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Changes the incarnation in memory only, so that a start that fails leaves the member in its cluster.</summary>
-    public void Stage(Incarnation incarnation) => _identity = Identity with { Incarnation = incarnation };
+    public void Stage(Incarnation? incarnation) => _identity = Identity with { Incarnation = incarnation };
 
     /// <summary>Stores a changed identity.</summary>
     /// <exception cref="NodeStartException">The directory cannot be written.</exception>

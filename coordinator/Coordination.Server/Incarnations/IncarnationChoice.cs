@@ -47,7 +47,8 @@ internal sealed class IncarnationChoice(StoredIdentity identity, TimeProvider ti
     /// <summary>Describes for the operator why a response was not sufficient.</summary>
     public string Explain(MemberList response) => response.Report switch
     {
-        null => response.Problem ?? "it was not restored, or by an earlier release; stop it, and restore it with this release",
+        null or { Incarnation.IsBootstrap: true } =>
+            response.Problem ?? "it was not restored, or by an earlier release; stop it, and restore it with this release",
         { ClusterId: var id } when id != identity.ClusterId => "it was restored with another --initial-cluster or --initial-cluster-token",
         { Incarnation.Source: var source } when source != _own.Source =>
             "it began with other data; restore all members from the same backup, with the same --at and --bump-revision",

@@ -11,12 +11,20 @@ internal sealed record IncarnationReport(ulong ClusterId, Incarnation Incarnatio
 {
     public const string Header = "X-Coordination-Incarnation";
 
+    /// <summary>
+    /// Reports the leader of a bootstrap. 0.3.0 takes the usual field for a restore and stops, even if its own cluster has a majority.
+    /// </summary>
+    private const string LeaderWord = "leader";
+
     /// <summary>Reads the value of the header; null if it is invalid. Later releases can append words.</summary>
     public static IncarnationReport? Parse(string text) =>
-        text.Split(' ') is [var state, var stored, ..] && Incarnation.ParseNumbers(state) is [var cluster, var supported, var hasLeader]
+        text.Split(' ') is [var state, var stored, .. var words]
+        && Incarnation.ParseNumbers(state) is [var cluster, var supported, var hasLeader]
         && Incarnation.Parse(stored) is { } incarnation
-            ? new IncarnationReport(cluster, incarnation, supported, hasLeader != 0)
+            ? new IncarnationReport(cluster, incarnation, supported, hasLeader != 0 || words.Contains(LeaderWord))
             : null;
 
-    public override string ToString() => $"{ClusterId:x}.{Supported:x}.{(HasLeader ? 1 : 0)} {Incarnation}";
+    public override string ToString() => HasLeader && Incarnation.IsBootstrap
+        ? $"{this with { HasLeader = false }} {LeaderWord}"
+        : $"{ClusterId:x}.{Supported:x}.{(HasLeader ? 1 : 0)} {Incarnation}";
 }

@@ -1,5 +1,6 @@
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
+using Coordination.Replication.Directories;
 using Coordination.Server.Hosting;
 using Coordination.Transport;
 using Microsoft.Extensions.Logging;
@@ -7,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Coordination.Server.Incarnations;
 
 /// <summary>
-/// Stops this member when a later incarnation of its cluster serves at the URL of a peer. The handshake already separates the two, but this
-/// member would keep serving its old data. It queries only disconnected peers. Runs from its creation until it is disposed.
+/// Stops this member when another incarnation has replaced its cluster at the URLs of its peers. The handshake already separates the two,
+/// but this member would keep serving its old data. It queries only disconnected peers. Runs from its creation until it is disposed.
 /// </summary>
 internal sealed class IncarnationWatch : IAsyncDisposable
 {
@@ -23,14 +24,14 @@ internal sealed class IncarnationWatch : IAsyncDisposable
     {
         _member = member;
         _network = network;
-        _task = BackgroundTask.Start("checking for a restore", RunAsync, member.Time, member.Loggers.CreateLogger<IncarnationWatch>());
+        _task = BackgroundTask.Start("checking incarnations", RunAsync, member.Time, member.Loggers.CreateLogger<IncarnationWatch>());
     }
 
     /// <summary>Gets a task that completes with the reason when this member must stop.</summary>
     public Task<Exception> Outdated => _outdated.Task;
 
     /// <summary>Checks once, before the member serves clients. Old members can have a majority among themselves.</summary>
-    /// <exception cref="NodeStartException">The cluster was restored.</exception>
+    /// <exception cref="NodeStartException">The cluster was restored, or began again with empty directories.</exception>
     /// <exception cref="MemberRemovedException">The cluster has continued with <c>--force-new-cluster</c>.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
@@ -55,24 +56,47 @@ internal sealed class IncarnationWatch : IAsyncDisposable
     private async Task<Exception?> FindReasonAsync(CancellationToken cancellationToken)
     {
         var connected = _network.GetStatus().Where(static link => link.ConnectedSince is not null).Select(static link => link.Peer.Value);
-        var reasons = await Task.WhenAll(_member.Members.All.ExceptBy(connected.Append(_member.Identity.MemberId), static peer => peer.Id)
-            .Select(peer => FindReasonAsync(peer.PeerUrls, cancellationToken)));
-        return reasons.OfType<Exception>().FirstOrDefault();
-    }
-
-    /// <summary>Requires a leader, so that a single old member cannot stop a cluster, even if its clock was ahead.</summary>
-    private async Task<Exception?> FindReasonAsync(IReadOnlyList<string> urls, CancellationToken cancellationToken)
-    {
-        var own = _member.Identity;
-        if ((await _member.Reader.ReadAnyAsync(urls, cancellationToken)).Report is not { HasLeader: true } report
-            || report.ClusterId != own.ClusterId || report.Incarnation.Term <= (own.Incarnation?.Term ?? 0))
+        var (own, members) = (_member.Identity, _member.Members.All);
+        var peers = members.ExceptBy(connected.Append(own.MemberId), static peer => peer.Id).ToList();
+        var responses = await Task.WhenAll(peers.Select(peer => _member.Reader.ReadAnyAsync(peer.PeerUrls, cancellationToken)));
+        List<string> emptied = [];
+        foreach (var (peer, response) in peers.Zip(responses))
         {
-            return null;
+            // A leader is required, so that a single old member cannot stop a cluster, even if its clock was ahead.
+            if (response.Report is not { HasLeader: true, Incarnation: var other } || response.Report.ClusterId != own.ClusterId)
+            {
+                continue;
+            }
+
+            if (!other.IsBootstrap && other.Term > (own.Incarnation?.Term ?? 0))
+            {
+                return DescribeRestore(other, peer.PeerUrls[0]);
+            }
+
+            // Members that --force-new-cluster has removed stop themselves.
+            if (other.IsBootstrap && other.Id != own.PeerClusterId && peer.IsVoter && own.Incarnation?.Removed.Contains(other.Id) != true)
+            {
+                emptied.Add(peer.PeerUrls[0]);
+            }
         }
 
-        return report.Incarnation.Removed.Contains(own.PeerClusterId) ? new MemberRemovedException() : new NodeStartException(
+        // Empty directories are usually an accident, so they stop only a cluster that cannot have a majority any more.
+        var lacksMajority = emptied.Count > 0 && 2 * emptied.Count >= members.Count(static member => member.IsVoter);
+        return lacksMajority && !_member.Incarnation.HasLeader ? DescribeBootstrap(emptied) : null;
+    }
+
+    private NodeStartException DescribeBootstrap(List<string> urls) => new(
+        $"The data directory {_member.Directory.Path} does not belong to the members at {string.Join(" and ", urls)}: they began a new "
+        + "cluster with empty data directories, and reject this member. Its data are intact. To keep these data, stop those members, "
+        + "start this one with --force-new-cluster --raise-revisions, and add the others again. To keep their data instead, move this "
+        + "directory away, and start this member empty; add it first if it is not in their --initial-cluster.");
+
+    private Exception DescribeRestore(Incarnation later, string url)
+    {
+        var own = _member.Identity;
+        return later.Removed.Contains(own.PeerClusterId) ? new MemberRemovedException() : new NodeStartException(
             $"The data directory {_member.Directory.Path} is from before a restore: the restored cluster {own.ClusterId:x} runs at "
-            + $"{urls[0]}, and rejects this member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored "
+            + $"{url}, and rejects this member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored "
             + "members, and start this one again.");
     }
 }

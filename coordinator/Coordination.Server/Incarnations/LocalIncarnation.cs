@@ -26,10 +26,22 @@ internal sealed partial class LocalIncarnation(
 
     public bool IsPending => directory.Identity.Incarnation is { IsPending: true };
 
+    /// <summary>Gets a value that indicates whether the replica of partition 0 has a leader.</summary>
+    public bool HasLeader => _home?.GetStatus().Leader > 0;
+
+    /// <summary>Gets the agreement with the other initial members while this empty member waits for them; otherwise null.</summary>
+    public BootstrapAgreement? Agreement { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
+    /// <summary>Gets a value that indicates whether the directory needs other members to learn its incarnation.</summary>
+    public bool IsUndecided => IsPending || Agreement is not null;
+
     /// <summary>Gets the explanation that a rejected member logs. Earlier releases log it, too.</summary>
     public string? MismatchReason => directory.Identity switch
     {
-        { Incarnation: null } => null,
+        { Incarnation: null } => Agreement is null ? null : "This member has no data yet, and waits for the other members.",
+        { ClusterId: var id, Incarnation.IsBootstrap: true } =>
+            $"This is a member of cluster {id:x}, which began with empty data directories. The calling member has the data of another "
+            + "cluster, which can have the same id. Keep its directory, and see 'After quorum loss' in docs/operations/members.md.",
         { Incarnation.IsPending: true } => "This member was restored, and waits for the other restored members.",
         { ClusterId: var id, Incarnation.Term: var term } =>
             $"Cluster {id:x} was restored at term {term}, and the calling member is not part of that restore, or runs an earlier "
@@ -56,6 +68,19 @@ internal sealed partial class LocalIncarnation(
         {
             // The restore does not choose the id, so that each copy of a restored directory gets its own.
             directory.Store(identity with { Incarnation = stored with { Id = Incarnation.NewId() } });
+        }
+        else if (directory.IsNew && !identity.HasJoined && !IsPending)
+        {
+            // A stored incarnation does not count, because it can belong to a log that was deleted.
+            if (identity.Members.Count == 1)
+            {
+                Join(Incarnation.Bootstrap(Incarnation.NewId()));
+            }
+            else
+            {
+                directory.Stage(incarnation: null);
+                Agreement = new BootstrapAgreement(identity, directory.Path, time);
+            }
         }
     }
 
@@ -87,11 +112,16 @@ internal sealed partial class LocalIncarnation(
     }
 
     /// <summary>Binds the directory to an incarnation permanently, before its store is opened for the first time.</summary>
+    /// <param name="incarnation">The incarnation; null for a cluster that an earlier release began.</param>
     /// <exception cref="NodeStartException">The directory cannot be written.</exception>
-    public void Join(Incarnation incarnation)
+    public void Join(Incarnation? incarnation)
     {
         directory.Store(directory.Identity with { Incarnation = incarnation });
-        LogJoined(incarnation.Id, incarnation.Term);
+        Agreement = null;
+        if (incarnation is { IsBootstrap: false })
+        {
+            LogJoined(incarnation.Id, incarnation.Term);
+        }
     }
 
     /// <summary>Reports from now on whether the replica of partition 0 has a leader.</summary>
@@ -99,7 +129,7 @@ internal sealed partial class LocalIncarnation(
 
     /// <summary>Returns the report for other members; null without an incarnation.</summary>
     public IncarnationReport? FindReport() => directory.Identity is { Incarnation: { } incarnation } identity
-        ? new IncarnationReport(identity.ClusterId, incarnation, _choice?.Supported ?? 0, _home?.GetStatus().Leader > 0)
+        ? new IncarnationReport(identity.ClusterId, incarnation, _choice?.Supported ?? 0, HasLeader)
         : null;
 
     [LoggerMessage(8200, LogLevel.Warning, "this restored member starts when {Quorum} of {Members} members are restored and run. {States}")]

@@ -26,6 +26,18 @@ public sealed class FolderChecksTests
     public void A_member_without_data_cannot_continue() => Assert.Equal([(Problem.DataIsIncomplete, "")], Run(Folder(1)));
 
     [Fact]
+    public void Logs_of_different_bootstraps_are_not_compared()
+    {
+        var (folder, member) = Folder(1, new LogEnd(3, 9));
+        var fresh = (folder, member with { Identity = member.Identity with { Incarnation = Incarnation.Bootstrap(9) } });
+
+        var refusal = Record.Exception(() => Run(fresh, Folder(2, new LogEnd(3, 8))));
+
+        Assert.Contains("1 and 2 have the data of different clusters", refusal?.Message, StringComparison.Ordinal);
+        Assert.Contains((Problem.MajorityIsLost, "1"), Run(fresh, Folder(2)));
+    }
+
+    [Fact]
     public async Task Real_directories_are_compared_and_damage_is_found()
     {
         var cancellation = TestContext.Current.CancellationToken;

@@ -20,7 +20,7 @@ public sealed class BootstrapCheckTests
         var time = new FakeTimeProvider();
         using var ending = new CancellationTokenSource();
         var bootstrap = new BootstrapCheck(identity, new MemberListReader(tls: null), time, loggers.CreateLogger<BootstrapCheck>());
-        var check = bootstrap.RunAsync(ending.Token);
+        var check = bootstrap.RunAsync(agreement: null, ending.Token);
 
         // In small steps, because the warning is repeated after a minute.
         time.Advance(TimeSpan.FromSeconds(5));
