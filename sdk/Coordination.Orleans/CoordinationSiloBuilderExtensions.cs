@@ -68,13 +68,15 @@ public static class CoordinationSiloBuilderExtensions
         {
             var options = services.GetRequiredService<IOptionsMonitor<CoordinationGrainStorageOptions>>().Get(name);
             var keys = ProviderStore.OfService(services, options, ProviderStore.States);
-            var number = services.GetRequiredService<SharedStateKeys>().Add(keys);
+            var shared = services.GetRequiredService<SharedStateKeys>();
+            var number = shared.Add(keys);
             var isAlone = registered.Count(static service => service.IsKeyedService && service.ServiceType == typeof(IGrainStorage)) == 1;
             return new CoordinationGrainStorage(
                 new StateStore(keys), options.GrainStorageSerializer, services.GetRequiredService<IActivatorProvider>(),
                 services.GetRequiredService<IGrainContextAccessor>(), options.SpaceWait)
             {
                 GetUse = isAlone ? null : (activation, state) => StateUse.Of(activation, name, (number, state)),
+                GetOutsideUse = isAlone ? null : (type, state) => shared.UseFromOutside(type, name, (number, state)),
             };
         });
         return builder;

@@ -19,6 +19,9 @@ internal sealed class CoordinationGrainStorage(
     /// <summary>Gets the function that returns an activation's use of a named state; null if the silo has no other storage.</summary>
     public Func<IGrainContext, string, StateUse>? GetUse { get; init; }
 
+    /// <summary>Gets the same function for callers outside of the grain.</summary>
+    public Func<GrainType, string, StateUse>? GetOutsideUse { get; init; }
+
     /// <inheritdoc/>
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
@@ -101,7 +104,9 @@ internal sealed class CoordinationGrainStorage(
         currentEtag: etag ?? "none");
 
     private StateUse? UseOf(GrainId grain, string stateName) =>
-        grains.GrainContext is { } activation && activation.GrainId == grain ? GetUse?.Invoke(activation, stateName) : null;
+        grains.GrainContext is { } activation && activation.GrainId == grain
+            ? GetUse?.Invoke(activation, stateName)
+            : GetOutsideUse?.Invoke(grain.Type, stateName);
 
     /// <summary>Repeats a write while the store is full, because it may only need some seconds to compact its history.</summary>
     private async Task<StateVersion?> TryWriteAsync(

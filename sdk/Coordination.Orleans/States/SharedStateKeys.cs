@@ -1,3 +1,5 @@
+using Orleans.Runtime;
+
 namespace Coordination.Orleans;
 
 /// <summary>
@@ -8,6 +10,7 @@ internal sealed class SharedStateKeys
 {
     private readonly Lock _lock = new();
     private readonly List<ProviderStore> _storages = [];
+    private readonly Dictionary<GrainType, StateUse.Uses> _outside = [];
 
     /// <summary>Returns a number that is equal for storages with the same keys, also if each has its own client.</summary>
     public int Add(ProviderStore keys)
@@ -16,6 +19,17 @@ internal sealed class SharedStateKeys
         {
             _storages.Add(keys);
             return _storages.FindIndex(other => AreSame(other, keys));
+        }
+    }
+
+    /// <summary>
+    /// Returns the use of a state from outside its grain, as by a migration job. It is kept for each grain type, which bounds its memory.
+    /// </summary>
+    public StateUse UseFromOutside(GrainType type, string storage, (int Keys, string Name) state)
+    {
+        lock (_lock)
+        {
+            return StateUse.Of(_outside.TryGetValue(type, out var uses) ? uses : _outside[type] = [], storage, state);
         }
     }
 

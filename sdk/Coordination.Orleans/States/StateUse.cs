@@ -35,6 +35,12 @@ internal sealed class StateUse
             activation.SetComponent(uses = []);
         }
 
+        return Of(uses, storage, state);
+    }
+
+    /// <summary>Returns the use among those of one caller, and records it if it is new.</summary>
+    public static StateUse Of(Uses uses, string storage, (int Keys, string Name) state)
+    {
         if (!uses.TryGetValue(state, out var first))
         {
             return uses[state] = new StateUse(storage, state.Name, first: null);
@@ -69,5 +75,5 @@ internal sealed class StateUse
         }
     }
 
-    private sealed class Uses : Dictionary<(int Keys, string Name), StateUse>;
+    internal sealed class Uses : Dictionary<(int Keys, string Name), StateUse>;
 }

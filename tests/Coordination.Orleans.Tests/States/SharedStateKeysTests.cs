@@ -1,7 +1,10 @@
 using Coordination.Orleans.Tests.Embedded;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Orleans;
 using Orleans.Hosting;
 using Orleans.Runtime;
+using Orleans.Storage;
 
 namespace Coordination.Orleans.Tests.States;
 
@@ -72,6 +75,28 @@ public sealed class SharedStateKeysTests(SharedStateKeysTests.Storages storages)
             await _grain.Deactivate();
             Assert.Equal(items, await _grain.Read(Live));
         }
+    }
+
+    [Theory]
+    [InlineData("old", true)]
+    [InlineData("apart", false)]
+    public async Task A_job_outside_the_grain_keeps_a_copy_of_what_it_archives(string name, bool isRefused)
+    {
+        var live = storages.Host.Services.GetRequiredKeyedService<IGrainStorage>("live");
+        var archive = storages.Host.Services.GetRequiredKeyedService<IGrainStorage>(name);
+        var (grain, token) = (GrainId.Create(name, "1"), TestContext.Current.CancellationToken);
+        var (original, copy) = (new GrainState<int>(10), new GrainState<int>(0));
+        await live.WriteStateAsync("cart", grain, original, token);
+        await archive.ReadStateAsync("cart", grain, copy, token);
+        if (!copy.RecordExists)
+        {
+            await archive.WriteStateAsync("cart", grain, new GrainState<int>(original.State), token);
+        }
+
+        var failure = await Record.ExceptionAsync(() => live.ClearStateAsync("cart", grain, original, token));
+
+        await archive.ReadStateAsync("cart", grain, copy, token);
+        Assert.Equal((isRefused ? typeof(OrleansException) : null, 10), (failure?.GetType(), copy.State));
     }
 
     private async Task AssertRefusedAsync(Func<Task> change)
