@@ -138,6 +138,9 @@ internal static class NodeServices
         services.AddSingleton(foundation.Members);
         services.AddSingleton<IPartitionHosting>(new OwnReplicas(foundation.Silo, options.TimeProvider));
         services.AddSingleton(new NodeIdentity(foundation.Store.ClusterId, foundation.Store.MemberId));
+        services.AddSingleton(provider => new ExpectedCluster(
+            provider.GetRequiredService<NodeIdentity>(), provider.GetRequiredService<LeaderMonitor>(),
+            foundation.Directory.Identity.Incarnation));
         services.AddSingleton<IReplicaRequests>(provider => new ReplicaRequests(
             foundation.Silo, provider.GetRequiredService<IPartitionHosting>(), foundation.Replicas, foundation.Members,
             options.ElectionTimeout, provider.GetRequiredService<TimeProvider>()));
@@ -228,7 +231,6 @@ internal static class NodeServices
         services.AddSingleton(static provider => provider.GetRequiredService<LocalClients>().Anonymous);
         services.AddSingleton(typeof(ServicePerUser<>));
         services.AddSingleton<CallSetup>();
-        services.AddSingleton<ExpectedCluster>();
         AddUnaryServer(services);
     }
 

@@ -9,6 +9,9 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
     /// <summary>The header with the expected cluster in a request, and with the member's cluster in its response.</summary>
     public const string Header = "coordination-cluster";
 
+    /// <summary>The header of a response with the time of the cluster's last restore, in milliseconds since 1970.</summary>
+    public const string RestoredHeader = "coordination-restored";
+
     /// <summary>The value of a request that every cluster may serve.</summary>
     public const string Any = "any";
 
@@ -26,15 +29,17 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
         request.Headers.TryAddWithoutValidation(Header, expected ?? Any);
         HttpResponseMessage response;
         string? named = null, cluster = null;
+        var restored = 0UL;
         try
         {
             response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
             named = response.Headers.NonValidated.TryGetValues(Header, out var values) ? values.ToString() : null;
             cluster = named?.Replace(NoLeader, "", StringComparison.Ordinal);
+            _ = response.Headers.NonValidated.TryGetValues(RestoredHeader, out var time) && ulong.TryParse(time.ToString(), out restored);
         }
         finally
         {
-            if (pin.Observe(address, cluster, hasLeader: cluster is not null && cluster == named))
+            if (pin.Observe(address, cluster, hasLeader: cluster is not null && cluster == named, restored))
             {
                 onPinned?.Invoke(address);
             }
@@ -49,6 +54,7 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
         response.Dispose();
         throw new HttpRequestException(
             expected is null ? HttpRequestError.Unknown : HttpRequestError.ConnectionError,
-            $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only.");
+            $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
+            + "After a restore, stop all old members.");
     }
 }

@@ -2,8 +2,8 @@ namespace Coordination.Client;
 
 /// <summary>
 /// Decides which cluster a client belongs to: the first one that responds with a leader. A restore or a wipe can change the cluster's id,
-/// so the client accepts a successor at the addresses of its own cluster. The Node and Python clients have the same rule. It uses no clock
-/// or network. Thread-safe.
+/// so the client accepts a successor at the addresses of its own cluster, and a later restore at any endpoint. The Node and Python clients
+/// have the same rule. It uses no clock or network. Thread-safe.
 /// </summary>
 /// <param name="endpointCount">The number of distinct endpoints.</param>
 internal sealed class ClusterPin(int endpointCount)
@@ -13,12 +13,16 @@ internal sealed class ClusterPin(int endpointCount)
     /// <summary>The endpoints at which the client's cluster has responded.</summary>
     private readonly HashSet<Uri> _own = [];
 
-    /// <summary>The own endpoints at which another cluster with a leader has responded since.</summary>
-    private readonly HashSet<Uri> _replaced = [];
+    /// <summary>The possible successors that have responded with a leader since, by endpoint.</summary>
+    private readonly Dictionary<Uri, (string? Cluster, bool IsRestore)> _replaced = [];
+
+    /// <summary>The clusters that have run beside the client's cluster, at other endpoints.</summary>
+    private readonly HashSet<string?> _foreign = [];
 
     /// <summary>The cluster at each endpoint that was tried since the first replacement.</summary>
     private readonly Dictionary<Uri, string?> _tried = [];
     private volatile string? _id;
+    private ulong _restored;
 
     /// <summary>Gets the id of the client's cluster; null until it is known.</summary>
     public string? Id => _id;
@@ -27,7 +31,8 @@ internal sealed class ClusterPin(int endpointCount)
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="cluster">The cluster that responded; null if the request failed, or the server names no cluster.</param>
     /// <param name="hasLeader">Whether the member has a leader. One that is left over from before a restore has none.</param>
-    public bool Observe(Uri endpoint, string? cluster, bool hasLeader)
+    /// <param name="restored">The time of the cluster's last restore; 0 for none.</param>
+    public bool Observe(Uri endpoint, string? cluster, bool hasLeader, ulong restored = 0)
     {
         lock (_lock)
         {
@@ -35,16 +40,16 @@ internal sealed class ClusterPin(int endpointCount)
             {
                 if (hasLeader && _replaced.Count > 0)
                 {
-                    // The client's cluster is alive, so the other one is not its successor.
-                    _own.ExceptWith(_replaced);
+                    RejectSuccessorsLocked();
                     EndSearchLocked();
                 }
 
                 _own.Add(endpoint);
+                _restored = Math.Max(_restored, restored);
             }
-            else if (hasLeader && _own.Contains(endpoint))
+            else if (hasLeader && (_own.Contains(endpoint) || (restored > _restored && !_foreign.Contains(cluster))))
             {
-                _replaced.Add(endpoint);
+                _replaced[endpoint] = (cluster, restored > _restored);
             }
 
             if (_replaced.Count > 0)
@@ -57,7 +62,7 @@ internal sealed class ClusterPin(int endpointCount)
                 return false;
             }
 
-            _id = cluster;
+            (_id, _restored) = (cluster, restored);
             _own.Clear();
             _own.Add(endpoint);
             EndSearchLocked();
@@ -65,9 +70,25 @@ internal sealed class ClusterPin(int endpointCount)
         }
     }
 
+    /// <summary>The client's cluster is alive. A restore at its addresses stays possible, because old members can stop late.</summary>
+    private void RejectSuccessorsLocked()
+    {
+        foreach (var (endpoint, (cluster, isRestore)) in _replaced)
+        {
+            if (!_own.Contains(endpoint))
+            {
+                _foreign.Add(cluster);
+            }
+            else if (!isRestore)
+            {
+                _own.Remove(endpoint);
+            }
+        }
+    }
+
     /// <summary>The counts distinguish an election in the client's cluster from a minority that was not restored.</summary>
     private bool IsSuccessorLocked(Uri endpoint, string? cluster) =>
-        _replaced.Contains(endpoint) && _tried.Count == endpointCount && CountLocked(cluster) > CountLocked(_id);
+        _replaced.ContainsKey(endpoint) && _tried.Count == endpointCount && CountLocked(cluster) > CountLocked(_id);
 
     private int CountLocked(string? cluster) => _tried.Values.Count(found => found == cluster);
 

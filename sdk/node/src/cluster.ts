@@ -1,12 +1,17 @@
 /** The header with the expected cluster in a request, and with the member's cluster in its response. */
 export const CLUSTER_HEADER = "coordination-cluster";
 
+/** The header of a response with the time of the cluster's last restore. */
+export const RESTORED_HEADER = "coordination-restored";
+
 /** Decides which cluster a client belongs to. ClusterPin.cs of the .NET client explains the rule. */
 export class ClusterPin {
   id: string | undefined;
+  #restored = 0;
   readonly #endpointCount: number;
   readonly #own = new Set<URL>();
-  readonly #replaced = new Set<URL>();
+  readonly #foreign = new Set<string | undefined>();
+  readonly #replaced = new Map<URL, { cluster: string | undefined; isRestore: boolean }>();
   readonly #tried = new Map<URL, string | undefined>();
 
   constructor(endpointCount: number) {
@@ -14,16 +19,17 @@ export class ClusterPin {
   }
 
   /** Records the result of a request, and returns whether the id has changed. A failed request has no cluster. */
-  observe(endpoint: URL, cluster: string | undefined, hasLeader: boolean): boolean {
+  observe(endpoint: URL, cluster: string | undefined, hasLeader: boolean, restored = 0): boolean {
     if (cluster !== undefined && cluster === this.id) {
       if (hasLeader) {
-        this.#replaced.forEach((other) => this.#own.delete(other));
+        this.#rejectSuccessors();
         this.#endSearch();
       }
 
       this.#own.add(endpoint);
-    } else if (hasLeader && this.#own.has(endpoint)) {
-      this.#replaced.add(endpoint);
+      this.#restored = Math.max(this.#restored, restored);
+    } else if (hasLeader && (this.#own.has(endpoint) || (restored > this.#restored && !this.#foreign.has(cluster)))) {
+      this.#replaced.set(endpoint, { cluster, isRestore: restored > this.#restored });
     }
 
     if (this.#replaced.size > 0) {
@@ -35,10 +41,21 @@ export class ClusterPin {
     }
 
     this.id = cluster;
+    this.#restored = restored;
     this.#own.clear();
     this.#own.add(endpoint);
     this.#endSearch();
     return true;
+  }
+
+  #rejectSuccessors(): void {
+    for (const [endpoint, { cluster, isRestore }] of this.#replaced) {
+      if (!this.#own.has(endpoint)) {
+        this.#foreign.add(cluster);
+      } else if (!isRestore) {
+        this.#own.delete(endpoint);
+      }
+    }
   }
 
   #isSuccessor(endpoint: URL, cluster: string | undefined): boolean {

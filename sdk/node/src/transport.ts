@@ -5,7 +5,7 @@ import * as https from "node:https";
 import { unescape } from "node:querystring";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { CLUSTER_HEADER, ClusterPin } from "./cluster.js";
+import { CLUSTER_HEADER, ClusterPin, RESTORED_HEADER } from "./cluster.js";
 import { RefusedError, UnavailableError } from "./errors.js";
 import { backoffMs, Moment, pause } from "./time.js";
 
@@ -201,7 +201,7 @@ export class Transport {
         throw error;
       });
       const body = await text(response);
-      this.#checkCluster(endpoint, expected, response.headers[CLUSTER_HEADER]?.toString());
+      this.#checkCluster(endpoint, expected, response.headers);
       return parseResponse(response.statusCode ?? 0, body);
     } finally {
       clearTimeout(timer);
@@ -209,9 +209,10 @@ export class Transport {
     }
   }
 
-  #checkCluster(endpoint: URL, expected: string | undefined, named: string | undefined): void {
+  #checkCluster(endpoint: URL, expected: string | undefined, headers: http.IncomingHttpHeaders): void {
+    const named = headers[CLUSTER_HEADER]?.toString();
     const cluster = named?.replace(";no-leader", "");
-    if (this.#pin.observe(endpoint, cluster, cluster !== undefined && cluster === named)) {
+    if (this.#pin.observe(endpoint, cluster, cluster !== undefined && cluster === named, Number(headers[RESTORED_HEADER]) || 0)) {
       // Find the cluster's other endpoints while it is alive. This one may not return after a restore.
       for (const other of this.#endpoints.filter((url) => url !== endpoint)) {
         this.#exchange(other, IDENTIFY, undefined).catch(() => undefined);

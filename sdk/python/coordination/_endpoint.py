@@ -8,7 +8,6 @@ from contextlib import suppress
 from urllib.parse import urlsplit
 
 from ._cancellation import Cancellation
-from ._cluster import CLUSTER_HEADER
 from ._time import now
 
 # Members and load balancers close idle connections, so older ones are not used again.
@@ -35,8 +34,8 @@ class Endpoint:
 
     def exchange(
         self, method: str, path: str, body: bytes | None, headers: dict[str, str], timeout: float, wait: float, cancel: Cancellation
-    ) -> tuple[int, bytes, str | None]:
-        """Returns the status, body and cluster of the response, for which the member has `wait` seconds more than the timeout."""
+    ) -> tuple[int, bytes, http.client.HTTPMessage]:
+        """Returns the status, body and headers of the response, for which the member has `wait` seconds more than the timeout."""
         connection = self._take_idle() or self._connect(timeout)
         try:
             channel = connection.sock
@@ -45,7 +44,7 @@ class Endpoint:
             try:
                 connection.request(method, self._base + path, body, headers)
                 response = connection.getresponse()
-                result = response.status, response.read(), response.getheader(CLUSTER_HEADER)
+                result = response.status, response.read(), response.headers
             finally:
                 unsubscribe()
         except BaseException:

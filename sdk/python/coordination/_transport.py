@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 from urllib.parse import quote, unquote, urlsplit
 
 from ._cancellation import Cancellation, any_of
-from ._cluster import CLUSTER_HEADER, ClusterPin
+from ._cluster import CLUSTER_HEADER, RESTORED_HEADER, ClusterPin
 from ._endpoint import Endpoint, find_authority
 from ._errors import CoordinationError, RefusedError, UnavailableError
 from ._time import backoff, now
@@ -128,13 +128,14 @@ class Transport:
         body = None if request.body is None else json.dumps(request.body).encode()
         expected, timeout = self._pin.id, min(self._attempt_timeout, request.timeout)
         try:
-            status, content, named = endpoint.exchange(
+            status, content, received = endpoint.exchange(
                 request.method, request.path, body, {**headers, CLUSTER_HEADER: expected or "any"}, timeout, request.wait, cancel)
         except (OSError, http.client.HTTPException):
             self._pin.observe(endpoint, None, False)
             raise
+        named, restored = received.get(CLUSTER_HEADER), int(received.get(RESTORED_HEADER, "0"))
         cluster = named.removesuffix(";no-leader") if named else None
-        if self._pin.observe(endpoint, cluster, cluster is not None and cluster == named):
+        if self._pin.observe(endpoint, cluster, cluster is not None and cluster == named, restored):
             # Find the cluster's other endpoints while it is alive. This one may not return after a restore.
             for other in set(self._endpoints) - {endpoint}:
                 threading.Thread(target=self._identify, args=[other], name="coordination-identify", daemon=True).start()

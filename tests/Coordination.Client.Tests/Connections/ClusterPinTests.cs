@@ -2,7 +2,10 @@ namespace Coordination.Client.Tests.Connections;
 
 public sealed class ClusterPinTests
 {
-    /// <summary>Each step is one of three endpoints and its cluster: in lower case without a leader, and a dash for a failure.</summary>
+    /// <summary>
+    /// Each step is one of three endpoints and its cluster: in lower case without a leader, and a dash for a failure. The time of the
+    /// cluster's restore can follow.
+    /// </summary>
     [Theory]
     [InlineData("a member without a leader decides nothing", "1y 2- 3X", "X")]
     [InlineData("another cluster during an outage", "1X 1- 2Y 3Y 1- 2Y 3Y", "X")]
@@ -15,13 +18,20 @@ public sealed class ClusterPinTests
     [InlineData("a reused address during an election", "1X 1Y 2x 3- 1Y", "X")]
     [InlineData("a reused address after an outage", "1X 2- 3- 1Y", "X")]
     [InlineData("a reused address before an outage", "1X 1Y 2X 1Y 2- 3- 1Y", "X")]
+    [InlineData("a restore on a machine that was down at the start", "1X 2- 3X 1- 2Y5 3- 1- 2Y5", "Y")]
+    [InlineData("a second restore on another machine", "1X 1Y5 2- 3- 1Y5 1- 2Z6 3- 1- 2Z6", "Z")]
+    [InlineData("a restore whose old members stop late", "1X 2X 2Y5 1X 2Y5 1X 1- 2Y5 3- 1- 2Y5", "Y")]
+    [InlineData("another cluster that was restored earlier", "1X6 1- 2Y5 3- 1- 2Y5", "X")]
+    [InlineData("another restored cluster that ran beside it", "1X 2Y5 1X 1- 2Y5 3- 1- 2Y5", "X")]
     public void A_client_accepts_only_the_successor_of_its_cluster(string situation, string steps, string expected)
     {
         var pin = new ClusterPin(endpointCount: 3);
 
         foreach (var step in steps.Split(' '))
         {
-            pin.Observe(new Uri($"http://n{step[0]}"), step[1] == '-' ? null : step[1..].ToUpperInvariant(), char.IsUpper(step[1]));
+            pin.Observe(
+                new Uri($"http://n{step[0]}"), step[1] == '-' ? null : step[1..2].ToUpperInvariant(), char.IsUpper(step[1]),
+                restored: step.Length > 2 ? (ulong)(step[2] - '0') : 0);
         }
 
         Assert.Equal((situation, expected), (situation, pin.Id));

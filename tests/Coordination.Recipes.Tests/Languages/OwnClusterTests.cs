@@ -13,9 +13,9 @@ public sealed class OwnClusterTests
     public async Task Clients_skip_another_cluster_and_find_their_own_with_a_new_id()
     {
         await ClientPackages.PrepareAsync();
-        var starts = 0;
+        var (starts, isRestored) = (0, "false");
         await using var own = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => [$"--initial-cluster-token={++starts}"] };
-        await using var other = new ServerCluster(ServerCommand.Coordinator, 1);
+        await using var other = new ServerCluster(ServerCommand.Coordinator, 1) { FlagsOf = _ => [$"--force-new-cluster={isRestored}"] };
         await own.StartAll(Cancelled);
         await LanguageCluster.WithNewWorkersAsync(new WorkerSettings([own.Url, other.Url], Timeout: 3), async workers =>
         {
@@ -28,6 +28,13 @@ public sealed class OwnClusterTests
             Assert.Equal(["unavailable", "unavailable", "unavailable"], results);
             Directory.Delete(own.DataDirectoryOf(0), recursive: true);
             await own.Restart(0, Cancelled);
+            await UntilServedAsync(workers);
+
+            // A restore can be on a machine on which the clients have never seen their cluster. This flag counts as one.
+            await own.Kill(0, Cancelled);
+            await other.Kill(0, Cancelled);
+            isRestored = "true";
+            await other.Restart(0, Cancelled);
             await UntilServedAsync(workers);
         });
 
