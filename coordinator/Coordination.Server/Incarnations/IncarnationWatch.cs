@@ -63,18 +63,21 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         foreach (var (peer, response) in peers.Zip(responses))
         {
             // A leader is required, so that a single old member cannot stop a cluster, even if its clock was ahead.
-            if (response.Report is not { HasLeader: true, Incarnation: var other } || response.Report.ClusterId != own.ClusterId)
+            if (response.Report is not { HasLeader: true, Incarnation: var other } report)
             {
                 continue;
             }
 
-            if (!other.IsBootstrap && other.Term > (own.Incarnation?.Term ?? 0))
+            // A restore changes the id of a cluster with the built-in CA. Only that cluster's members have certificates from this CA.
+            var hasSameId = report.ClusterId == own.ClusterId;
+            if ((hasSameId || _member.Certificate is not null) && !other.IsBootstrap && other.Term > (own.Incarnation?.Term ?? 0))
             {
-                return DescribeRestore(other, peer.PeerUrls[0]);
+                return DescribeRestore(report.ClusterId, other, peer.PeerUrls[0]);
             }
 
             // Members that --force-new-cluster has removed stop themselves.
-            if (other.IsBootstrap && other.Id != own.PeerClusterId && peer.IsVoter && own.Incarnation?.Removed.Contains(other.Id) != true)
+            if (hasSameId && other.IsBootstrap && other.Id != own.PeerClusterId && peer.IsVoter
+                && own.Incarnation?.Removed.Contains(other.Id) != true)
             {
                 emptied.Add(peer.PeerUrls[0]);
             }
@@ -89,13 +92,14 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         $"The data directory {_member.Directory.Path} does not belong to the members at {string.Join(" and ", urls)}: they began a new "
         + "cluster with empty data directories, and reject this member. Its data are intact. To keep these data, stop those members, "
         + "start this one with --force-new-cluster --raise-revisions, and add the others again. To keep their data instead, move this "
-        + "directory away, and start this member empty; add it first if it is not in their --initial-cluster.");
+        + "directory away, and start this member empty; add it first if it is not in their --initial-cluster. Their fencing tokens "
+        + "began again at 1, so also reset the systems that check them.");
 
-    private Exception DescribeRestore(Incarnation later, string url)
+    private Exception DescribeRestore(ulong clusterId, Incarnation later, string url)
     {
         var own = _member.Identity;
         return later.Removed.Contains(own.PeerClusterId) ? new MemberRemovedException() : new NodeStartException(
-            $"The data directory {_member.Directory.Path} is from before a restore: the restored cluster {own.ClusterId:x} runs at "
+            $"The data directory {_member.Directory.Path} is from before a restore: the restored cluster {clusterId:x} runs at "
             + $"{url}, and rejects this member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored "
             + "members, and start this one again.");
     }

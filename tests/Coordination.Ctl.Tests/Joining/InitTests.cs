@@ -164,6 +164,25 @@ public sealed class InitTests : IAsyncDisposable
         Assert.Equal("tickets/a\n1", await next.RunAsync($"--endpoints={updated}", "get", "tickets/a"));
     }
 
+    [Fact]
+    public async Task An_old_member_does_not_start_beside_its_restored_cluster()
+    {
+        await First.StartAsync("--init");
+        await _site.RunAsync("snapshot", "save", _site.PathOf("snapshot"));
+        var restored = _site.Add();
+        await restored.StartAsync(_site.Join);
+        await First.KillAsync();
+        await restored.LoseDataAsync();
+        await _site.RunAsync(
+            "snapshot", "restore", _site.PathOf("snapshot"), "--name=m2", $"--data-dir={restored.Data}",
+            $"--initial-cluster=m2={restored.PeerUrl}", $"--initial-advertise-peer-urls={restored.PeerUrl}");
+        Directory.CreateDirectory(restored.PathOf(""));
+        File.Copy(First.PathOf("authority"), restored.PathOf("authority"));
+        await restored.StartAsync("--init");
+
+        await First.ExpectRefusalAsync("is from before a restore");
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     private async Task ExpectErrorAsync(string error, params string[] arguments) =>
