@@ -96,6 +96,11 @@ internal static class MemberEndpoints
             return;
         }
 
+        if (MemberClaim.Parse(context.Request.Headers[MemberClaim.Header].ToString()) is { } claim)
+        {
+            incarnation.Receive(claim, members.All.Select(static member => member.Id).ToHashSet());
+        }
+
         context.Response.ContentType = "application/json";
         context.Response.Headers[ClusterHeader] = DescribeCluster(members.ClusterId);
         await using var json = new Utf8JsonWriter(context.Response.BodyWriter);

@@ -26,12 +26,12 @@ internal sealed class MemberListReader(OutgoingTls? tls)
 
     /// <summary>Tries the URLs of one member until it responds.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<MemberList> ReadAnyAsync(IReadOnlyList<string> urls, CancellationToken cancellationToken)
+    public async Task<MemberList> ReadAnyAsync(IReadOnlyList<string> urls, CancellationToken cancellationToken, MemberClaim? claim = null)
     {
         var response = new MemberList(0, [], "it has no peer URL");
         for (var i = 0; i < urls.Count && response is { Problem: not null, Report: null }; i++)
         {
-            response = await ReadAsync(urls[i], cancellationToken);
+            response = await ReadAsync(urls[i], cancellationToken, claim);
         }
 
         return response;
@@ -39,13 +39,18 @@ internal sealed class MemberListReader(OutgoingTls? tls)
 
     /// <summary>Asks one member. Every problem is part of the answer.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<MemberList> ReadAsync(string url, CancellationToken cancellationToken)
+    public async Task<MemberList> ReadAsync(string url, CancellationToken cancellationToken, MemberClaim? claim = null)
     {
         var timeout = _timeout;
         try
         {
             using var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = timeout };
             using var http = new HttpClient(handler) { Timeout = timeout };
+            if (claim is not null)
+            {
+                http.DefaultRequestHeaders.Add(MemberClaim.Header, claim.ToString());
+            }
+
             var list = new Uri(UnixSocketUrl.Prepare(handler, new Uri(url), tls is null ? null : tls.SecureAsync), MemberEndpoints.Path);
             using var answer = await http.GetAsync(list, cancellationToken);
             var report = answer.Headers.TryGetValues(IncarnationReport.Header, out var texts)

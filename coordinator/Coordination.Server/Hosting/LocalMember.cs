@@ -30,7 +30,8 @@ internal sealed class LocalMember : IAsyncDisposable
         Tls = tls;
         Reader = reader;
         Ports = new NodePorts(options, tls);
-        Incarnation = new LocalIncarnation(directory, reader, options.TimeProvider, logging.Loggers.CreateLogger<LocalIncarnation>());
+        Incarnation = new LocalIncarnation(
+            directory, new SecondClusterMark(directory), reader, options.TimeProvider, logging.Loggers.CreateLogger<LocalIncarnation>());
         Members = new ClusterMembers(
             directory.Identity, directory.IsNew, options.TimeProvider, logging.Loggers.CreateLogger<ClusterMembers>());
         _watchdog = new(tolerance: TimeSpan.Zero, logging.Loggers.CreateLogger("Coordination.Replication"));

@@ -28,7 +28,7 @@ internal sealed class IncarnationWatch : IAsyncDisposable
     }
 
     /// <summary>Gets a task that completes with the reason when this member must stop.</summary>
-    public Task<Exception> Outdated => _outdated.Task;
+    public Task<Exception> Outdated => Task.WhenAny(_outdated.Task, _member.Incarnation.Refusal).Unwrap();
 
     /// <summary>Checks once, before the member serves clients. Old members can have a majority among themselves.</summary>
     /// <exception cref="NodeStartException">The cluster was restored, or began again with empty directories.</exception>
@@ -58,7 +58,8 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         var connected = _network.GetStatus().Where(static link => link.ConnectedSince is not null).Select(static link => link.Peer.Value);
         var (own, members) = (_member.Identity, _member.Members.All);
         var peers = members.ExceptBy(connected.Append(own.MemberId), static peer => peer.Id).ToList();
-        var responses = await Task.WhenAll(peers.Select(peer => _member.Reader.ReadAnyAsync(peer.PeerUrls, cancellationToken)));
+        var claim = _member.Incarnation.HasLeader ? new MemberClaim(own.ClusterId, own.PeerClusterId, own.MemberId) : null;
+        var responses = await Task.WhenAll(peers.Select(peer => _member.Reader.ReadAnyAsync(peer.PeerUrls, cancellationToken, claim)));
         List<string> emptied = [];
         foreach (var (peer, response) in peers.Zip(responses))
         {
@@ -101,6 +102,6 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         return later.Removed.Contains(own.PeerClusterId) ? new MemberRemovedException() : new NodeStartException(
             $"The data directory {_member.Directory.Path} is from before a restore: the restored cluster {clusterId:x} runs at "
             + $"{url}, and rejects this member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored "
-            + "members, and start this one again.");
+            + "members, start this one again, and restart the clients and proxies.");
     }
 }

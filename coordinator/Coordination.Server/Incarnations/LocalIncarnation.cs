@@ -8,7 +8,7 @@ namespace Coordination.Server.Incarnations;
 
 /// <summary>Gives the data directory its incarnation while the node starts, and reports it to other members on any thread.</summary>
 internal sealed partial class LocalIncarnation(
-    DataDirectory directory, MemberListReader reader, TimeProvider time, ILogger<LocalIncarnation> logger)
+    DataDirectory directory, SecondClusterMark mark, MemberListReader reader, TimeProvider time, ILogger<LocalIncarnation> logger)
 {
     /// <summary>What to do with a member whose directory is from before a restore.</summary>
     public const string Advice = "Move its data directory away, and restore it like the other members, or remove the member and add it "
@@ -23,6 +23,9 @@ internal sealed partial class LocalIncarnation(
 
     private volatile IncarnationChoice? _choice;
     private volatile PartitionReplica? _home;
+
+    /// <inheritdoc cref="SecondClusterMark.Refusal"/>
+    public Task<Exception> Refusal => mark.Refusal;
 
     public bool IsPending => directory.Identity.Incarnation is { IsPending: true };
 
@@ -50,9 +53,10 @@ internal sealed partial class LocalIncarnation(
 
     /// <summary>Does what needs no other member, before the peer port opens.</summary>
     /// <param name="takesOver">Whether this start removes all other members. The caller stores the identity when that has worked.</param>
-    /// <exception cref="NodeStartException">The directory cannot be written.</exception>
+    /// <exception cref="NodeStartException">The directory cannot be written, or has a second cluster.</exception>
     public void Prepare(bool takesOver)
     {
+        mark.Check();
         var identity = directory.Identity;
         var stored = identity.Incarnation;
         if (takesOver)
@@ -126,6 +130,15 @@ internal sealed partial class LocalIncarnation(
 
     /// <summary>Reports from now on whether the replica of partition 0 has a leader.</summary>
     public void Attach(PartitionReplica home) => _home = home;
+
+    /// <summary>Stops this member if the claim shows that it has begun a second cluster.</summary>
+    public void Receive(MemberClaim claim, IReadOnlySet<ulong> members)
+    {
+        if (HasLeader && claim.Outranks(directory.Identity, members))
+        {
+            mark.Set();
+        }
+    }
 
     /// <summary>Returns the report for other members; null without an incarnation.</summary>
     public IncarnationReport? FindReport() => directory.Identity is { Incarnation: { } incarnation } identity

@@ -85,7 +85,7 @@ public sealed class EmptyMajorityTests
 
     [Fact]
     [Trait("Tier", "System")]
-    public async Task Grown_cluster_continues_when_its_first_member_begins_again_alone()
+    public async Task Grown_cluster_stops_its_first_member_that_begins_again_alone()
     {
         using var logs = new CapturedLogs();
         using var loggers = LoggerFactory.Create(logging => logging.AddProvider(logs));
@@ -104,10 +104,17 @@ public sealed class EmptyMajorityTests
         var second = cluster.StartAsync("n2");
         await Eventually.Holds(() => second.IsCompleted || HasLogged("still waiting for a leader"));
         Assert.Null(second.Exception);
+        Assert.Equal(fresh, await ReadAsync(cluster, "n1"));
         await Task.WhenAll(second, cluster.StartAsync("n3"));
 
         await Eventually.Holds(() => HasLogged("began with empty data"));
-        Assert.Equal((fresh, old), (await ReadAsync(cluster, "n1"), await ReadAsync(cluster, "n2")));
+        await Eventually.Holds(() => cluster["n1"].Failed.IsCompleted);
+        Assert.Equal(old, await ReadAsync(cluster, "n2"));
+
+        // It stays stopped without another claim.
+        await StopAsync(cluster, "n1", "n2", "n3");
+        var refusal = await Assert.ThrowsAsync<NodeStartException>(() => cluster.StartAsync("n1"));
+        Assert.Contains("began a second cluster", refusal.Message, StringComparison.Ordinal);
 
         bool HasLogged(string text) => logs.Warnings.Any(line => line.Contains(text, StringComparison.Ordinal));
     }
