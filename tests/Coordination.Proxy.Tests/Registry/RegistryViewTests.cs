@@ -98,6 +98,28 @@ public sealed class RegistryViewTests
         Assert.Null(_view.Known!.Value.Snapshot.Document);
     }
 
+    [Theory]
+    [InlineData("admin/1:80", true, false)]
+    [InlineData("admin/1:80", false, false)]
+    [InlineData("moved/1:80", false, false)]
+    [InlineData("admin/1:81", true, true)]
+    [InlineData("alias/1:80", true, true)]
+    [InlineData("alias/1:80", false, true)]
+    public void A_lost_instance_is_dropped_when_another_service_takes_its_address(string registered, bool isInFirstRead, bool isKept)
+    {
+        _view.UpdateStore("", new StoreIdentity(7, 100));
+        _view.Load("", "web/1:80", "alias/1:80", "moved/1:82");
+        _view.UpdateStore("", new StoreIdentity(8, 3));
+
+        _view.Load("", isInFirstRead ? [registered] : []);
+        if (!isInFirstRead)
+        {
+            _view.Register(registered);
+        }
+
+        Assert.Equal(isKept, Known().Contains("web/1"));
+    }
+
     [Fact]
     public void Lost_rollouts_are_kept_as_long_as_lost_instances()
     {

@@ -1,6 +1,6 @@
 namespace Coordination.Proxy.Tests.Registry;
 
-/// <summary>Does to a view what the followers do. Instances are given as <c>SERVICE/ID</c>.</summary>
+/// <summary>Does to a view what the followers do. Instances are given as <c>SERVICE/ID</c>, with an optional <c>:PORT</c>.</summary>
 internal static class ViewChanges
 {
     /// <summary>Replaces all instances of a registry.</summary>
@@ -25,5 +25,7 @@ internal static class ViewChanges
         view.Update(RegistryUpdate.Reload(copy.Current));
     }
 
-    private static KeyValue KeyOf(string instance) => new($"services/{instance}", """{"address":"10.0.0.1"}""", 1, 1, 1, default);
+    private static KeyValue KeyOf(string instance) => instance.Split(':') is [var name, var port]
+        ? new($"services/{name}", $$"""{"address":"10.0.0.1","port":{{port}}}""", 1, 1, 1, default)
+        : new($"services/{instance}", """{"address":"10.0.0.1"}""", 1, 1, 1, default);
 }

@@ -105,7 +105,8 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
         Publish(before =>
         {
             var state = (isFirst ? Forget(before) : before).With(instances);
-            state = state with
+            var reused = ReusedAddresses.FindKept(before, state, instances.Select(static one => one.Instance).OfType<ServiceInstance>());
+            state = (reused.Count == 0 ? state : Without(state, reused).State) with
             {
                 Unreadable = state.Unreadable.RemoveRange(keys).SetItems(unreadable),
                 Keys = change.Keys,
@@ -115,7 +116,9 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
                 IsDrained = change.Keys.Find(_drainedKey) is not null,
                 StaleSince = null,
             };
-            return isFirst ? RegistryUpdate.Reload(state) : new(state, [.. instances.Select(static one => one.Service)], keys);
+            return isFirst
+                ? RegistryUpdate.Reload(state)
+                : new(state, [.. instances.Select(static one => one.Service), .. reused.Select(static one => one.Service)], keys);
         });
     }
 

@@ -1,0 +1,32 @@
+namespace Coordination.Recipes;
+
+/// <summary>Finds kept instances whose address now belongs to another service. A probe cannot, because that service responds.</summary>
+internal static class ReusedAddresses
+{
+    /// <summary>Returns the kept instances at the ports of new registrations.</summary>
+    /// <param name="before">The state before the registrations. Instances in it do not count, since one process can have two names.</param>
+    /// <param name="after">The state with the registrations.</param>
+    /// <param name="registered">The instances that the store has sent.</param>
+    public static List<(string Service, string Id)> FindKept(
+        RegistryState before, RegistryState after, IEnumerable<ServiceInstance> registered)
+    {
+        if (after.Kept.IsEmpty)
+        {
+            return [];
+        }
+
+        var claims = (from instance in registered
+                      let known = before.Services.GetValueOrDefault(instance.Service)?.GetValueOrDefault(instance.Id)
+                      from port in PortsOf(instance).Except(known is null ? [] : PortsOf(known))
+                      select (Port: port, instance.Service)).ToLookup(static claim => claim.Port, static claim => claim.Service);
+        return claims.Count == 0 ? [] : [.. after.Kept.Where(IsClaimed)];
+
+        bool IsClaimed((string Service, string Id) kept) =>
+            PortsOf(after.Services[kept.Service][kept.Id]).Any(port => claims[port].Any(service => service != kept.Service));
+    }
+
+    private static IEnumerable<(string Host, int Port)> PortsOf(ServiceInstance instance) =>
+        from port in instance.Ports.Values.Append(instance.Port)
+        where port != 0
+        select (instance.Address.ToUpperInvariant(), port);
+}
