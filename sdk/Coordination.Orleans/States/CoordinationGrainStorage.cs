@@ -86,7 +86,7 @@ internal sealed class CoordinationGrainStorage(
     public async Task ClearStateAsync<T>(
         string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        UseOf(grainId, stateName)?.CheckChange(grainId);
+        UseOf(grainId, stateName)?.CheckChange(grainId, isClear: grainState.ETag is not null);
         var version = VersionOf(stateName, grainId, grainState);
         if (!await store.TryClearAsync(grainId, stateName, version, cancellationToken).ConfigureAwait(false))
         {

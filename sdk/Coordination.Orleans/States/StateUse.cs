@@ -7,6 +7,7 @@ namespace Coordination.Orleans;
 /// <list type="number">
 /// <item>Only the storage that the activation uses first may change the state.</item>
 /// <item>No storage may change it after the grain has seen it in a later one, because the grain then assumes a second copy.</item>
+/// <item>No storage may clear it, because an earlier activation can have seen it in a later one.</item>
 /// </list>
 /// </summary>
 internal sealed class StateUse
@@ -65,9 +66,9 @@ internal sealed class StateUse
     }
 
     /// <exception cref="OrleansException">The change could destroy the only copy.</exception>
-    public void CheckChange(GrainId grain)
+    public void CheckChange(GrainId grain, bool isClear = false)
     {
-        if ((IsFirst ? _alsoSeenIn : _storage) is { } second)
+        if ((IsFirst ? _alsoSeenIn ?? (isClear ? _next?._storage : null) : _storage) is { } second)
         {
             throw new OrleansException(
                 $"The state '{_state}' of grain {grain} was not changed: the storages '{_first._storage}' and '{second}' keep it in the "

@@ -17,7 +17,7 @@ public sealed class SharedStateKeysTests(SharedStateKeysTests.Storages storages)
     private const int SameKeyOtherClient = 4;
     private const int OtherStore = 5;
 
-    private readonly ITwoCartsGrain _grain = storages.Host.GetGrain<ITwoCartsGrain>($"{Guid.NewGuid()}");
+    private ITwoCartsGrain _grain = storages.Host.GetGrain<ITwoCartsGrain>($"{Guid.NewGuid()}");
 
     public static MatrixTheoryData<int, int> WritesAndClears { get; } = new([SameKey, SameKeyOtherClient], [11, 0]);
 
@@ -42,8 +42,19 @@ public sealed class SharedStateKeysTests(SharedStateKeysTests.Storages storages)
     }
 
     [Fact]
+    public async Task A_later_activation_cannot_clear_what_an_earlier_one_took_for_archived()
+    {
+        await _grain.Store(Live, 10);
+        Assert.Equal(10, await _grain.Read(SameKey));
+        await _grain.Deactivate();
+
+        await AssertRefusedAsync(() => _grain.Store(Live, 0));
+    }
+
+    [Fact]
     public async Task A_grain_that_finds_the_copy_by_calling_a_storage_cannot_clear_the_original()
     {
+        UseGrainWithDistinctKeys();
         Assert.False(await _grain.IsIn("undeclared"));
         await _grain.Store(Live, 10);
         Assert.True(await _grain.IsIn("undeclared"));
@@ -57,6 +68,7 @@ public sealed class SharedStateKeysTests(SharedStateKeysTests.Storages storages)
     [InlineData(OtherStore)]
     public async Task A_grain_archives_its_state_in_another_key(int archive)
     {
+        UseGrainWithDistinctKeys();
         await _grain.Store(Live, 10);
         await _grain.Deactivate();
 
@@ -66,10 +78,10 @@ public sealed class SharedStateKeysTests(SharedStateKeysTests.Storages storages)
     }
 
     [Fact]
-    public async Task A_grain_that_uses_the_second_storage_only_while_it_has_no_state_writes_and_clears_it()
+    public async Task A_grain_that_uses_the_second_storage_only_while_it_has_no_state_writes_it()
     {
         Assert.Equal(0, await _grain.Read(SameKey));
-        foreach (var items in (int[])[10, 11, 0])
+        foreach (var items in (int[])[0, 10, 11])
         {
             await _grain.Store(Live, items);
             await _grain.Deactivate();
@@ -98,6 +110,9 @@ public sealed class SharedStateKeysTests(SharedStateKeysTests.Storages storages)
         await archive.ReadStateAsync("cart", grain, copy, token);
         Assert.Equal((isRefused ? typeof(OrleansException) : null, 10), (failure?.GetType(), copy.State));
     }
+
+    private void UseGrainWithDistinctKeys() => _grain = storages.Host.Services.GetRequiredService<IGrainFactory>()
+        .GetGrain<ITwoCartsGrain>($"{Guid.NewGuid()}", typeof(ApartCartsGrain).FullName);
 
     private async Task AssertRefusedAsync(Func<Task> change)
     {

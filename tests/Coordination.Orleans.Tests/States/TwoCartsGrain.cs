@@ -5,7 +5,7 @@ using Orleans.Storage;
 
 namespace Coordination.Orleans.Tests.States;
 
-public sealed class TwoCartsGrain(
+public class TwoCartsGrain(
     [PersistentState("cart", "live")] IPersistentState<Basket> live,
     [PersistentState("cart", "old")] IPersistentState<Basket> sameKey,
     [PersistentState("bill", "old")] IPersistentState<Basket> otherName,
