@@ -136,6 +136,7 @@ internal sealed class LeaseLock(
         var session = await store.Leases.BorrowSessionAsync(options.TimeToLive, isRestart, cancellationToken).ConfigureAwait(false);
         var entry = new QueueEntry(store, queue, KeyOf(session.Id), session);
         LockHandle? handle = null;
+        var mayHaveMarker = false;
         var joined = options.TimeProvider.GetUtcNow();
         try
         {
@@ -145,6 +146,7 @@ internal sealed class LeaseLock(
             if (await entry.TryEnterAsync(value, canWait, limit.Token).ConfigureAwait(false) is { } status
                 && await IsAvailableAsync(entry, status, wait, limit.Token).ConfigureAwait(false))
             {
+                mayHaveMarker = true;
                 handle = await HoldAsync(entry, endsSession: true, joined, () => ReleaseWithSessionAsync(entry), limit.Token)
                     .ConfigureAwait(false);
             }
@@ -158,7 +160,11 @@ internal sealed class LeaseLock(
         }
         finally
         {
-            if (handle is null)
+            if (handle is null && mayHaveMarker)
+            {
+                await ReleaseWithSessionAsync(entry).ConfigureAwait(false);
+            }
+            else if (handle is null)
             {
                 await EndLoanAsync(entry).ConfigureAwait(false);
             }

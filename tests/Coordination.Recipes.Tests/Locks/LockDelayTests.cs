@@ -60,6 +60,36 @@ public sealed class LockDelayTests(SingleServers servers)
         Assert.NotNull(next);
     }
 
+    [Theory]
+    [InlineData("acquire", false)]
+    [InlineData("acquire", true)]
+    [InlineData("try", false)]
+    [InlineData("session", false)]
+    public async Task A_caller_that_cancels_while_its_marker_is_written_starts_no_delay(string call, bool arrivesLate)
+    {
+        using var road = new Road();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
+        await using var client = servers[ServerKind.Coordinator]
+            .ConnectWith(new() { Namespace = $"{Guid.NewGuid()}/", CallInvokers = road.Open });
+        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromMinutes(1), Cancelled);
+        var careful = new DistributedMutex(client.Root, "lock", new LockOptions { LockDelay = TimeSpan.FromMinutes(10) });
+        var marker = road.Hold("lock.delay");
+        var acquiring = call switch
+        {
+            "acquire" => careful.AcquireAsync(stop.Token),
+            "try" => (Task)careful.TryAcquireAsync(cancellationToken: stop.Token),
+            _ => careful.AcquireInSessionAsync(session, stop.Token),
+        };
+        await (arrivesLate ? marker.Sent : marker.Arrive());
+
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => acquiring);
+        await (arrivesLate ? marker.Arrive() : Task.CompletedTask);
+
+        await using var free = await careful.TryAcquireAsync(cancellationToken: Cancelled);
+        Assert.NotNull(free);
+    }
+
     [Theory, EveryServer]
     public async Task A_waiter_that_gives_up_leaves_the_holders_delay_alone(ServerKind kind)
     {
