@@ -28,6 +28,12 @@ internal static class ConfiguredList
             return Find(chained.Configuration.GetSection(path));
         }
 
+        // An image can set the array's variables, and its deployment the text.
+        if (source.TryGet(path, out var list) && !string.IsNullOrWhiteSpace(list))
+        {
+            return Split([list]);
+        }
+
         var keys = source.GetChildKeys([], path).Select(key => ConfigurationPath.Combine(path, key)).Prepend(path);
         return Split([.. keys.Select(key => source.TryGet(key, out var text) ? text : null)]);
     }

@@ -13,6 +13,7 @@ public sealed class EndpointSourcesTests
     [InlineData("Endpoints=a:1", "Endpoints:0=b:1 Endpoints:1=c:1", "b c")]
     [InlineData("Endpoints:0=a:1 Endpoints:1=b:1", "ENDPOINTS:0=c:1", "c")]
     [InlineData("Endpoints:0=a:1", "Endpoints:10=c:1 Endpoints:2=b:1", "b c")]
+    [InlineData("Endpoints:0=a:1", "Endpoints=b:1 Endpoints:0=c:1", "b")]
     [InlineData("Endpoints:0=a:1 Endpoints:1=b:1", "Zone=west", "a b")]
     public async Task The_last_source_with_endpoints_replaces_the_list(string earlier, string later, string expected)
     {
