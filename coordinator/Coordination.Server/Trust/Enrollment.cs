@@ -1,3 +1,4 @@
+using System.Net;
 using Coordination.Replication.Directories;
 using Coordination.Server.Cluster;
 using Coordination.Server.Identity;
@@ -36,9 +37,10 @@ internal static class Enrollment
             var pods = trust.Pod is { } pod ? new PodEnrollment(options, pod, loggers.CreateLogger<PodEnrollment>()) : null;
             if (DataDirectory.HasData(path))
             {
-                if (AdoptRestored(options, path, folder) && pods is not null)
+                var hasKeptAuthority = folder.HasAuthority;
+                if (AdoptRestored(options, path, folder) && (pods is not null || hasKeptAuthority))
                 {
-                    await pods.WaitForEmptyVolumesAsync(cancellationToken);
+                    await (pods?.WaitForEmptyVolumesAsync(cancellationToken) ?? CheckOldMembersStoppedAsync(options, cancellationToken));
                 }
 
                 return options;
@@ -107,6 +109,26 @@ internal static class Enrollment
         return isRestored;
     }
 
+    /// <summary>Old members exit when they find a restore with their CA. The restore of one lost volume must not cause that.</summary>
+    private static async Task CheckOldMembersStoppedAsync(NodeOptions options, CancellationToken cancellationToken)
+    {
+        await using var probe = new PeerProbe(options.ListenPeerUrls);
+        if (await FindCallerAsync(options, probe, cancellationToken) is { } caller)
+        {
+            throw new NodeStartException(
+                $"A member at {caller} is still running, and this restore would replace its cluster with the backup. If only this member "
+                + "has lost its data, start it with an empty directory, --join and a token from 'coordctl token create'. To restore the "
+                + "whole cluster, stop all old members first.");
+        }
+    }
+
+    private static async Task<IPAddress?> FindCallerAsync(NodeOptions options, PeerProbe probe, CancellationToken cancellationToken)
+    {
+        await Task.WhenAny(probe.Caller, Task.Delay(ListenFor, options.TimeProvider, cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        return probe.Caller.IsCompleted ? await probe.Caller : null;
+    }
+
     /// <summary>Checks --wal-dir before the join, because the join removes the previous member at this address.</summary>
     private static void CheckLogFolder(NodeOptions options, string path)
     {
@@ -142,12 +164,10 @@ internal static class Enrollment
                 + $"To create another cluster, add --data-dir={path}.");
         }
 
-        await Task.WhenAny(probe.Caller, Task.Delay(ListenFor, options.TimeProvider, cancellationToken));
-        cancellationToken.ThrowIfCancellationRequested();
-        if (probe.Caller.IsCompleted)
+        if (await FindCallerAsync(options, probe, cancellationToken) is { } caller)
         {
             throw new NodeStartException(
-                $"--init would create a second cluster: a member at {await probe.Caller} calls this address, and {path} has no data. "
+                $"--init would create a second cluster: a member at {caller} calls this address, and {path} has no data. "
                 + $"Check --data-dir. {Advice}");
         }
 

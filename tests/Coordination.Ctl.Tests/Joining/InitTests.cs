@@ -165,21 +165,22 @@ public sealed class InitTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task An_old_member_does_not_start_beside_its_restored_cluster()
+    public async Task A_restored_member_and_an_old_one_do_not_start_beside_each_other()
     {
         await First.StartAsync("--init");
         await _site.RunAsync("snapshot", "save", _site.PathOf("snapshot"));
         var restored = _site.Add();
         await restored.StartAsync(_site.Join);
-        await First.KillAsync();
         await restored.LoseDataAsync();
         await _site.RunAsync(
             "snapshot", "restore", _site.PathOf("snapshot"), "--name=m2", $"--data-dir={restored.Data}",
             $"--initial-cluster=m2={restored.PeerUrl}", $"--initial-advertise-peer-urls={restored.PeerUrl}");
         Directory.CreateDirectory(restored.PathOf(""));
         File.Copy(First.PathOf("authority"), restored.PathOf("authority"));
-        await restored.StartAsync("--init");
 
+        await restored.ExpectRefusalAsync("stop all old members first", "--init");
+        await First.KillAsync();
+        await restored.StartAsync("--init");
         await First.ExpectRefusalAsync("is from before a restore");
     }
 
