@@ -55,6 +55,6 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
         throw new HttpRequestException(
             expected is null ? HttpRequestError.Unknown : HttpRequestError.ConnectionError,
             $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
-            + "After a restore, stop all old members.");
+            + "After a restore, stop all old members. After undoing one, restart this client.");
     }
 }
