@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -185,6 +186,8 @@ public sealed class CoordinationClientOptions
 
     private bool HasTls => Tls is not null || Authority is not null;
 
+    private bool HasAuthority => Authority is not null || Tls?.CertificateChainPolicy?.TrustMode == X509ChainTrustMode.CustomRootTrust;
+
     private string? Authority => EndpointAuthority.FindText(string.Join(',', WrittenEndpoints));
 
     private IEnumerable<string> WrittenEndpoints => Endpoints.Select(endpoint => endpoint?.OriginalString ?? "").Concat(TextEndpoints);
@@ -256,8 +259,7 @@ public sealed class CoordinationClientOptions
     ];
 
     /// <summary>Returns why the TLS settings forbid an address; null if they allow it.</summary>
-    internal string? FindTlsError(Uri address) => HasTls && EndpointAddress.IsPlain(address)
-        ? $"The endpoint 'http://{address.Authority}' has no TLS, but a CA or another TLS setting is given. "
-            + "Use https://, or remove that setting."
+    internal string? FindTlsError(Uri address) => HasAuthority && EndpointAddress.IsPlain(address)
+        ? $"The endpoint 'http://{address.Authority}' has no TLS, but a CA is given. Use https://, or remove the CA."
         : null;
 }

@@ -110,6 +110,7 @@ internal static class ProxyOptionsRules
         }
     }
 
-    /// <summary>The client's validation only needs to know whether there are TLS settings. Their files are checked separately.</summary>
-    private static System.Net.Security.SslClientAuthenticationOptions? CreateEmptyTls(TlsFiles? files) => files is null ? null : new();
+    /// <summary>The client's validation only needs to know whether there is a CA. The files are checked separately.</summary>
+    private static System.Net.Security.SslClientAuthenticationOptions? CreateEmptyTls(TlsFiles? files) =>
+        files is null ? null : ClientHandshake.CreateOptions(files.AuthorityFile is null ? null : [], own: null);
 }

@@ -66,7 +66,7 @@ export class Transport {
 
   constructor(options: ConnectionOptions) {
     const urls = [options.endpoints].flat().flatMap((list) => list.split(","));
-    const needsTls = options.tls !== undefined || urls.some((url) => url.includes("#ca="));
+    const needsTls = options.tls?.ca !== undefined || urls.some((url) => url.includes("#ca="));
     this.#endpoints = urls.filter((url) => url.trim() !== "").map((url) => parseEndpoint(url, needsTls));
     if (this.#endpoints.length === 0) {
       throw new TypeError("endpoints is empty; name at least one member");
@@ -244,7 +244,7 @@ export function segment(name: string): string {
 function parseEndpoint(endpoint: string, needsTls: boolean): URL {
   const shown = endpoint.replace(/[^/]*@/, "");
   if (!(needsTls ? /^https:\/\//i : /^https?:\/\//i).test(endpoint.trim())) {
-    const schemes = needsTls ? "https://, because tls or a CA is set" : "http:// or https://";
+    const schemes = needsTls ? "https://, because a CA is set" : "http:// or https://";
     throw new TypeError(`the endpoint "${shown}" must begin with ${schemes}`);
   }
 

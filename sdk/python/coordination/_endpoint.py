@@ -19,8 +19,9 @@ class Endpoint:
 
     def __init__(self, url: str, tls: ssl.SSLContext | None) -> None:
         parts = urlsplit(url.strip())
-        if parts.scheme not in (("https",) if tls else ("http", "https")) or not parts.hostname:
-            schemes = "https://, because tls or a CA is set" if tls else "http:// or https://"
+        has_ca = tls is not None and tls.verify_mode != ssl.CERT_NONE
+        if parts.scheme not in (("https",) if has_ca else ("http", "https")) or not parts.hostname:
+            schemes = "https://, because a CA is set" if has_ca else "http:// or https://"
             shown = re.sub("[^/]*@", "", url)
             raise ValueError(f"the endpoint {shown!r} must begin with {schemes}")
         self._tls = (tls or ssl.create_default_context()) if parts.scheme == "https" else None

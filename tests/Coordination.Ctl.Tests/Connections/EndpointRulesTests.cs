@@ -28,6 +28,16 @@ public sealed class EndpointRulesTests
     }
 
     [Fact]
+    public void A_TLS_flag_without_a_CA_still_allows_plain_HTTP()
+    {
+        var options = new CoordinationClientOptions { Tls = ConnectionSettings.ReadTls("", "", "", skipsVerification: true) };
+
+        var servers = ConnectionSettings.ReadAddresses("http://a:1,b:1", options);
+
+        Assert.Equal(["http", "https"], servers.Select(static server => server.Address.Scheme));
+    }
+
+    [Fact]
     public async Task Only_a_call_to_a_named_server_reaches_another_cluster()
     {
         await using var own = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Token);
