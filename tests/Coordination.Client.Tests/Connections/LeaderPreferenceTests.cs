@@ -107,7 +107,7 @@ public sealed class LeaderPreferenceTests : IAsyncLifetime
         string[] prefixes = ["a/", "a/b/", "c/"];
         foreach (var prefix in prefixes)
         {
-            await client.Partitions.CreateAsync(prefix, 3, Cancelled);
+            await CreatePartition(client, channels.Values.First(), prefix);
         }
 
         var members = await client.ListMembersAsync(Cancelled);
@@ -134,6 +134,21 @@ public sealed class LeaderPreferenceTests : IAsyncLifetime
         foreach (var server in _servers)
         {
             await server.DisposeAsync();
+        }
+    }
+
+    /// <summary>While new members compile their silos, a creation can outlast its request. It then continues in the background.</summary>
+    private static async Task CreatePartition(CoordinationClient client, GrpcChannel channel, string prefix)
+    {
+        try
+        {
+            await client.Partitions.CreateAsync(prefix, 3, Cancelled);
+        }
+        catch (OutcomeUnknownException slow) when (slow.Message.Contains("goes on by itself", StringComparison.Ordinal))
+        {
+            await Eventually.Returns(
+                () => new Partitions.PartitionsClient(channel).ListPartitionsAsync(new(), cancellationToken: Cancelled).ResponseAsync,
+                all => all.Partitions.Any(one => one.Prefix.ToStringUtf8() == prefix && one.Stage == Stage.Serving));
         }
     }
 
