@@ -14,11 +14,13 @@ part previous '' 'the build of the previous release' tests/previous-release.sh
 part store build 'consensus, storage, partitions and the API' \
     'run_programs "Partitioning Api Simulation StateMachine Storage Replication Transport Raft Linearizability Snapshots Primitives"'
 part server build "the node, and conformance with etcd" 'run_programs "Server Conformance Programs"'
-part faults 'build previous' 'faults of clusters, and the test site' 'run_programs "Faults Site"'
+part faults build 'faults of clusters' 'run_programs Faults'
+part test-site 'build previous' 'the test site, and its upgrade' 'run_programs Site'
 part clients build 'the clients, recipes and integrations' 'run_programs "Recipes Client Integrations"'
 part proxy build "the proxy, DNS and Consul's API" 'run_programs "Proxy Consul Discovery"'
 part orleans build 'silos and providers' 'run_programs "Orleans Silo"'
-part tools build 'coordctl, the console and dev mode' 'run_programs "Ctl WebConsole Tool Benchmarks Fixtures Architecture"'
+part coordctl build 'the command line' 'run_programs Ctl'
+part tools build 'the console and dev mode' 'run_programs "WebConsole Tool Benchmarks Fixtures Architecture"'
 part packages build 'packages and examples' 'run_programs Packages; run_programs Examples'
 part older-framework build 'the client libraries on .NET 8' \
     'COORDINATOR_EXECUTABLE=$published/coordinator tests/older-framework.sh net8.0'
