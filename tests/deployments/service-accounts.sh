@@ -72,12 +72,14 @@ eventually has_three
 before=$(holders)
 
 echo "== Another account's token, and a restart without the API server"
-ETCDCTL_ENDPOINTS='' coordctl app grant tickets account default/stranger
+unset ETCDCTL_ENDPOINTS
+coordctl app grant tickets account default/stranger
 give_token stranger --audience=coordination
-ETCDCTL_ENDPOINTS='' coordctl app revoke tickets account default/tickets
+coordctl app revoke tickets account default/tickets
 kill -KILL $api
 kill $member && wait $member || true
-ETCDCTL_ENDPOINTS='' start_member
+start_member
+export ETCDCTL_ENDPOINTS=$setting
 
 # A lease that is not renewed shows that the locks have outlived their own leases.
 lease=$(coordctl lease grant 40 | cut -d ' ' -f 2)
