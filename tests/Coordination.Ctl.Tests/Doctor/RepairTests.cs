@@ -172,6 +172,9 @@ public sealed partial class RepairTests : IAsyncDisposable
         var member = finding.Subject is ['m', var digit] ? digit - '0' : -1;
         switch (finding.Problem)
         {
+            // While the members cannot be listed, findings name addresses. The next examination names the member.
+            case Problem.CoordinatorDiskIsFull or Problem.CoordinatorMemoryIsNearlyFull or Problem.ForceNewClusterIsSet when member < 0:
+                break;
             case Problem.CoordinatorDiskIsFull:
                 await _patient.Disks[member].Resize(megabytes: 500);
                 break;
