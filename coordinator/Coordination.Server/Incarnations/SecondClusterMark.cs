@@ -3,8 +3,8 @@ using Coordination.Server.Identity;
 namespace Coordination.Server.Incarnations;
 
 /// <summary>
-/// Stops a member that has begun a second cluster beside the one it belongs to. A file keeps it stopped, because it would serve clients
-/// after each restart until the next <see cref="MemberClaim"/> arrives. Thread-safe.
+/// Stops a member that bootstrapped a new cluster while its original cluster is still running. A marker file blocks later starts.
+/// Otherwise the member would serve clients after each restart, until the next <see cref="MemberClaim"/> arrives. Thread-safe.
 /// </summary>
 internal sealed class SecondClusterMark(DataDirectory directory)
 {

@@ -110,7 +110,7 @@ internal static class ProxyOptionsRules
         }
     }
 
-    /// <summary>The client's validation only needs to know whether there is a CA. The files are checked separately.</summary>
+    /// <summary>Returns placeholder options that show whether a CA is set. The files are validated separately.</summary>
     private static System.Net.Security.SslClientAuthenticationOptions? CreateEmptyTls(TlsFiles? files) =>
         files is null ? null : ClientHandshake.CreateOptions(files.AuthorityFile is null ? null : [], own: null);
 }
