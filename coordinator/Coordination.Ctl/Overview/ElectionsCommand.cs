@@ -2,7 +2,6 @@ using System.Text;
 using Coordination.Client;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
-using Coordination.Ctl.Running;
 using Coordination.Recipes;
 
 namespace Coordination.Ctl.Overview;
@@ -76,8 +75,8 @@ internal static class ElectionsCommand
 
             // The candidates of 'run --leader a/b' wait in elections/a/b.
             var isInFull = !await HasCandidateAsync(store, name, candidate, signals.Stopping)
-                && await HasCandidateAsync(store, ElectionName.Of(name).Full, candidate, signals.Stopping);
-            var election = new Election(store, isInFull ? ElectionName.Of(name).Full : name);
+                && await HasCandidateAsync(store, ElectionName.OfProgram(name).Full, candidate, signals.Stopping);
+            var election = new Election(store, isInFull ? ElectionName.OfProgram(name).Full : name);
             var leader = await election.HandOverAsync(candidate, wait, signals.Stopping);
             var listing = new Listing("election", "state", "proposal", "token");
             listing.Add(name, new Cell("leader", CellColor.Green), leader.Proposal.ToString(), leader.FencingToken.Value);

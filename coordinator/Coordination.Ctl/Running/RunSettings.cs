@@ -87,7 +87,7 @@ internal sealed class RunSettings
 
     private static ElectionName ReadElection(string name) => name.Length == 0
         ? throw Invalid("--leader needs the name of an election")
-        : ElectionName.Of(name);
+        : ElectionName.OfProgram(name);
 
     private ServiceInstance ReadInstance(ParsedArguments parsed) => new()
     {

@@ -21,7 +21,7 @@ internal sealed class Supervisor(
         using var sessions = new ProgramSessions();
         while (true)
         {
-            ProgramLeadership? leadership = null;
+            Leadership? leadership = null;
             try
             {
                 await using var group = new ProgramGroup(children);
@@ -46,21 +46,25 @@ internal sealed class Supervisor(
 
     private static Task AwaitCancellationAsync(CancellationToken token) => Task.Delay(Timeout.Infinite, token);
 
-    private Task<ProgramLeadership> CampaignAsync(ElectionName name)
+    private Task<Leadership> CampaignAsync(ElectionName name)
     {
         // A candidate that does not lead has started, too.
         var text = $"waiting to lead {name.Full}";
         log.Write(text);
         systemd.Ready(text);
         var options = new ElectionOptions { TimeToLive = settings.TimeToLive, Priority = settings.Priority };
-        var campaign = new ProgramCampaign(client.Root, name, options, settings.Id, log);
-        return log.RetryAsync($"take part in {name.Full}", campaign.RunAsync, signals.Stopping);
+        var campaign = new NamedCampaign(client.Root, name, options, log);
+        if (name.Earlier is null)
+        {
+            _ = campaign.Full.WarnOfNamesakeAsync(log, signals.Stopping);
+        }
+
+        return log.RetryAsync($"take part in {name.Full}", token => campaign.RunAsync(settings.Id, token), signals.Stopping);
     }
 
     /// <summary>Returns the exit code; null if the program was stopped to end the leadership.</summary>
-    private async Task<int?> RunOnceAsync(ProgramGroup group, ProgramLeadership? held, ProgramSessions sessions)
+    private async Task<int?> RunOnceAsync(ProgramGroup group, Leadership? leadership, ProgramSessions sessions)
     {
-        var leadership = held?.Main;
         var variables = EnvironmentVariables.Read();
         variables[CrashRecovery.Variable] = sessions.Path;
         if (leadership is not null)
@@ -86,8 +90,7 @@ internal sealed class Supervisor(
         await using var watch = leadership is null ? null : new LeadershipWatch(leadership, group, settings.TimeToLive);
         await using var instance = new ProgramInstance(client, settings, leadership, log, systemd.Ready);
         var ending = watch?.Ending ?? CancellationToken.None;
-        using var handovers = held?.WatchHandover();
-        var handover = handovers?.Token ?? CancellationToken.None;
+        var handover = leadership?.HandoverToken ?? CancellationToken.None;
         var failure = leadership is null ? CancellationToken.None : instance.Critical;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(signals.Stopping, ending, handover, failure);
         await Task.WhenAny(program.Exit, AwaitCancellationAsync(stop.Token));

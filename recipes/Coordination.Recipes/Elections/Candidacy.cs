@@ -27,6 +27,9 @@ internal sealed class Candidacy(CoordinationNamespace store, Election election, 
     /// <inheritdoc cref="Leadership.HandoverToken"/>
     public CancellationToken HandoverToken => _handover.Token;
 
+    /// <summary>Cancels the <see cref="HandoverToken"/>.</summary>
+    public void AskToResign() => store.Scope.Cancel(_handover);
+
     /// <summary>Waits until this candidate leads. Ends the session if that fails.</summary>
     /// <param name="acquire">Enters the queue and waits for its head. Leaves the queue when it is cancelled.</param>
     /// <param name="cancellationToken">Cancels the campaign.</param>
@@ -143,7 +146,7 @@ internal sealed class Candidacy(CoordinationNamespace store, Election election, 
             }
             else if (place == 0 && queue.Count > 1 && IsSuccessor(queue[1]))
             {
-                store.Scope.Cancel(_handover);
+                AskToResign();
             }
             else if (place > 0 && queue[place].CreateRevision != _leftRevision
                 && queue.Skip(place + 1).Any(other => RankOf(other) > RankOf(queue[place])))

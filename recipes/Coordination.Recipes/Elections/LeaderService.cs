@@ -46,6 +46,7 @@ public sealed partial class LeaderService : BackgroundService
         ArgumentNullException.ThrowIfNull(election);
         ArgumentNullException.ThrowIfNull(work);
         _election = election;
+        Campaign = election.CampaignAsync;
         _proposal = proposal;
         _work = work;
         _logger = logger;
@@ -57,6 +58,9 @@ public sealed partial class LeaderService : BackgroundService
 
         DurationLimits.Check(_options.RetryDelay, TimeSpan.Zero, DurationLimits.TimerMax, nameof(LeaderServiceOptions.RetryDelay));
     }
+
+    /// <summary>Gets the function that wins the election with a proposal.</summary>
+    internal Func<Value, CancellationToken, Task<Leadership>> Campaign { get; init; }
 
     /// <summary>Gets the instances that get the traffic for the leader; null if the election is connected with no registration.</summary>
     internal LeaderTraffic? Traffic { get; init; }
@@ -152,7 +156,7 @@ public sealed partial class LeaderService : BackgroundService
             .RetryAsync(token => Traffic?.CampaignAsync(AttemptAsync, token) ?? AttemptAsync(null, token), Retries, stoppingToken);
 
         Task<Leadership> AttemptAsync(string? id, CancellationToken token) =>
-            _election.CampaignAsync(ProposesId && id is not null ? id : _proposal, token);
+            Campaign(ProposesId && id is not null ? id : _proposal, token);
 
         bool Retries(Exception failure)
         {

@@ -18,6 +18,7 @@ public sealed class Leadership : ILeadership
     private readonly LockHandle _handle;
     private readonly Candidacy? _candidacy;
     private readonly CancellationTokenSource _ended;
+    private Leadership? _included;
     private int _isDisposed;
 
     internal Leadership(CoordinationNamespace store, Key election, LockHandle handle, Candidacy? candidacy = null)
@@ -132,5 +133,19 @@ public sealed class Leadership : ILeadership
         }
 
         await _handle.DisposeAsync().ConfigureAwait(false);
+        if (_included is not null)
+        {
+            await _included.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Takes over another leadership with the same session, so that the loss or handover of either one ends both. Returns this one.
+    /// </summary>
+    internal Leadership Include(Leadership other)
+    {
+        _included = other;
+        other.HandoverToken.Register(_candidacy!.AskToResign);
+        return this;
     }
 }

@@ -45,26 +45,28 @@ internal sealed class HostedElection(string name)
     ];
 
     /// <summary>Returns the name of the election in the store.</summary>
-    public string GetKey(LeaderServiceSettings settings) => settings.Election ?? ShortNames.Elections + name;
+    public ElectionName GetName(LeaderServiceSettings settings) =>
+        settings.Election is { } election ? new(election, null) : ElectionName.OfService(name);
 
-    private LeaderService Create(IServiceProvider provider, LeaderServiceSettings settings) => new(
-        new Election(
-            HostedRecipes.StoreOf(provider),
-            GetKey(settings),
-            new ElectionOptions { TimeToLive = settings.TimeToLive, Priority = settings.Priority }),
-        settings.Proposal,
-        async (leadership, token) =>
+    private LeaderService Create(IServiceProvider provider, LeaderServiceSettings settings)
+    {
+        var logger = provider.GetRequiredService<ILogger<LeaderService>>();
+        var options = new ElectionOptions { TimeToLive = settings.TimeToLive, Priority = settings.Priority };
+        var campaign = new NamedCampaign(HostedRecipes.StoreOf(provider), GetName(settings), options, logger);
+        var timing = new LeaderServiceOptions { StopMargin = settings.StopMargin, RetryDelay = settings.RetryDelay };
+        RegistrationService[] registrations = [.. Registrations.Select(provider.GetRequiredKeyedService<RegistrationService>)];
+        return new(campaign.Full, settings.Proposal, WorkAsync, logger, timing)
+        {
+            Campaign = campaign.RunAsync,
+            Traffic = registrations.Length == 0 ? null : new LeaderTraffic(registrations, settings.HandoverTimeout),
+            ProposesId = settings.Proposal == Environment.MachineName,
+        };
+
+        async Task WorkAsync(Leadership leadership, CancellationToken token)
         {
             var scope = provider.CreateAsyncScope();
             await using var disposal = scope.ConfigureAwait(false);
             await (Work?.Invoke(scope.ServiceProvider, leadership, token) ?? Task.CompletedTask).ConfigureAwait(false);
-        },
-        provider.GetRequiredService<ILogger<LeaderService>>(),
-        new LeaderServiceOptions { StopMargin = settings.StopMargin, RetryDelay = settings.RetryDelay })
-    {
-        Traffic = Registrations.Count == 0
-            ? null
-            : new LeaderTraffic([.. Registrations.Select(provider.GetRequiredKeyedService<RegistrationService>)], settings.HandoverTimeout),
-        ProposesId = settings.Proposal == Environment.MachineName,
-    };
+        }
+    }
 }

@@ -90,7 +90,7 @@ public static class LeaderServiceCollectionExtensions
         }
 
         return registration.Configure<IOptionsMonitor<LeaderServiceSettings>>(
-            (settings, elections) => settings.Election = election.GetKey(elections.Get(election.Name)));
+            (settings, elections) => settings.Election = election.GetName(elections.Get(election.Name)).Full);
     }
 
     /// <summary>

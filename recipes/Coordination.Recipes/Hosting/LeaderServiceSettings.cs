@@ -4,7 +4,7 @@ namespace Coordination.Recipes;
 public sealed class LeaderServiceSettings
 {
     /// <summary>Gets or sets the name of the election. Services with the same election compete for one leadership.</summary>
-    /// <value>The default is null: <c>elections/</c> and the name of the service.</value>
+    /// <value>The default is null: the name of the service, after <c>elections/</c> unless it has that prefix.</value>
     public string? Election { get; set; }
 
     /// <summary>Gets or sets the text by which observers of the election recognise this candidate.</summary>

@@ -72,6 +72,41 @@ public sealed class HostedRecipesTests(SharedServers servers)
         await second.StopAsync(Cancelled);
     }
 
+    [Theory]
+    [InlineData("elections/report")]
+    [InlineData("elections/elections/report")]
+    public async Task A_service_with_a_full_name_takes_turns_with_clients_and_with_earlier_releases(string name)
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        var election = new Election(client.Root, name);
+        var leads = new TaskCompletionSource<Leadership>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var builder = BuilderWith(client);
+        builder.Services.AddLeaderService("elections/report", (_, leadership, token) =>
+        {
+            leads.TrySetResult(leadership);
+            return new TaskCompletionSource().Task.WaitAsync(token);
+        });
+        using var host = builder.Build();
+        await using var first = await election.CampaignAsync("first", Cancelled);
+
+        await host.StartAsync(Cancelled);
+        await HasTwoCandidates();
+        Assert.False(leads.Task.IsCompleted);
+        await first.DisposeAsync();
+        var hosted = await leads.Task.WaitAsync(Cancelled);
+        var campaign = election.CampaignAsync("last", Cancelled);
+        await HasTwoCandidates();
+        await election.HandOverAsync("last", TimeSpan.FromMinutes(1), Cancelled);
+
+        await using var last = await campaign;
+        Assert.True(hosted.IsLost);
+        Assert.InRange(hosted.FencingToken.Value, first.FencingToken.Value + 1, last.FencingToken.Value - 1);
+        await host.StopAsync(Cancelled);
+
+        Task HasTwoCandidates() => Eventually.Equal(2, async () =>
+            (await client.KeyValues.GetRangeAsync(KeyRange.Prefix($"{name}/"), cancellationToken: Cancelled)).KeyValues.Count);
+    }
+
     [Fact]
     public async Task All_services_that_the_program_creates_are_added()
     {

@@ -42,11 +42,11 @@ public sealed class RunSettingsTests
         Assert.Equal(TimeSpan.FromSeconds(seconds), Read($"{flags} --port 1 -- sh").DrainTimeout);
 
     [Theory]
-    [InlineData("orders", "elections/orders", null)]
-    [InlineData("team/orders", "elections/team/orders", "team/orders")]
-    [InlineData("elections/team/orders", "elections/team/orders", null)]
-    public void A_short_name_is_the_election_of_hosts_with_that_name(string name, string full, string? literal) =>
-        Assert.Equal(new ElectionName(full, literal), Read($"--leader {name} -- sh").Election);
+    [InlineData("orders", "elections/orders")]
+    [InlineData("team/orders", "elections/team/orders")]
+    [InlineData("elections/team/orders", "elections/team/orders")]
+    public void A_short_name_is_the_election_of_hosts_with_that_name(string name, string full) =>
+        Assert.Equal(full, Read($"--leader {name} --service web --address 10.0.0.1 --port 80 -- sh").Instance?.Election);
 
     [Fact]
     public async Task The_health_changes_after_the_configured_failures()
