@@ -178,6 +178,12 @@ public static class QueueServiceCollectionExtensions
         services.TryAddKeyedSingleton(name, (provider, _) =>
         {
             var settings = provider.GetRequiredService<IOptionsMonitor<DistributedQueueSettings>>().Get(name);
+            if (settings.Queue is null && name.StartsWith(ShortNames.Queues, StringComparison.Ordinal)
+                && provider.GetService<ILogger<DistributedQueue>>() is { } logger)
+            {
+                ShortNames.LogRepeatedPrefix(logger, settings.NameOf(name), name[ShortNames.Queues.Length..]);
+            }
+
             return new DistributedQueue(
                 HostedRecipes.StoreOf(provider), settings.NameOf(name), settings.ToOptions(provider.GetService<TimeProvider>()));
         });

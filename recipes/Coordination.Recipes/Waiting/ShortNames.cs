@@ -62,6 +62,12 @@ internal static partial class ShortNames
         }
     }
 
+    /// <summary>Such a queue keeps its name, because it can have messages of an earlier release.</summary>
+    [LoggerMessage(
+        7665, LogLevel.Warning,
+        "The queue '{FullName}' has its prefix twice, so other clients do not find it. When it is empty, name it '{Name}' in all hosts.")]
+    public static partial void LogRepeatedPrefix(ILogger logger, string fullName, string name);
+
     [LoggerMessage(
         7662, LogLevel.Warning,
         "'{Name}' and '{Other}' are both in use, and do not exclude each other. If they should, write '{FullName}' for etcdctl, "

@@ -1,4 +1,6 @@
 using Coordination.Recipes.Tests.Servers;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Coordination.Recipes.Tests.Facade;
 
@@ -65,6 +67,22 @@ public sealed class CoordinationClientExtensionsTests(SharedServers servers)
         await using var other = await new Election(client.Root, used).CampaignAsync(value, Cancelled);
 
         await ShortNames.WarnOfNamesakeAsync(client.Root, prefix, name, log, Cancelled);
+
+        Assert.Equal(isReported, log.Messages.Reader.TryRead(out _));
+    }
+
+    [Theory]
+    [InlineData("mail", false)]
+    [InlineData("queues/mail", true)]
+    public async Task A_queue_of_a_host_with_a_repeated_prefix_is_reported(string name, bool isReported)
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        using var log = new CategoryLog<DistributedQueue>();
+        var services = new ServiceCollection().AddSingleton(client).AddSingleton<ILoggerFactory>(log).AddLogging();
+        services.AddDistributedQueue<string>(name);
+        await using var provider = services.BuildServiceProvider();
+
+        provider.GetRequiredKeyedService<DistributedQueue>(name);
 
         Assert.Equal(isReported, log.Messages.Reader.TryRead(out _));
     }
