@@ -62,4 +62,5 @@ internal enum Problem
     BudgetIsNearlyUsed,
     ProxiesAreEvicted,
     ClientMemoryIsShort,
+    SeveralClusters,
 }

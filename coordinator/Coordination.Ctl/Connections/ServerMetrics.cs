@@ -18,6 +18,9 @@ internal sealed partial class ServerMetrics
         .Where(static match => double.TryParse(match.Groups["number"].ValueSpan, CultureInfo.InvariantCulture, out _))
         .ToLookup(static match => match.Groups["name"].Value, ReadSample);
 
+    /// <summary>Gets the id of the server's cluster; null for a proxy, etcd and releases before 0.4.0.</summary>
+    public string? Cluster { get; private init; }
+
     /// <summary>Gets the values of a metric.</summary>
     public IEnumerable<MetricSample> this[string name] => _samples[name];
 
@@ -30,7 +33,11 @@ internal sealed partial class ServerMetrics
         var root = server.Scheme switch { "unix" => new Uri("http://localhost"), "unixs" => new Uri("https://localhost"), _ => server };
         try
         {
-            return (new ServerMetrics(await client.GetStringAsync(new Uri(root, "/metrics"), limit.Token)), "");
+            client.DefaultRequestHeaders.Add(ClusterGuard.Header, ClusterGuard.Any);
+            using var response = await client.GetAsync(new Uri(root, "/metrics"), limit.Token);
+            var text = await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(limit.Token);
+            var cluster = response.Headers.TryGetValues(ClusterGuard.Header, out var values) ? values.First().Split(';')[0] : null;
+            return (new ServerMetrics(text) { Cluster = cluster }, "");
         }
         catch (HttpRequestException failure)
         {

@@ -24,6 +24,7 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
             .. ZoneChecks.Describe(cluster),
         ],
         [
+            .. SplitChecks.Run(cluster),
             .. MemberChecks.Run(cluster), .. SpaceChecks.Run(cluster), .. ClockChecks.Run(cluster), .. SecurityChecks.Run(cluster),
             .. SpeedChecks.Run(cluster), .. BackupChecks.Run(cluster), .. RegistryChecks.Run(cluster), .. ZoneChecks.Run(cluster),
             .. FindInWorkload(cluster),

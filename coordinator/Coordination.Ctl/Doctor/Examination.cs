@@ -18,6 +18,9 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
     /// <summary>Gets the partitions; none if they cannot be listed.</summary>
     public IReadOnlyList<Partition> Partitions { get; init; } = [];
 
+    /// <summary>Gets the servers of <c>--endpoints</c> whose URL no member has: balancers, aliases, or another cluster.</summary>
+    public IReadOnlyList<ObservedServer> OtherEndpoints { get; init; } = [];
+
     public IReadOnlyList<ObservedServer> Proxies { get; init; } = [];
 
     public WorkloadState Workload { get; init; } = new();
@@ -38,6 +41,9 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
         var observedMembers = Task.WhenAll(listFailure is null
             ? members.Select(member => ObserveAsync(member, connection, time))
             : connection.Servers.Select(server => ObserveAsync(new ObservedServer(server.Name), server.Calls.Address, connection, time)));
+        var observedOthers = Task.WhenAll(connection.Servers
+            .Where(server => listFailure is null && !members.Any(member => member.ClientURLs.Contains(server.Name)))
+            .Select(server => ObserveAsync(new ObservedServer(server.Name), server.Calls.Address, connection, TimeSpan.Zero)));
         var observedProxies = Task.WhenAll(proxies.Select(
             proxy => ObserveAsync(new ObservedServer(proxy.Name), proxy.Address, connection, time)));
         var partitions = listing is null ? [] : await ListPartitionsAsync(connection, listing);
@@ -45,6 +51,7 @@ internal sealed record Examination(IReadOnlyList<ObservedServer> Members)
         {
             ListFailure = listFailure,
             Partitions = partitions,
+            OtherEndpoints = await observedOthers,
             Proxies = await observedProxies,
         };
 
