@@ -22,6 +22,7 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
 
     private readonly Lock _lock = new();
     private readonly InstanceReader _reader = new(prefix, logger) { ChecksAddresses = true };
+    private readonly RevivedKeys _revived = new(time);
     private readonly Key _drainedKey = prefix.Append(SiteSet.DrainedKey);
     private volatile Link _last = new(RegistryUpdate.Reload(new RegistryState(name)));
     private volatile CancellationTokenSource _dataLoss = new();
@@ -87,9 +88,10 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
     {
         List<(string Service, string Id, ServiceInstance? Instance)> instances = [];
         Dictionary<Key, UnreadableInstance> unreadable = [];
+        _revived.Observe(change, Current, FindInstance);
         foreach (var (key, _, after) in change.Changes)
         {
-            if (InstanceDocument.FindName(prefix, key) is var (own, id))
+            if (InstanceDocument.FindName(prefix, key) is var (own, id) && (after is null || !_revived.Contains(after)))
             {
                 var service = RegistryState.Qualify(own, name);
                 var (instance, problem) = after is null ? default : _reader.Read(after);
@@ -172,6 +174,11 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
             [.. instances.Select(static instance => (instance.Service, instance.Id, (ServiceInstance?)null))];
         return new RegistryUpdate(state.With(removals), [.. removals.Select(static removal => removal.Service)], []);
     }
+
+    private ServiceInstance? FindInstance(KeyValue key) =>
+        InstanceDocument.FindName(prefix, key.Key) is var (own, _) && _reader.Read(key) is ({ } instance, _)
+            ? instance with { Service = RegistryState.Qualify(own, name) }
+            : null;
 
     /// <summary>Returns the state to which a complete read is applied: all instances are kept ones, or are gone.</summary>
     private RegistryState Forget(RegistryState state)

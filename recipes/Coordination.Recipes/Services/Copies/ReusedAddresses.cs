@@ -1,6 +1,6 @@
 namespace Coordination.Recipes;
 
-/// <summary>Finds kept instances whose address now belongs to another service. A probe cannot, because that service responds.</summary>
+/// <summary>Finds old instances whose address now belongs to another service. A probe cannot, because that service responds.</summary>
 internal static class ReusedAddresses
 {
     /// <summary>Returns the kept instances at the ports of new registrations.</summary>
@@ -16,14 +16,26 @@ internal static class ReusedAddresses
         }
 
         var claims = (from instance in registered
-                      let known = before.Services.GetValueOrDefault(instance.Service)?.GetValueOrDefault(instance.Id)
-                      from port in PortsOf(instance).Except(known is null ? [] : PortsOf(known))
+                      from port in NewPortsOf(instance, before)
                       select (Port: port, instance.Service)).ToLookup(static claim => claim.Port, static claim => claim.Service);
         return claims.Count == 0 ? [] : [.. after.Kept.Where(IsClaimed)];
 
         bool IsClaimed((string Service, string Id) kept) =>
             PortsOf(after.Services[kept.Service][kept.Id]).Any(port => claims[port].Any(service => service != kept.Service));
     }
+
+    /// <summary>Returns a function that tells whether an instance would gain a port that another service has in a state.</summary>
+    public static Func<ServiceInstance, bool> TakenIn(RegistryState state)
+    {
+        var owners = state.Services.Values.SelectMany(static service => service.Values)
+            .SelectMany(PortsOf, static (instance, port) => (Port: port, instance.Service)).ToLookup(static owner => owner.Port);
+        return instance => NewPortsOf(instance, state).Any(port => owners[port].Any(owner => owner.Service != instance.Service));
+    }
+
+    private static IEnumerable<(string Host, int Port)> NewPortsOf(ServiceInstance instance, RegistryState state) =>
+        state.Services.GetValueOrDefault(instance.Service)?.GetValueOrDefault(instance.Id) is { } known
+            ? PortsOf(instance).Except(PortsOf(known))
+            : PortsOf(instance);
 
     private static IEnumerable<(string Host, int Port)> PortsOf(ServiceInstance instance) =>
         from port in instance.Ports.Values.Append(instance.Port)
