@@ -102,6 +102,7 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         return later.Removed.Contains(own.PeerClusterId) ? new MemberRemovedException() : new NodeStartException(
             $"The data directory {_member.Directory.Path} is from before a restore: the restored cluster {clusterId:x} runs at "
             + $"{url}, and rejects this member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored "
-            + "members, start this one again, and restart the clients and proxies.");
+            + "members, start this one again, and restart the clients and proxies. Its fencing tokens are lower than those of the "
+            + "restored cluster, so also reset the systems that check them.");
     }
 }

@@ -11,8 +11,8 @@ internal sealed partial class LocalIncarnation(
     DataDirectory directory, SecondClusterMark mark, MemberListReader reader, TimeProvider time, ILogger<LocalIncarnation> logger)
 {
     /// <summary>What to do with a member whose directory is from before a restore.</summary>
-    public const string Advice = "Move its data directory away, and restore it like the other members, or remove the member and add it "
-        + "with an empty directory.";
+    public const string Advice = "Move its data directory away. With the built-in CA, start it with --join and a token from 'coordctl "
+        + "token create'. Otherwise restore it like the other members, or remove the member and add it with an empty directory.";
 
     /// <summary>Bounds the identity file if <c>--force-new-cluster</c> stays in the settings.</summary>
     private const int RemovedMax = 16;

@@ -37,12 +37,13 @@ internal static class Enrollment
             var pods = trust.Pod is { } pod ? new PodEnrollment(options, pod, loggers.CreateLogger<PodEnrollment>()) : null;
             if (DataDirectory.HasData(path))
             {
-                var hasKeptAuthority = folder.HasAuthority;
-                if (AdoptRestored(options, path, folder) && (pods is not null || hasKeptAuthority))
+                var isRestored = CheckRestored(options, path);
+                if (isRestored)
                 {
                     await (pods?.WaitForEmptyVolumesAsync(cancellationToken) ?? CheckOldMembersStoppedAsync(options, cancellationToken));
                 }
 
+                EnsureAuthority(folder, path, isRestored);
                 return options;
             }
 
@@ -84,9 +85,8 @@ internal static class Enrollment
         }
     }
 
-    /// <summary>A new CA would cut a member off from the others, so only a restored cluster of one member gets one.</summary>
-    /// <returns>Whether this is the first start after a restore.</returns>
-    private static bool AdoptRestored(NodeOptions options, string path, TrustFolder folder)
+    /// <summary>Returns whether this is the first start after a restore.</summary>
+    private static bool CheckRestored(NodeOptions options, string path)
     {
         var identity = IdentityFile.Find(RealFileSystem.Instance, path);
         var isRestored = identity is { Incarnation.IsPending: true };
@@ -95,21 +95,26 @@ internal static class Enrollment
             || string.Join(',', only.PeerUrls) != urls))
         {
             throw new NodeStartException(
-                $"The restore in {path} does not fit these settings. Restore a cluster of one member with the peer URL {urls}, start it "
-                + "with --init, and let the others join with empty directories.");
+                $"The restore in {path} does not fit these settings. If another member is running or already restored, empty this "
+                + "directory, and start with --join: a second restore would be a second cluster. Otherwise restore a cluster of one "
+                + $"member with the peer URL {urls}, start it with --init, and let the others join with empty directories.");
         }
 
+        return isRestored;
+    }
+
+    /// <summary>A new CA would cut a member off from the others, so only a restored cluster of one member gets one.</summary>
+    private static void EnsureAuthority(TrustFolder folder, string path, bool isRestored)
+    {
         if (!folder.HasAuthority)
         {
             folder.Write(isRestored ? Authority.Create() : throw new NodeStartException(
                 $"The data directory {path} has data, but no built-in CA. Give an empty --data-dir, or start the member without --init and "
                 + $"--join. If {folder.AuthorityFile} was lost, copy it from another member."));
         }
-
-        return isRestored;
     }
 
-    /// <summary>Old members exit when they find a restore with their CA. The restore of one lost volume must not cause that.</summary>
+    /// <summary>The restore of one lost volume would begin a second cluster. With their CA, it would also stop the old members.</summary>
     private static async Task CheckOldMembersStoppedAsync(NodeOptions options, CancellationToken cancellationToken)
     {
         await using var probe = new PeerProbe(options.ListenPeerUrls);

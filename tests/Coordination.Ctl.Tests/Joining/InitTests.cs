@@ -175,9 +175,11 @@ public sealed class InitTests : IAsyncDisposable
         await _site.RunAsync(
             "snapshot", "restore", _site.PathOf("snapshot"), "--name=m2", $"--data-dir={restored.Data}",
             $"--initial-cluster=m2={restored.PeerUrl}", $"--initial-advertise-peer-urls={restored.PeerUrl}");
+
+        await restored.ExpectRefusalAsync("a second restore would be a second cluster", _site.Join);
+        await restored.ExpectRefusalAsync("stop all old members first", "--init");
         Directory.CreateDirectory(restored.PathOf(""));
         File.Copy(First.PathOf("authority"), restored.PathOf("authority"));
-
         await restored.ExpectRefusalAsync("stop all old members first", "--init");
         await First.KillAsync();
         await restored.StartAsync("--init");
