@@ -24,6 +24,11 @@ internal sealed class MemberListReader(OutgoingTls? tls)
     /// <summary>Grows with each timeout, so that members on busy machines find each other, too.</summary>
     private TimeSpan _timeout = FirstTimeout;
 
+    /// <summary>
+    /// Returns a reader for checks that ask only once, and take silence as permission. The first call of a new process can take seconds.
+    /// </summary>
+    public MemberListReader WithLongestTimeout() => new(tls) { _timeout = LastTimeout };
+
     /// <summary>Tries the URLs of one member until it responds.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<MemberList> ReadAnyAsync(IReadOnlyList<string> urls, CancellationToken cancellationToken, MemberClaim? claim = null)

@@ -94,11 +94,12 @@ internal sealed class LocalMember : IAsyncDisposable
             var identity = directory.HasIdentity
                 ? directory.Identity
                 : await new ClusterJoin(options, reader, options.TimeProvider).FindIdentityAsync(cancellationToken);
-            await Enrollment.CheckNotRunningAsync(options, identity, reader, cancellationToken);
+            var patient = reader.WithLongestTimeout();
+            await Enrollment.CheckNotRunningAsync(options, identity, patient, cancellationToken);
             if (directory.IsNew && identity.HasJoined)
             {
                 // Only the leader may know that this member has run. Initial members check later, because they need their peer port.
-                await new BootstrapCheck(identity, reader, options.TimeProvider, logging.Loggers.CreateLogger<BootstrapCheck>())
+                await new BootstrapCheck(identity, patient, options.TimeProvider, logging.Loggers.CreateLogger<BootstrapCheck>())
                     .RunAsync(agreement: null, cancellationToken);
             }
 
