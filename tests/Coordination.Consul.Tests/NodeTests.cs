@@ -108,6 +108,30 @@ public sealed class NodeTests(SharedCluster shared)
         }
     }
 
+    [Theory]
+    [InlineData("passing")]
+    [InlineData("critical")]
+    public async Task A_check_that_is_registered_after_its_service_begins_once_with_its_imported_status(string status)
+    {
+        var name = $"task-{status}";
+        var check = $$"""{"ID":"{{name}}","Name":"alive","ServiceID":"{{name}}","TTL":"1h"}""";
+        var entries = $$"""
+            [{"Node":{"Node":"{{name}}","Address":"10.7.1.1"},"Service":{"ID":"{{name}}","Service":"{{name}}"},
+              "Checks":[{"CheckID":"{{name}}","Name":"alive","Status":"{{status}}"}]}]
+            """;
+        using var http = new HttpClient(new OldConsul(entries)) { BaseAddress = new Uri("http://consul") };
+        await new ServiceImport(new ConsulSource(http), _cluster.Client, static _ => { }).RunAsync([name], Cancelled);
+        await using var moved = await RemoteAgent.StartAsync(_cluster, machine: name);
+
+        await moved.Agent.PutAsync("agent/service/register", $$"""{"Name":"{{name}}"}""");
+        await moved.Agent.PutAsync("agent/check/register", check);
+        Assert.Equal(status, await moved.Agent.GetStatusAsync(name));
+
+        await moved.Agent.PutAsync($"agent/check/deregister/{name}", "");
+        await moved.Agent.PutAsync("agent/check/register", check);
+        Assert.Equal("critical", await moved.Agent.GetStatusAsync(name));
+    }
+
     private async Task<string> ListUsableAsync(string service) =>
         string.Join(' ', (await _cluster.Registry.GetInstancesAsync(service, null, Cancelled)).Select(static one => one.Id));
 

@@ -13,11 +13,15 @@ namespace Coordination.Consul;
 /// <param name="Machine">The machine that the id counts for; null for the whole cluster. See <see cref="Origin"/>.</param>
 /// <param name="Agent">The node of the agent on that machine, or the node in Consul of an imported instance; null for none.</param>
 /// <param name="NodeMaintenance">The reason for the maintenance of that machine; null without it.</param>
+/// <param name="PassedInConsul">
+/// The ids of the passing checks of the imported instance that this one has replaced, until they are registered. Nomad registers checks
+/// after their service, and they would be critical until their first run.
+/// </param>
 internal sealed record ConsulSection(
     string Id, IReadOnlyList<Check> Checks, string? Maintenance = null, ConsulNode? Node = null,
     Dictionary<string, ConsulSection.TaggedAddress>? TaggedAddresses = null, string? CheckMeta = null, int? WarningWeight = null,
     bool EnableTagOverride = false, string? ImportedFrom = null, string? Machine = null, ConsulNode? Agent = null,
-    string? NodeMaintenance = null)
+    string? NodeMaintenance = null, IReadOnlyList<string>? PassedInConsul = null)
 {
     public const int ChecksMax = 32;
 

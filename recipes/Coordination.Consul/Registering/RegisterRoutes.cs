@@ -77,6 +77,9 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, AgentNode agent, Consu
                 Machine = origin.Machine ?? before.Machine,
                 Agent = node ?? (before.Machine is null ? null : before.Agent),
                 NodeMaintenance = node is null ? before.NodeMaintenance : maintenance,
+                PassedInConsul = before.ImportedFrom is null
+                    ? before.PassedInConsul
+                    : [.. from check in before.Checks where check.Status == InstanceHealth.Passing select check.Id],
             };
             return Add(draft with { Section = section }, before, checks);
         }
@@ -85,12 +88,18 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, AgentNode agent, Consu
     private bool IsLocal(string? machine) => options.ChecksLoopback && machine == options.Machine;
 
     /// <summary>Adds checks, which keep an earlier status.</summary>
-    private static RegistrationDraft Add(RegistrationDraft draft, ConsulSection before, Check[] checks) => draft.WithChanged(
-    [
-        .. checks.Select(check => before.Checks.FirstOrDefault(old => old.Id == check.Id) is { } old
-            ? check with { Status = old.Status, Output = old.Output }
-            : check),
-    ]);
+    private static RegistrationDraft Add(RegistrationDraft draft, ConsulSection before, Check[] checks)
+    {
+        var passed = draft.Section.PassedInConsul ?? [];
+        string[] awaited = [.. passed.Except(checks.Select(static check => check.Id))];
+        var section = draft.Section with { PassedInConsul = awaited.Length > 0 ? awaited : null };
+        return (draft with { Section = section }).WithChanged([.. checks.Select(KeepStatus)]);
+
+        Check KeepStatus(Check check) =>
+            before.Checks.FirstOrDefault(old => old.Id == check.Id) is { } known
+                ? check with { Status = known.Status, Output = known.Output }
+                : passed.Contains(check.Id) ? check with { Status = InstanceHealth.Passing, Output = null } : check;
+    }
 
     private async Task<Reply> DeregisterAsync(ConsulRequest request)
     {
