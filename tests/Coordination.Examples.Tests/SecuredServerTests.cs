@@ -1,7 +1,10 @@
 namespace Coordination.Examples.Tests;
 
 /// <summary>Runs the examples as a user over TLS, with the settings that their README names.</summary>
+/// <remarks>It runs alone: the shows start so many processes that a first request with TLS would miss its default timeout.</remarks>
 [Trait("Tier", "Long")]
+[Collection(nameof(SecuredServerTests))]
+[CollectionDefinition(nameof(SecuredServerTests), DisableParallelization = true)]
 public sealed class SecuredServerTests : IAsyncLifetime
 {
     private static readonly TimeSpan CommandMax = TimeSpan.FromSeconds(30);
