@@ -13,7 +13,9 @@ try
 }
 catch (Exception failure) when (failure is CoordinationException or OperationCanceledException or FormatException or ArgumentException)
 {
-    await Console.Error.WriteLineAsync($"{endpoint}: {(limit.IsCancellationRequested ? "timed out after one minute" : failure.Message)}");
+    // The part before the @ can have a password.
+    var server = endpoint.Split('@')[^1];
+    await Console.Error.WriteLineAsync($"{server}: {(limit.IsCancellationRequested ? "timed out after one minute" : failure.Message)}");
     return 1;
 }
 
