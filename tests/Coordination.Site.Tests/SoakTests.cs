@@ -18,8 +18,11 @@ public sealed class SoakTests
         List<Usage> history = [];
         for (var minute = 1; minute <= minutes; minute++)
         {
-            await Task.WhenAll(Wait.Lasting(TimeSpan.FromMinutes(1)), site.Workload.DeleteLedgers());
+            // The minute includes the commands, so that the test is no longer on a slow machine.
+            var passing = Wait.Lasting(TimeSpan.FromMinutes(1));
+            await site.Workload.DeleteLedgers();
             await PartitionProcedures.CompactHistory(site);
+            await passing;
             history.Add(await Usage.OfLargestMember(site.Cluster));
             TestContext.Current.TestOutputHelper!.WriteLine($"minute {minute}: {history[^1]}");
         }

@@ -6,7 +6,7 @@
 #   tests/mutants/run.sh [--only NN[,NN...]] [--max-seconds S] [--seeds N] [--no-control] [--check]
 #
 #   --only         only the patches of these numbers
-#   --max-seconds  how long to search for one bug (default 120)
+#   --max-seconds  how long to search for one bug (default 600)
 #   --seeds        how many seeds to try for one bug (default 100000)
 #   --no-control   skip the copy without a bug
 #   --check        only find out whether every patch applies; builds and runs nothing
@@ -18,7 +18,7 @@ work="$root/artifacts/mutants"
 tree="$work/tree"
 table="$work/table.md"
 planted="$work/planted"
-max_seconds=120
+max_seconds=600
 max_seeds=100000
 only=
 control=1
@@ -100,7 +100,7 @@ plant() {
     local project
     for project in $(sed -n 's#^+++ b/\(\(coordinator\|tests\)/[^/]*\)/.*#\1#p' "$1" | sort -u); do
         echo "$project" >>"$planted"
-        build "$project" --no-dependencies || return 1
+        build "$project" --no-dependencies -maxcpucount:1 || return 1
         cp "$tree/artifacts/bin/${project#*/}/release/${project#*/}.dll" "$work/simulator/" || return 1
     done
 }

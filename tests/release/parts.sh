@@ -19,7 +19,6 @@ part test-site 'build previous' 'the test site, and its upgrade' 'run_programs S
 part clients build 'the clients, recipes and integrations' 'run_programs "Recipes Client Integrations"'
 part proxy build "the proxy, DNS and Consul's API" 'run_programs "Proxy Consul Discovery"'
 part orleans build 'silos and providers' 'run_programs "Orleans Silo"'
-part coordctl build 'the command line' 'run_programs Ctl'
 part tools build 'the console and dev mode' 'run_programs "WebConsole Tool Benchmarks Fixtures Architecture"'
 part packages build 'packages and examples' 'run_programs Packages; run_programs Examples'
 part older-framework build 'the client libraries on .NET 8' \
@@ -27,8 +26,9 @@ part older-framework build 'the client libraries on .NET 8' \
 part first-start '' "the README's first command in a new copy" tests/first-start.sh
 part manual '' 'the site with the API reference' deploy/manual/build.sh
 
-part upgrades 'build previous' 'silos and clients of the previous release' '
-    EARLIER_SILO_HOST=$(dirname "$(tests/previous-release.sh)")/../silo-host/Coordination.Orleans.SiloHost explicit Orleans UpgradeTests
+part silo-upgrade 'build previous' 'silos of the previous release' '
+    EARLIER_SILO_HOST=$(dirname "$(tests/previous-release.sh)")/../silo-host/Coordination.Orleans.SiloHost explicit Orleans UpgradeTests'
+part site-upgrade 'build previous' 'members and clients of the previous release' '
     SITE_EARLIER_SERVER=$(tests/previous-release.sh) SITE_MIXED_CLIENTS=1 SITE_PATIENCE=180 SITE_STEPS=2 explicit Site LongRunTests'
 part simulator build 'new seeds for each kind of world' '
     simulate
@@ -38,7 +38,8 @@ part mutants-1 '' 'the first half of the planted bugs' 'tests/mutants/run.sh --o
 part mutants-2 '' 'the other planted bugs' 'tests/mutants/run.sh --only "$(seq -s , 43 99)"'
 part long-faults build 'random faults, membership changes and memory limits' \
     'FAULT_ROUNDS=30 MEMORY_RUNS=3 explicit Faults LongRunTests MemberChangeTests MemoryEndTests'
-part long-clients build 'locks and watches under faults' 'explicit Recipes LockTortureTests; explicit Client WatchRunTests'
+part long-locks build 'locks under faults' 'explicit Recipes LockTortureTests'
+part long-watches build 'watches under faults' 'explicit Client WatchRunTests'
 part long-proxy build 'access rules, handovers and rollouts' 'explicit Proxy AccessPropertyTests HandoverTests RolloutJudgeTests'
 part certificates build 'renewals by ACME' 'explicit Proxy CaddyTests RenewalTrialTests UnknownNameTests'
 part sites build 'random steps of two test sites, and the loss of a site' '
@@ -56,6 +57,11 @@ part peers build 'Patroni, Prometheus, oauth2-proxy and Consul' '
 
 # What a release ships.
 part programs '' 'the archives for Linux' make_programs
+recovery=('*.Backups*' '*.Doctor*')
+part recovery 'build programs' 'backups, restores and the doctor' '
+    COORDCTL_EXECUTABLE=$shipped/coordctl run_programs Ctl --filter-namespace "${recovery[@]}"'
+part coordctl 'build programs' 'the other commands' '
+    COORDCTL_EXECUTABLE=$shipped/coordctl run_programs Ctl --filter-not-namespace "${recovery[@]}"'
 part native 'build programs' 'the landing tests with the Native AOT binaries' '
     export COORDINATOR_EXECUTABLE=$native/coordinator COORDCTL_EXECUTABLE=$native/coordctl PROXY_EXECUTABLE=$native/coordination-proxy
     run_landing_tests'

@@ -12,11 +12,21 @@ public sealed partial class GateTests
         .Where(static file => TestSource().IsMatch(file.Path)).ToLookup(static file => file.Path.Split('.')[1]);
 
     [Fact]
-    public void Each_test_program_is_in_one_part_of_the_release_gate()
+    public void Each_test_program_is_in_the_release_gate()
     {
-        var named = ProgramsOfPart().Matches(Parts).SelectMany(static match => match.Groups[1].Value.Split(' '));
+        var named = ProgramsOfPart().Matches(Parts).SelectMany(static match => match.Groups[1].Value.Trim().Split(' '));
 
-        Assert.Equal(SourcesByProgram.Select(static program => program.Key).Order(), named.Order());
+        Assert.Equal(SourcesByProgram.Select(static program => program.Key).Order(), named.Distinct().Order());
+    }
+
+    [Fact]
+    public void What_one_part_leaves_out_of_a_program_is_in_another()
+    {
+        var filters = FilteredProgram().Matches(Parts)
+            .ToLookup(static match => match.Groups[2].Success, static match => $"{match.Groups[1]} {match.Groups[3]}");
+
+        Assert.NotEmpty(filters[true]);
+        Assert.Equal(filters[true].Order(), filters[false].Order());
     }
 
     [Fact]
@@ -59,6 +69,9 @@ public sealed partial class GateTests
 
     [GeneratedRegex(@"run_programs ""?([\w ]+)")]
     private static partial Regex ProgramsOfPart();
+
+    [GeneratedRegex(@"run_programs (\w+) --filter(-not)?(.*)")]
+    private static partial Regex FilteredProgram();
 
     [GeneratedRegex(@"\bExplicit\s*=\s*true")]
     private static partial Regex ExplicitTest();
