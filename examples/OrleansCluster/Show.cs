@@ -35,7 +35,8 @@ internal sealed class Show(Settings settings, bool isShort, string folder, Cance
         catch (Exception failure) when (failure is InvalidOperationException or OperationCanceledException or HttpRequestException)
         {
             var logs = show._processes.Select(process => $"--- {process.Name}\n{process.Log}");
-            await Console.Error.WriteLineAsync($"{string.Join('\n', logs)}\nThe show failed: {failure.Message}");
+            var reason = limit.IsCancellationRequested ? "It took over nine minutes. On a busy machine, try --size=4." : failure.Message;
+            await Console.Error.WriteLineAsync($"{string.Join('\n', logs)}\nThe show failed: {reason}");
             return 1;
         }
     }
