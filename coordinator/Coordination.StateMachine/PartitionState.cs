@@ -307,6 +307,7 @@ public sealed class PartitionState
         _values.OnCommitted();
         _view = Publish();
         _writer.OnPublished();
+        Writes.OnPublished();
         _isChanging = false;
     }
 

@@ -66,7 +66,9 @@ internal sealed class StoredBytesMeter(ApplicationReplicas replicas, Application
 
         var (began, map, application) = (Stopwatch.GetTimestamp(), replicas.Map, accounts.Applications.GetValueOrDefault(name));
         Source[] sources = application is null ? [] : [.. SourcesOf(application)];
-        var written = CountWritten(sources);
+
+        // The ledger counts a write before the view shows it. The scan misses such a write, so it must count as a later one.
+        var written = sources.Sum(source => source.Writes.CountPublished(name));
         var (all, shared) = application is null ? default : replicas.Measure(application);
         var pause = TimeSpan.FromTicks(Math.Clamp(Stopwatch.GetElapsedTime(began).Ticks * PauseFactor, PauseMin.Ticks, PauseMax.Ticks));
         _last = new Measurement(application, map, sources, all, shared, written, Stopwatch.GetTimestamp(), pause);

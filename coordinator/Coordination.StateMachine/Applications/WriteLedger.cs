@@ -18,8 +18,19 @@ public sealed class WriteLedger
 
     private readonly ConcurrentDictionary<string, Account> _accounts = new(concurrencyLevel: 1, capacity: 1, StringComparer.Ordinal);
 
+    /// <summary>The number of the batch of commands that no view shows yet.</summary>
+    private long _batch;
+
     /// <summary>Returns all bytes that an application has written. The number never decreases.</summary>
     public long CountAll(string application) => _accounts.GetValueOrDefault(application, Account.Empty).Total;
+
+    /// <summary>Returns the part of <see cref="CountAll"/> that every view shows which is taken after this call.</summary>
+    public long CountPublished(string application)
+    {
+        var open = Volatile.Read(ref _batch);
+        var account = _accounts.GetValueOrDefault(application, Account.Empty);
+        return account.Batch.Number < open ? account.Total : account.Batch.TotalBefore;
+    }
 
     /// <summary>Returns the bytes that an application has written after a revision that is not compacted.</summary>
     public long CountAfter(string application, long revision)
@@ -40,11 +51,15 @@ public sealed class WriteLedger
 
         if (bytes > 0)
         {
-            var (last, total, marks) = _accounts.GetValueOrDefault(application, Account.Empty);
+            var (last, total, marks, batch) = _accounts.GetValueOrDefault(application, Account.Empty);
             var isDue = total - (marks.IsEmpty ? 0 : marks[^1].Total) >= MarkBytes;
-            _accounts[application] = new Account(revision, total + bytes, isDue ? marks.Add((last, total)) : marks);
+            _accounts[application] = new Account(
+                revision, total + bytes, isDue ? marks.Add((last, total)) : marks, batch.Number == _batch ? batch : (_batch, total));
         }
     }
+
+    /// <summary>Records that the state's view shows all writes so far.</summary>
+    internal void OnPublished() => Volatile.Write(ref _batch, _batch + 1);
 
     /// <summary>Removes the marks that only compacted revisions need.</summary>
     internal void OnCompacted(long revision)
@@ -62,9 +77,11 @@ public sealed class WriteLedger
     /// <param name="Revision">The revision of the last one.</param>
     /// <param name="Total">The size of all.</param>
     /// <param name="Marks">The totals at some earlier revisions, in order.</param>
-    private sealed record Account(long Revision, long Total, ImmutableList<(long Revision, long Total)> Marks)
+    /// <param name="Batch">The batch of the last one, and the total before that batch.</param>
+    private sealed record Account(
+        long Revision, long Total, ImmutableList<(long Revision, long Total)> Marks, (long Number, long TotalBefore) Batch)
     {
-        public static Account Empty { get; } = new(0, 0, []);
+        public static Account Empty { get; } = new(0, 0, [], default);
 
         /// <summary>Returns the index of the last mark up to a revision; -1 if there is none.</summary>
         public int FindMark(long revision) => ~Marks.BinarySearch((revision, long.MaxValue)) - 1;

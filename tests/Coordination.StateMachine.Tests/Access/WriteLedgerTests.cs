@@ -27,4 +27,20 @@ public sealed class WriteLedgerTests
 
         Assert.Equal((0, 100 << 10, 0), (ledger.CountAfter("shop", 100), ledger.CountAll("shop"), ledger.CountAll("blog")));
     }
+
+    [Fact]
+    public void A_write_counts_as_published_only_after_its_batch()
+    {
+        var ledger = new WriteLedger();
+        KeyEvent[] put = [new(new KeyValue([1], new byte[1000 - WriteLedger.KeyOverheadBytes - 1], 1, 1, 1, 0), default)];
+        for (var batch = 0L; batch < 3; batch++)
+        {
+            ledger.Add("shop", (2 * batch) + 1, put);
+            ledger.Add("shop", (2 * batch) + 2, put);
+            Assert.Equal(batch * 2000, ledger.CountPublished("shop"));
+
+            ledger.OnPublished();
+            Assert.Equal((batch + 1) * 2000, ledger.CountPublished("shop"));
+        }
+    }
 }
