@@ -102,7 +102,8 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         return later.Removed.Contains(own.PeerClusterId) ? new MemberRemovedException() : new NodeStartException(
             $"The data directory {_member.Directory.Path} is from before a restore: the restored cluster {clusterId:x} runs at "
             + $"{url}, and rejects this member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored "
-            + "members, start this one again, and restart the clients and proxies. Its fencing tokens are lower than those of the "
+            + "members, and move their directories away instead: their next start would stop this cluster again. Then start this member, "
+            + "add them with empty directories, and restart the clients and proxies. Fencing tokens will be lower than those of the "
             + "restored cluster, so also reset the systems that check them.");
     }
 }
