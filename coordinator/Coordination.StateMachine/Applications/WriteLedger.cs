@@ -18,8 +18,8 @@ public sealed class WriteLedger
 
     private readonly ConcurrentDictionary<string, Account> _accounts = new(concurrencyLevel: 1, capacity: 1, StringComparer.Ordinal);
 
-    /// <summary>The number of the batch of commands that no view shows yet.</summary>
-    private long _batch;
+    /// <summary>The number of the batch of commands that no view shows yet. A long cannot be volatile.</summary>
+    private volatile nint _batch;
 
     /// <summary>Returns all bytes that an application has written. The number never decreases.</summary>
     public long CountAll(string application) => _accounts.GetValueOrDefault(application, Account.Empty).Total;
@@ -27,7 +27,7 @@ public sealed class WriteLedger
     /// <summary>Returns the part of <see cref="CountAll"/> that every view shows which is taken after this call.</summary>
     public long CountPublished(string application)
     {
-        var open = Volatile.Read(ref _batch);
+        var open = _batch;
         var account = _accounts.GetValueOrDefault(application, Account.Empty);
         return account.Batch.Number < open ? account.Total : account.Batch.TotalBefore;
     }
@@ -59,7 +59,7 @@ public sealed class WriteLedger
     }
 
     /// <summary>Records that the state's view shows all writes so far.</summary>
-    internal void OnPublished() => Volatile.Write(ref _batch, _batch + 1);
+    internal void OnPublished() => _batch++;
 
     /// <summary>Removes the marks that only compacted revisions need.</summary>
     internal void OnCompacted(long revision)
@@ -79,7 +79,7 @@ public sealed class WriteLedger
     /// <param name="Marks">The totals at some earlier revisions, in order.</param>
     /// <param name="Batch">The batch of the last one, and the total before that batch.</param>
     private sealed record Account(
-        long Revision, long Total, ImmutableList<(long Revision, long Total)> Marks, (long Number, long TotalBefore) Batch)
+        long Revision, long Total, ImmutableList<(long Revision, long Total)> Marks, (nint Number, long TotalBefore) Batch)
     {
         public static Account Empty { get; } = new(0, 0, [], default);
 
