@@ -1,6 +1,5 @@
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
-using Coordination.Replication.Directories;
 using Coordination.Server.Hosting;
 using Coordination.Transport;
 using Microsoft.Extensions.Logging;
@@ -15,10 +14,14 @@ internal sealed class IncarnationWatch : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
+    /// <summary>The time in which a running cluster normally sends its claim.</summary>
+    private static readonly TimeSpan ClaimWait = Interval * 1.5;
+
     private readonly LocalMember _member;
     private readonly PeerNetwork _network;
     private readonly TaskCompletionSource<Exception> _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly BackgroundTask _task;
+    private volatile bool _isServing;
 
     public IncarnationWatch(LocalMember member, PeerNetwork network)
     {
@@ -28,7 +31,7 @@ internal sealed class IncarnationWatch : IAsyncDisposable
     }
 
     /// <summary>Gets a task that completes with the reason when this member must stop.</summary>
-    public Task<Exception> Outdated => Task.WhenAny(_outdated.Task, _member.Incarnation.Refusal).Unwrap();
+    public Task<Exception> Outdated => Task.WhenAny(_outdated.Task, _member.Incarnation.Mark.Refusal).Unwrap();
 
     /// <summary>Checks once, before the member serves clients. Old members can have a majority among themselves.</summary>
     /// <exception cref="NodeStartException">The cluster was restored, or began again with empty directories.</exception>
@@ -39,6 +42,13 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         {
             throw reason;
         }
+
+        if (_member.Incarnation.CanBeUndone(_member.Members.All))
+        {
+            await Task.Delay(ClaimWait, _member.Time, cancellationToken);
+        }
+
+        _isServing = true;
     }
 
     /// <inheritdoc/>
@@ -58,7 +68,7 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         var connected = _network.GetStatus().Where(static link => link.ConnectedSince is not null).Select(static link => link.Peer.Value);
         var (own, members) = (_member.Identity, _member.Members.All);
         var peers = members.ExceptBy(connected.Append(own.MemberId), static peer => peer.Id).ToList();
-        var claim = _member.Incarnation.HasLeader ? new MemberClaim(own.ClusterId, own.PeerClusterId, own.MemberId) : null;
+        var claim = _member.Incarnation.HasLeader ? new MemberClaim(own.ClusterId, own.PeerClusterId, own.MemberId, _isServing) : null;
         var responses = await Task.WhenAll(peers.Select(peer => _member.Reader.ReadAnyAsync(peer.PeerUrls, cancellationToken, claim)));
         List<string> emptied = [];
         foreach (var (peer, response) in peers.Zip(responses))
@@ -71,9 +81,11 @@ internal sealed class IncarnationWatch : IAsyncDisposable
 
             // A restore changes the id of a cluster with the built-in CA. Only that cluster's members have certificates from this CA.
             var hasSameId = report.ClusterId == own.ClusterId;
-            if ((hasSameId || _member.Certificate is not null) && !other.IsBootstrap && other.Term > (own.Incarnation?.Term ?? 0))
+            if ((hasSameId || _member.Incarnation.HasAuthority) && !other.IsBootstrap && other.Term > (own.Incarnation?.Term ?? 0))
             {
-                return DescribeRestore(report.ClusterId, other, peer.PeerUrls[0]);
+                return other.Removed.Contains(own.PeerClusterId)
+                    ? new MemberRemovedException()
+                    : _member.Incarnation.Mark.SetReplaced(report.ClusterId, peer.PeerUrls[0]);
             }
 
             // Members that --force-new-cluster has removed stop themselves.
@@ -95,15 +107,4 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         + "start this one with --force-new-cluster --raise-revisions, and add the others again. To keep their data instead, move this "
         + "directory away, and start this member empty; add it first if it is not in their --initial-cluster. Their fencing tokens "
         + "began again at 1, so also reset the systems that check them.");
-
-    private Exception DescribeRestore(ulong clusterId, Incarnation later, string url)
-    {
-        var own = _member.Identity;
-        return later.Removed.Contains(own.PeerClusterId) ? new MemberRemovedException() : new NodeStartException(
-            $"The data directory {_member.Directory.Path} is from before a restore: the restored cluster {clusterId:x} runs at "
-            + $"{url}, and rejects this member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored "
-            + "members, and move their directories away instead: their next start would stop this cluster again. Then start this member, "
-            + "add them with empty directories, and restart the clients and proxies. Fencing tokens will be lower than those of the "
-            + "restored cluster, so also reset the systems that check them.");
-    }
 }

@@ -1,10 +1,11 @@
+using System.Text;
 using Coordination.Server.Identity;
 
 namespace Coordination.Server.Incarnations;
 
 /// <summary>
-/// Stops a member that bootstrapped a new cluster while its original cluster is still running. A marker file blocks later starts.
-/// Otherwise the member would serve clients after each restart, until the next <see cref="MemberClaim"/> arrives. Thread-safe.
+/// Stops a member whose cluster has yielded to another one at the same addresses. A file with the reason blocks later starts. Otherwise
+/// the member would serve clients again after a restart, at least while the other cluster is down. Thread-safe.
 /// </summary>
 internal sealed class SecondClusterMark(DataDirectory directory)
 {
@@ -14,32 +15,52 @@ internal sealed class SecondClusterMark(DataDirectory directory)
     /// <summary>Gets a task that completes with the reason when this member must stop.</summary>
     public Task<Exception> Refusal => _refusal.Task;
 
-    public void Set()
-    {
-        try
-        {
-            File.WriteAllBytes(_file, []);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            // The next claim then stops the member again.
-        }
+    private string BootstrapReason =>
+        $"This member began a second cluster in the empty directory {directory.Path}, while its cluster still runs. Give the --data-dir "
+        + $"that it had. If that is lost, remove the member at another endpoint (etcdctl member remove {directory.Identity.MemberId:x}), "
+        + "add it again, move this directory away, and start it with the settings that 'member add' prints. To keep the new cluster "
+        + $"instead, stop the old members, and delete {_file}.";
 
-        _refusal.TrySetResult(Describe());
-    }
+    /// <summary>Marks a member that began with an empty directory while its cluster was running.</summary>
+    public void SetBootstrapped() => Set(BootstrapReason);
+
+    /// <summary>Marks a restored member whose earlier cluster has continued without it.</summary>
+    public void SetUndone() => Set(
+        $"The data directory {directory.Path} is from a restore, but the cluster that it replaced has started again and serves clients. "
+        + "If the restore was undone, move this directory away, and let this member join that cluster with an empty one. To keep the "
+        + $"restored data instead, stop the old members, and delete {_file}.");
+
+    /// <summary>Marks a member from before a restore, and returns the reason.</summary>
+    public NodeStartException SetReplaced(ulong clusterId, string url) => Set(
+        $"The data directory {directory.Path} is from before a restore: the restored cluster {clusterId:x} at {url} has rejected this "
+        + $"member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored members, and move their directories away "
+        + $"instead. Then delete {_file}, start this member, add them with empty directories, and restart the clients and proxies. "
+        + "Fencing tokens will be lower than those of the restored cluster, so also reset the systems that check them.");
 
     /// <exception cref="NodeStartException">The directory has the mark.</exception>
     public void Check()
     {
         if (File.Exists(_file))
         {
-            throw Describe();
+            throw new NodeStartException(File.ReadAllText(_file) is [_, ..] reason ? reason : BootstrapReason);
         }
     }
 
-    private NodeStartException Describe() => new(
-        $"This member began a second cluster in the empty directory {directory.Path}, while its cluster still runs. Give the --data-dir "
-        + $"that it had. If that is lost, remove the member at another endpoint (etcdctl member remove {directory.Identity.MemberId:x}), "
-        + "add it again, move this directory away, and start it with the settings that 'member add' prints. To keep the new cluster "
-        + $"instead, stop the old members, and delete {_file}.");
+    private NodeStartException Set(string reason)
+    {
+        try
+        {
+            using var file = File.Create(_file);
+            file.Write(Encoding.UTF8.GetBytes(reason));
+            file.Flush(flushToDisk: true);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The next contact with the other cluster then stops the member again.
+        }
+
+        var refusal = new NodeStartException(reason);
+        _refusal.TrySetResult(refusal);
+        return refusal;
+    }
 }

@@ -1,13 +1,13 @@
 using Coordination.EmbeddedNodes;
 using Coordination.Partitioning.Members;
 using Coordination.Processes;
-using Coordination.Protocol.Etcd;
 using Coordination.Replication.Directories;
 using Coordination.Server.Elastic;
 using Coordination.Server.Hosting;
 using Coordination.Snapshots;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using static Coordination.Server.Tests.Restoring.RestoreSteps;
 
 namespace Coordination.Server.Tests.Restoring;
 
@@ -181,43 +181,5 @@ public sealed class IncarnationTests
         remote.Members.Known = [old.PeerUrl("n1").OriginalString];
         var members = await Eventually.Returns(() => remote.FindMembersAsync(Token), static found => found is not null);
         Assert.Equal(identity.MemberId, Assert.Single(members!).ID);
-    }
-
-    private static async Task<ResponseHeader> PutAsync(EmbeddedCluster cluster, string name, string key)
-    {
-        await cluster.UntilLeaderAsync();
-        return (await new PartitionClient(cluster.Channel(name)).PutAsync(key)).Header;
-    }
-
-    private static Task<string> ReadAsync(EmbeddedCluster cluster, string name) =>
-        new PartitionClient(cluster.Channel(name)).KeysAsync("a", "z");
-
-    private static async Task StopAsync(EmbeddedCluster cluster, params string[] names)
-    {
-        foreach (var name in names)
-        {
-            await cluster[name].StopAsync(handsOver: false);
-            await cluster.StopAsync(name);
-        }
-    }
-
-    private static async Task SaveAsync(EmbeddedCluster cluster)
-    {
-        await PutAsync(cluster, "n1", "saved");
-        using var call = new Maintenance.MaintenanceClient(cluster.Channel("n1")).Snapshot(new SnapshotRequest(), cancellationToken: Token);
-        await using var file = File.Create(cluster.GetDataDirectory("snapshot"));
-        while (await call.ResponseStream.MoveNext(Token))
-        {
-            await file.WriteAsync(call.ResponseStream.Current.Blob.Memory, Token);
-        }
-    }
-
-    private static Task RestoreAsync(EmbeddedCluster cluster, string name, StoredIdentity? identity = null)
-    {
-        var members = cluster.Names.ToDictionary(static member => member, IReadOnlyList<Uri> (member) => [cluster.PeerUrl(member)]);
-        identity ??= InitialCluster.IdentityOf(name, members, NodeOptions.Default.InitialClusterToken);
-        cluster.LoseData(name);
-        ClusterRestore.Run(new RestoreRequest(cluster.GetDataDirectory("snapshot"), cluster.GetDataDirectory(name), identity));
-        return cluster.StartAsync(name);
     }
 }
