@@ -106,8 +106,7 @@ public sealed class SnapshotRestore
         foreach (var entry in _snapshot.Read(SnapshotBuckets.Leases))
         {
             var lease = Parse(Protocol.Etcd.Records.Lease.Parser, entry.Value);
-            // A checkpoint is dropped, because the lease can have been renewed after the snapshot.
-            _changes.SetLease(new StoredLease(lease.ID, lease.TTL, RemainingSeconds: 0) { Owner = lease.Owner is "" ? null : lease.Owner });
+            _changes.SetLease(StoredLease.Restored(lease.ID, lease.TTL) with { Owner = lease.Owner is "" ? null : lease.Owner });
             leases.Add(lease.ID);
         }
 

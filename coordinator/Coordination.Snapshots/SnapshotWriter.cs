@@ -144,8 +144,13 @@ public sealed class SnapshotWriter
         .OrderBy(static lease => lease.Key, KeyOrder)
         .Select(static lease => new BoltEntry(lease.Key, ToMessage(lease.Lease).ToByteArray()));
 
-    private static Protocol.Etcd.Records.Lease ToMessage(StoredLease lease) =>
-        new() { ID = lease.Id, TTL = lease.TtlSeconds, RemainingTTL = lease.RemainingSeconds, Owner = lease.Owner ?? string.Empty };
+    private static Protocol.Etcd.Records.Lease ToMessage(StoredLease lease) => new()
+    {
+        ID = lease.Id,
+        TTL = lease.TtlSeconds,
+        RemainingTTL = lease.IsUnconfirmed ? 0 : lease.RemainingSeconds,
+        Owner = lease.Owner ?? string.Empty,
+    };
 
     private static List<BoltEntry> DescribeState(StoreMetadata state, bool isSplit)
     {

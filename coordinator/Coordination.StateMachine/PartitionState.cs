@@ -205,6 +205,9 @@ public sealed class PartitionState
     /// </summary>
     public IReadOnlyCollection<byte[]>? FindLeaseKeys(long id) => _leases.TryFind(id, out var lease) ? lease.Keys : null;
 
+    /// <summary>Finds a lease. For the applying thread.</summary>
+    public StoredLease? FindLease(long id) => _leases.TryFind(id, out var lease) ? lease.Stored : null;
+
     /// <summary>Returns the number of an application's leases after the last command. For any thread.</summary>
     public long CountLeases(string application) => _leases.CountOf(application);
 

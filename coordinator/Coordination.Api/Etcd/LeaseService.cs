@@ -24,6 +24,8 @@ internal sealed class LeaseService(
     LocalPartition partition, LeaseAccess access, LeaseBudgets budgets, LeaseRevocations revocations, EtcdServiceOptions options,
     ServiceMetrics metrics)
 {
+    private const int CandidatesMax = 1000;
+
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, Caller caller)
     {
         await partition.Space.UseAsync(SpaceCost.LeaseBytes).ConfigureAwait(false);
@@ -75,6 +77,11 @@ internal sealed class LeaseService(
     public async ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, Caller caller)
     {
         caller.Identify();
+        if (request.Candidates.Count > 0)
+        {
+            return await FindUnconfirmedAsync(request).ConfigureAwait(false);
+        }
+
         var id = request.ID;
         var answer = await partition.Replica.Leases.FindRemainingAsync(id).ConfigureAwait(false);
         if (!answer.IsConfirmed)
@@ -124,6 +131,19 @@ internal sealed class LeaseService(
         }
 
         return response;
+    }
+
+    private async Task<LeaseTimeToLiveResponse> FindUnconfirmedAsync(LeaseTimeToLiveRequest request)
+    {
+        if (request.Candidates.Count > CandidatesMax)
+        {
+            throw RequestField.Refuse("candidates", $"a request can have up to {CandidatesMax}");
+        }
+
+        var view = await partition.ReadAsync().ConfigureAwait(false);
+        var unconfirmed = await partition.QueryAsync(
+            state => request.Candidates.Where(id => state.FindLease(id) is not { IsUnconfirmed: false }).ToList()).ConfigureAwait(false);
+        return new LeaseTimeToLiveResponse { Header = partition.Header(view.Revision), TTL = -1, Unconfirmed = { unconfirmed } };
     }
 
     /// <summary>Copies the keys if they are requested, because the state changes its own set.</summary>

@@ -66,7 +66,7 @@ internal sealed class InheritedLeases(LeaseClock clock)
             if (lease is { IsInherited: true, Revocation: null })
             {
                 var seconds = (lease.Expiry - _grace - now + Second - 1) / Second;
-                (checkpoints ??= []).Add(new LeaseRemaining(lease.Id, Math.Max(1, seconds)));
+                (checkpoints ??= []).Add(lease.ToCheckpoint(Math.Max(1, seconds)));
                 lease.IsCheckpointed = true;
                 _waiting.Enqueue((lease, now + Math.Max(Second, (now - _began) / AgePerInterval)));
             }

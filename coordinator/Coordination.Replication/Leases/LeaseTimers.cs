@@ -275,6 +275,7 @@ public sealed class LeaseTimers
                 if (lease?.CheckpointRemoval is { } takingBack)
                 {
                     lease.IsCheckpointed = false;
+                    lease.IsUnconfirmed = false;
                     lease.CheckpointRemoval = null;
                     takingBack.TrySetResult(new LeaseRenewal(true, lease.TtlSeconds));
                 }
@@ -338,7 +339,7 @@ public sealed class LeaseTimers
                 var seconds = (lease.Expiry - now + _time.TimestampFrequency - 1) / _time.TimestampFrequency;
                 if (lease.TtlSeconds > interval.TotalSeconds && seconds > 0 && lease.Revocation is null && lease.CheckpointRemoval is null)
                 {
-                    remaining.Add(new LeaseRemaining(lease.Id, Math.Min(seconds, lease.TtlSeconds)));
+                    remaining.Add(lease.ToCheckpoint(seconds));
                     lease.IsCheckpointed = true;
                 }
             }
@@ -433,8 +434,9 @@ public sealed class LeaseTimers
 
     private TimedLease NewLease(StoredLease stored, long start) => new(stored.Id, stored.TtlSeconds)
     {
-        Expiry = start + Ticks(stored.RemainingSeconds > 0 ? stored.RemainingSeconds : stored.TtlSeconds),
+        Expiry = start + Ticks(stored.SecondsLeft),
         IsCheckpointed = stored.RemainingSeconds > 0,
+        IsUnconfirmed = stored.IsUnconfirmed,
     };
 
     private void AddLocked(TimedLease lease)

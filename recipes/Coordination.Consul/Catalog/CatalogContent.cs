@@ -40,7 +40,10 @@ internal sealed class CatalogContent
             if (_snapshot.Find(key) is { } stored && InstanceDocument.FindName(prefix, key) is var (service, id)
                 && registry.Services.GetValueOrDefault(RegistryState.Qualify(service, registry.Name))?.GetValueOrDefault(id) is { } found)
             {
-                var instance = registry.Name.Length == 0 ? found : found with { Service = service };
+                // Blocking queries wait for a higher revision, so they would not see that a renewal has confirmed an instance.
+                var instance = registry.Unconfirmed.Contains(stored.Lease) ? InstanceDocument.Read(service, id, stored)
+                    : registry.Name.Length == 0 ? found
+                    : found with { Service = service };
                 var registration = new Registration(stored, instance, [.. _snapshot.GetRange(Registration.TimersOf(key))]);
                 _instances = _instances.Add(key, registration);
                 _failing = registration.HasExpiredCheck || registration.Checks.Any(IsCountingDown) ? _failing.Add(key) : _failing;

@@ -113,7 +113,7 @@ internal sealed partial class HealthChecker(
     private void Assign(ServiceInstance instance, ImmutableSortedDictionary<string, Suspects> members)
     {
         var name = (instance.Service, instance.Id);
-        if (FindTargets(instance) is [_, ..] targets)
+        if (!instance.IsUnconfirmed && FindTargets(instance) is [_, ..] targets)
         {
             var (responsible, confirming) = CheckRoles.Find(instance.Service, instance.Id, members.Keys);
             var isConfirmation = confirming == member && members[responsible!].Contains(name);

@@ -5,6 +5,9 @@ namespace Coordination.Recipes;
 /// <summary>One instance of a service. Immutable.</summary>
 public sealed record ServiceInstance
 {
+    /// <summary>The note of an instance that a copy of the registry lists as critical because of its unconfirmed lease.</summary>
+    internal const string UnconfirmedNote = "Restored from a backup; its lease has not been renewed since.";
+
     /// <summary>Gets the name of the service; not empty, and without a slash.</summary>
     public required string Service { get; init; }
 
@@ -79,6 +82,9 @@ public sealed record ServiceInstance
 
     /// <summary>Gets the revision of the last change; 0 if the instance was not read from the store.</summary>
     public long Revision { get; init; }
+
+    /// <summary>Gets a value that indicates whether it has <see cref="UnconfirmedNote"/>, which a proxy's state file also keeps.</summary>
+    internal bool IsUnconfirmed => Health == InstanceHealth.Critical && Note == UnconfirmedNote;
 
     /// <summary>Gets the weight that results from the service's traffic split; 0 if it gets no traffic, and null without a split.</summary>
     internal int? SplitWeight { get; init; }

@@ -11,6 +11,9 @@ internal sealed record PrefixChange(CacheSnapshot Keys, IReadOnlyList<CacheChang
     /// <summary>Gets the revision after the changes.</summary>
     public long Revision => Keys.Revision;
 
+    /// <summary>Gets a value that indicates whether all keys were just read, from a cluster that was restored at some time.</summary>
+    public bool IsReadAfterRestore { get; init; }
+
     /// <summary>Creates the first item of a feed.</summary>
     public static PrefixChange First(IEnumerable<KeyValue> keys, long revision)
     {

@@ -19,9 +19,10 @@ internal static class PrefixFeed
     /// Returns whether the store still has the other keys that the reader knows. Called after a broken connection. Null if there are none.
     /// </param>
     /// <param name="limits">Creates the limit for the memory of the keys; null for that of the client.</param>
+    /// <param name="reportsRestores">Whether to return a change with <see cref="PrefixChange.IsReadAfterRestore"/> even if empty.</param>
     public static async IAsyncEnumerable<PrefixChange> FollowAsync(
         CoordinationNamespace store, Key prefix, [EnumeratorCancellation] CancellationToken cancellationToken,
-        Func<CancellationToken, Task<bool>>? hasOtherKeys = null, Func<IFeedLimit>? limits = null)
+        Func<CancellationToken, Task<bool>>? hasOtherKeys = null, Func<IFeedLimit>? limits = null, bool reportsRestores = false)
     {
         using var limit = (limits ?? store.FeedLimits)?.Invoke();
         var range = KeyRange.Prefix(prefix);
@@ -51,10 +52,13 @@ internal static class PrefixFeed
 
             readTimestamp = Stopwatch.GetTimestamp();
             change = await ReadAllAsync().ConfigureAwait(false);
-            var missed = new PrefixChange(
-                change.Keys, [.. change.Keys.Since(known).OrderBy(static key => key.After is not null)], end is { HasLostData: true });
+            var missed = change with
+            {
+                Changes = [.. change.Keys.Since(known).OrderBy(static key => key.After is not null)],
+                HasLostData = end is { HasLostData: true },
+            };
             known = change.Keys;
-            if (missed.HasLostData || missed.Changes.Count > 0)
+            if (missed.HasLostData || missed.Changes.Count > 0 || (reportsRestores && missed.IsReadAfterRestore))
             {
                 yield return missed;
             }
@@ -72,14 +76,14 @@ internal static class PrefixFeed
             {
                 limit?.Clear();
                 List<KeyValue> keys = [];
-                var revision = 0L;
+                var (revision, isRestored) = (0L, false);
                 await foreach (var page in store.KeyValues.GetPagesAsync(range, cancellationToken: cancellationToken).ConfigureAwait(false))
                 {
-                    revision = page.SnapshotRevision;
+                    (revision, isRestored) = (page.SnapshotRevision, page.IsRestored);
                     keys.AddRange(limit is null ? page.KeyValues : page.KeyValues.Select(limit.Add).OfType<KeyValue>());
                 }
 
-                return PrefixChange.First(keys, revision);
+                return PrefixChange.First(keys, revision) with { IsReadAfterRestore = isRestored };
             }
             catch (CompactedException)
             {

@@ -92,7 +92,10 @@ public sealed class KeyValueClient
                 request.Revision = response.Header.Revision;
             }
 
-            yield return new RangePage(Translation.KeyValues(_prefix, response.Kvs), request.Revision);
+            yield return new RangePage(Translation.KeyValues(_prefix, response.Kvs), request.Revision)
+            {
+                IsRestored = RevisionLeap.IsTermOfRestore(response.Header.RaftTerm),
+            };
             if (!response.More)
             {
                 yield break;

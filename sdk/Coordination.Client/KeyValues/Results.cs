@@ -19,7 +19,11 @@ public sealed record RangeResult(IReadOnlyList<KeyValue> KeyValues, long Count, 
 /// <summary>One page of a range.</summary>
 /// <param name="KeyValues">The keys, in bytewise order.</param>
 /// <param name="SnapshotRevision">The revision that all pages show. A watch that starts at the next one misses no change.</param>
-public sealed record RangePage(IReadOnlyList<KeyValue> KeyValues, long SnapshotRevision);
+public sealed record RangePage(IReadOnlyList<KeyValue> KeyValues, long SnapshotRevision)
+{
+    /// <summary>Gets a value that indicates whether the cluster was restored or repaired at some time.</summary>
+    internal bool IsRestored { get; init; }
+}
 
 /// <summary>The result of a write.</summary>
 /// <param name="Previous">The previous key and value, if requested and present.</param>

@@ -217,6 +217,23 @@ public sealed class LeaseClient
             stream.ResponseHeadersAsync, stream.GetStatus, stream.GetTrailers, stream.Dispose);
     }
 
+    /// <summary>Returns the leases that have ended, or have not been renewed since a restore. etcd and 0.3.0 report none.</summary>
+    internal async Task<List<LeaseId>> FindUnconfirmedAsync(IEnumerable<LeaseId> leases, CancellationToken cancellationToken)
+    {
+        const int CandidatesMax = 1000;
+        List<LeaseId> unconfirmed = [];
+        foreach (var candidates in leases.Select(static lease => lease.Value).Chunk(CandidatesMax))
+        {
+            var request = new Etcd.LeaseTimeToLiveRequest { Candidates = { candidates } };
+            var response = await _caller.CallAsync(
+                Rpc.TimeToLive, (endpoint, call) => endpoint.Leases.LeaseTimeToLiveAsync(request, call), cancellationToken)
+                .ConfigureAwait(false);
+            unconfirmed.AddRange(response.Unconfirmed.Select(static id => new LeaseId(id)));
+        }
+
+        return unconfirmed;
+    }
+
     private static async Task<Etcd.LeaseKeepAliveResponse> ExchangeAsync(
         AsyncDuplexStreamingCall<Etcd.LeaseKeepAliveRequest, Etcd.LeaseKeepAliveResponse> stream,
         Etcd.LeaseKeepAliveRequest request,

@@ -98,6 +98,38 @@ public sealed class LeaderChangeTests
         Survive(seconds: Ttl);
     }
 
+    [Fact]
+    public void Restored_lease_stays_unconfirmed_through_leader_changes_and_expires_in_time()
+    {
+        _stored = StoredLease.Restored(1, Ttl);
+        for (var replica = 0; replica < _replicas.Length; replica++)
+        {
+            Elect(replica, isRestarted: true);
+            Survive(seconds: Ttl / _replicas.Length);
+            Assert.True(_stored.IsUnconfirmed);
+            Apply(_leader.TakeCheckpoints(Second));
+            Assert.True(_stored.IsUnconfirmed);
+        }
+
+        // Each leader adds a second.
+        Assert.Contains(Enumerable.Range(0, 10 * _replicas.Length), _ => Tick());
+    }
+
+    [Fact]
+    public void One_renewal_confirms_a_restored_lease_permanently()
+    {
+        _stored = StoredLease.Restored(1, Ttl);
+        Elect(0, isRestarted: true);
+
+        Assert.True(TryRenew());
+
+        Assert.False(_stored.IsUnconfirmed);
+        Apply(_leader.TakeCheckpoints(Second));
+        Elect(1, isRestarted: true);
+        Survive(seconds: 9);
+        Assert.InRange(_stored.RemainingSeconds, 1, Ttl);
+    }
+
     private void Elect(int replica, bool isRestarted)
     {
         _leader.StopLeading();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
@@ -22,7 +23,6 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
 
     private readonly Lock _lock = new();
     private readonly InstanceReader _reader = new(prefix, logger) { ChecksAddresses = true };
-    private readonly RevivedKeys _revived = new(time);
     private readonly Key _drainedKey = prefix.Append(SiteSet.DrainedKey);
     private volatile Link _last = new(RegistryUpdate.Reload(new RegistryState(name)));
     private volatile CancellationTokenSource _dataLoss = new();
@@ -84,14 +84,18 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
     });
 
     /// <summary>Applies an item of the registry's <see cref="PrefixFeed"/>. The first item replaces all earlier instances.</summary>
-    public void Apply(PrefixChange change, bool isFirst)
+    /// <param name="change">The item.</param>
+    /// <param name="isFirst">Whether it is the first one.</param>
+    /// <param name="unconfirmed">The new <see cref="RegistryState.Unconfirmed"/>; null if they are unchanged.</param>
+    public void Apply(PrefixChange change, bool isFirst, ImmutableHashSet<LeaseId>? unconfirmed = null)
     {
+        unconfirmed ??= Current.Unconfirmed;
+        change = UnconfirmedInstances.AddAffectedKeys(change, Current.Unconfirmed, unconfirmed);
         List<(string Service, string Id, ServiceInstance? Instance)> instances = [];
         Dictionary<Key, UnreadableInstance> unreadable = [];
-        _revived.Observe(change, Current, FindInstance);
         foreach (var (key, _, after) in change.Changes)
         {
-            if (InstanceDocument.FindName(prefix, key) is var (own, id) && (after is null || !_revived.Contains(after)))
+            if (InstanceDocument.FindName(prefix, key) is var (own, id))
             {
                 var service = RegistryState.Qualify(own, name);
                 var (instance, problem) = after is null ? default : _reader.Read(after);
@@ -106,8 +110,9 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
         Key[] keys = [.. change.Changes.Select(static key => key.Key)];
         Publish(before =>
         {
-            var state = (isFirst ? Forget(before) : before).With(instances);
-            var reused = ReusedAddresses.FindKept(before, state, instances.Select(static one => one.Instance).OfType<ServiceInstance>());
+            var state = UnconfirmedInstances.Apply(before, isFirst ? Forget(before) : before, instances, unconfirmed);
+            var registered = instances.Select(static one => one.Instance).OfType<ServiceInstance>();
+            var reused = ReusedAddresses.FindKept(before, state, registered.Where(one => !unconfirmed.Contains(one.Lease)));
             state = (reused.Count == 0 ? state : Without(state, reused).State) with
             {
                 Unreadable = state.Unreadable.RemoveRange(keys).SetItems(unreadable),
@@ -174,11 +179,6 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
             [.. instances.Select(static instance => (instance.Service, instance.Id, (ServiceInstance?)null))];
         return new RegistryUpdate(state.With(removals), [.. removals.Select(static removal => removal.Service)], []);
     }
-
-    private ServiceInstance? FindInstance(KeyValue key) =>
-        InstanceDocument.FindName(prefix, key.Key) is var (own, _) && _reader.Read(key) is ({ } instance, _)
-            ? instance with { Service = RegistryState.Qualify(own, name) }
-            : null;
 
     /// <summary>Returns the state to which a complete read is applied: all instances are kept ones, or are gone.</summary>
     private RegistryState Forget(RegistryState state)

@@ -39,9 +39,10 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
     public static async Task<RegistryState> ReadOnceAsync(CoordinationNamespace store, Key prefix, CancellationToken cancellationToken)
     {
         var once = new RegistryCopy(string.Empty, prefix, TimeSpan.Zero, TimeProvider.System, NullLogger.Instance);
+        using var leases = new LeaseConfirmation(once, store, TimeProvider.System);
         await foreach (var change in PrefixFeed.FollowAsync(store, prefix, cancellationToken).ConfigureAwait(false))
         {
-            once.Apply(change, isFirst: true);
+            await leases.ApplyAsync(change, isFirst: true, cancellationToken).ConfigureAwait(false);
             break;
         }
 
@@ -93,7 +94,8 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var keeping = EndKeepingAsync(end.Token);
-        List<Task> parts = [];
+        using var leases = new LeaseConfirmation(copy, store, time);
+        List<Task> parts = [leases.RunAsync(end.Token)];
         try
         {
             if (Service is null && !SkipsServices)
@@ -107,7 +109,7 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
                 parts.Add(Splits.UpdateAsync(copy, end.Token));
             }
 
-            parts.Add(WatchAsync(answered, end.Token));
+            parts.Add(WatchAsync(leases, answered, end.Token));
             await Task.WhenAny(parts).Unwrap().ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
@@ -134,13 +136,14 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
         }
     }
 
-    private async Task WatchAsync(Action answered, CancellationToken cancellationToken)
+    private async Task WatchAsync(LeaseConfirmation leases, Action answered, CancellationToken cancellationToken)
     {
         var isFirst = true;
         var prefix = SkipsServices ? copy.Prefix.Append(SiteSet.DrainedKey)
             : Service is null ? copy.Prefix
             : copy.Prefix.Append($"{Service}/");
-        await foreach (var change in PrefixFeed.FollowAsync(store, prefix, cancellationToken, limits: Limits).ConfigureAwait(false))
+        var feed = PrefixFeed.FollowAsync(store, prefix, cancellationToken, limits: Limits, reportsRestores: true);
+        await foreach (var change in feed.ConfigureAwait(false))
         {
             if (change.HasLostData)
             {
@@ -154,7 +157,7 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
                 await Splits.LoadAsync(copy, cancellationToken).ConfigureAwait(false);
             }
 
-            copy.Apply(change, isFirst);
+            await leases.ApplyAsync(change, isFirst, cancellationToken).ConfigureAwait(false);
             isFirst = false;
             answered();
         }

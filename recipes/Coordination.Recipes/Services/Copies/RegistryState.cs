@@ -46,7 +46,10 @@ internal sealed record RegistryState(string Name)
     /// <summary>Gets the time until which instances are kept that the store has lost; null if it lost none.</summary>
     public DateTimeOffset? KeepsUntil { get; init; }
 
-    /// <summary>Gets the instances that the store has lost, and that have not registered again.</summary>
+    /// <summary>Gets the leases that were restored from a backup, and have not been renewed since.</summary>
+    public ImmutableHashSet<LeaseId> Unconfirmed { get; init; } = [];
+
+    /// <summary>Gets the instances that the store has lost or has only with an unconfirmed lease, until they register again.</summary>
     public ImmutableHashSet<(string Service, string Id)> Kept { get; init; } = [];
 
     /// <summary>Gets the newest leaderships. Instances in <see cref="Services"/> have no token of an earlier one.</summary>

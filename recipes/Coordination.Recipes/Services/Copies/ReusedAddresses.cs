@@ -24,16 +24,8 @@ internal static class ReusedAddresses
             PortsOf(after.Services[kept.Service][kept.Id]).Any(port => claims[port].Any(service => service != kept.Service));
     }
 
-    /// <summary>Returns a function that tells whether an instance would gain a port that another service has in a state.</summary>
-    public static Func<ServiceInstance, bool> TakenIn(RegistryState state)
-    {
-        var owners = state.Services.Values.SelectMany(static service => service.Values)
-            .SelectMany(PortsOf, static (instance, port) => (Port: port, instance.Service)).ToLookup(static owner => owner.Port);
-        return instance => NewPortsOf(instance, state).Any(port => owners[port].Any(owner => owner.Service != instance.Service));
-    }
-
     private static IEnumerable<(string Host, int Port)> NewPortsOf(ServiceInstance instance, RegistryState state) =>
-        state.Services.GetValueOrDefault(instance.Service)?.GetValueOrDefault(instance.Id) is { } known
+        state.Services.GetValueOrDefault(instance.Service)?.GetValueOrDefault(instance.Id) is { IsUnconfirmed: false } known
             ? PortsOf(instance).Except(PortsOf(known))
             : PortsOf(instance);
 

@@ -1,0 +1,65 @@
+using Coordination.Client;
+using Coordination.EmbeddedNodes;
+using Coordination.Processes;
+using Coordination.Recipes;
+using Microsoft.Extensions.Logging.Abstractions;
+using static Coordination.Server.Tests.Restoring.RestoreSteps;
+
+namespace Coordination.Server.Tests.Restoring;
+
+/// <summary>Follows a registry as the proxy, DNS and .NET's service discovery do.</summary>
+[Trait("Tier", "System")]
+public sealed class RestoredInstanceTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Restored_instance_is_used_only_after_its_lease_was_renewed()
+    {
+        await using var cluster = EmbeddedCluster.NotStarted();
+        var url = new Uri($"http://127.0.0.1:{ReservedPorts.Next()}");
+        cluster.Configure = options => options.Name == "n1" ? options with { ListenClientUrls = [url] } : options;
+        await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
+        await using var client = new CoordinationClient(url.ToString());
+        var running = await RegisterAsync(client, "running");
+        var stopped = await RegisterAsync(client, "stopped");
+        await SaveAsync(cluster);
+        await StopAsync(cluster, "n1", "n2", "n3");
+        await Task.WhenAll(cluster.Names.Select(name => RestoreAsync(cluster, name)));
+
+        var copy = new RegistryCopy("", ServiceRegistry.PrefixDefault, RegistryCopy.KeepDefault, TimeProvider.System, NullLogger.Instance);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        var following = new RegistryFollower(copy, client.Root, TimeProvider.System, NullLogger.Instance).RunAsync(stop.Token);
+        await Eventually.Holds(() => copy.Current.IsLive);
+        Assert.Equal("running:Critical stopped:Critical", Describe(copy.Current));
+
+        await client.Leases.RenewAsync(running, Token);
+        await RegisterAsync(client, "new");
+        const string Expected = "new:Passing running:Passing stopped:Critical";
+        await Eventually.Holds(() => Describe(copy.Current) == Expected);
+
+        await StopAsync(cluster, "n1", "n2", "n3");
+        await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
+        Assert.Equal(Expected, Describe(await RegistryFollower.ReadOnceAsync(client.Root, ServiceRegistry.PrefixDefault, Token)));
+
+        // More leases than fit into one request.
+        LeaseId[] unknown = [.. Enumerable.Range(1, 2000).Select(static id => new LeaseId(id))];
+        Assert.Equal([.. unknown, stopped], await client.Leases.FindUnconfirmedAsync([.. unknown, running, stopped], Token));
+
+        await client.Leases.RevokeAsync(stopped, Token);
+        await Eventually.Holds(() => copy.Current.Unconfirmed.IsEmpty);
+        Assert.Equal("new:Passing running:Passing", Describe(copy.Current));
+        await stop.CancelAsync();
+        await following;
+    }
+
+    private static string Describe(RegistryState state) =>
+        string.Join(' ', state.Services["web"].Values.Select(static instance => $"{instance.Id}:{instance.Health}"));
+
+    private static async Task<LeaseId> RegisterAsync(CoordinationClient client, string id)
+    {
+        var lease = (await client.Leases.GrantAsync(TimeSpan.FromHours(1), cancellationToken: Token)).Id;
+        await client.KeyValues.PutAsync($"services/web/{id}", """{"address":"127.0.0.1"}""", new PutOptions { Lease = lease }, Token);
+        return lease;
+    }
+}
