@@ -28,6 +28,28 @@ internal static class MembershipChecker
         }
     }
 
+    /// <summary>
+    /// Checks that the new voters of a production leader's entry have an entry of its term. Otherwise they could vote for no one, which the
+    /// liveness rules notice only if the leader fails just then.
+    /// </summary>
+    public static void CheckPromotions(ReplicaRecord leader, Entry entry, ReplicaDirectory replicas)
+    {
+        // A later leader can have replaced what a learner had acknowledged.
+        if (replicas.All.Any(replica => replica.DurableHardState.Term > entry.Term))
+        {
+            return;
+        }
+
+        foreach (var id in leader.Memberships.At(entry.Index).Voters.Except(leader.Memberships.At(entry.Index.Previous()).Voters))
+        {
+            if (replicas.Find(id) is { IsGone: false } voter && voter.Durable.Last.Term < entry.Term)
+            {
+                throw new ViolationException(
+                    Rules.ConfigurationSafety, $"{leader} promotes {voter} at {entry.Index}, which has no entry of term {entry.Term}.");
+            }
+        }
+    }
+
     /// <summary>Checks that a membership may follow the previous one in a log.</summary>
     public static void CheckStep(ReplicaRecord replica, LogIndex index, Membership previous, Membership next)
     {

@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Coordination.Raft;
 using Coordination.Raft.Identity;
+using Coordination.Raft.Log;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
@@ -225,6 +226,13 @@ internal sealed class HostedReplica : ILogClient, IStoreState
             }
 
             _checks.OnPersist(Record, node, request);
+            foreach (var entry in request.Entries.Span)
+            {
+                if (entry.Kind == EntryKind.Membership && entry.Term == node.Term && node.Leader == Record.Id)
+                {
+                    MembershipChecker.CheckPromotions(Record, entry, _checks.Directory);
+                }
+            }
         }
 
         _checks.OnPass(Record, node, ready.Events);
