@@ -4,7 +4,9 @@ using Coordination.Replication.Hosting;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Repairs;
 using Coordination.StateMachine.Apply;
+using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Partitions;
+using Coordination.StateMachine.Store;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -13,6 +15,8 @@ namespace Coordination.Partitioning.Changes;
 /// </summary>
 internal sealed partial class RevisionRaise(PartitionHost host, TimeProvider time, ILogger<RevisionRaise> logger)
 {
+    private const int CheckpointsMax = 1_000;
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns the revision at which data continue, and warns if the clock cannot give it.</summary>
@@ -48,7 +52,7 @@ internal sealed partial class RevisionRaise(PartitionHost host, TimeProvider tim
 
     /// <summary>
     /// Raises the revisions of all partitions here, after this member has become their only one. The prefix of a lost partition returns to
-    /// one of them, so its revisions are covered, too.
+    /// one of them, so its revisions are covered, too. As after a restore, all leases become unconfirmed.
     /// </summary>
     /// <exception cref="RefusedException">A partition refuses all changes.</exception>
     public async Task RaiseAllAsync(CancellationToken cancellationToken)
@@ -58,6 +62,13 @@ internal sealed partial class RevisionRaise(PartitionHost host, TimeProvider tim
         var known = replicas.Max(static replica => replica.View.Revision);
         var command = new RaiseRevisionCommand(known, ChooseFloor(known));
         await Task.WhenAll(replicas.Select(replica => ApplyAsync(replica, command, cancellationToken))).ConfigureAwait(false);
+        var leases = await host.Default.QueryAsync(static state => state.Leases).ConfigureAwait(false);
+        var marks = leases.Select(static one => new LeaseRemaining(one.Id, StoredLease.Restored(one.Id, one.TtlSeconds).RemainingSeconds));
+        foreach (var some in marks.Chunk(CheckpointsMax))
+        {
+            await ApplyAsync(host.Default, new LeaseCheckpointCommand(some), cancellationToken).ConfigureAwait(false);
+        }
+
         LogRaised(known, command.Revision);
     }
 
@@ -72,7 +83,7 @@ internal sealed partial class RevisionRaise(PartitionHost host, TimeProvider tim
         while (!(await replica.ReadAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false)).IsConfirmed);
     }
 
-    private async Task ApplyAsync(PartitionReplica replica, RaiseRevisionCommand command, CancellationToken cancellationToken)
+    private async Task ApplyAsync(PartitionReplica replica, Command command, CancellationToken cancellationToken)
     {
         ProposalOutcome outcome;
         while ((outcome = await replica.ProposeAsync(command).WaitAsync(cancellationToken).ConfigureAwait(false)).End

@@ -263,6 +263,12 @@ public sealed class LeaseTimers
                 var lease = _leases.GetValueOrDefault(remaining[i].Id);
                 if (remaining[i].Seconds > 0)
                 {
+                    if (remaining[i].Seconds > lease?.TtlSeconds)
+                    {
+                        // A takeover marks the leases when this replica already leads.
+                        lease.IsCheckpointed = lease.IsUnconfirmed = true;
+                    }
+
                     if (lease is { IsInherited: true })
                     {
                         _inherited.Remember(lease);

@@ -13,19 +13,23 @@ public sealed class RestoredInstanceTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task Restored_instance_is_used_only_after_its_lease_was_renewed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Restored_instance_is_used_only_after_its_lease_was_renewed(bool isTakeover)
     {
         await using var cluster = EmbeddedCluster.NotStarted();
         var url = new Uri($"http://127.0.0.1:{ReservedPorts.Next()}");
-        cluster.Configure = options => options.Name == "n1" ? options with { ListenClientUrls = [url] } : options;
+        cluster.Configure = options =>
+            options.Name == "n1" ? options with { ListenClientUrls = [url], RaiseRevisions = options.ForceNewCluster } : options;
         await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
         await using var client = new CoordinationClient(url.ToString());
         var running = await RegisterAsync(client, "running");
         var stopped = await RegisterAsync(client, "stopped");
         await SaveAsync(cluster);
         await StopAsync(cluster, "n1", "n2", "n3");
-        await Task.WhenAll(cluster.Names.Select(name => RestoreAsync(cluster, name)));
+        string[] members = isTakeover ? ["n1"] : [.. cluster.Names];
+        await Task.WhenAll(members.Select(name => isTakeover ? cluster.StartAloneAsync(name) : RestoreAsync(cluster, name)));
 
         var copy = new RegistryCopy("", ServiceRegistry.PrefixDefault, RegistryCopy.KeepDefault, TimeProvider.System, NullLogger.Instance);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
@@ -38,8 +42,8 @@ public sealed class RestoredInstanceTests
         const string Expected = "new:Passing running:Passing stopped:Critical";
         await Eventually.Holds(() => Describe(copy.Current) == Expected);
 
-        await StopAsync(cluster, "n1", "n2", "n3");
-        await Task.WhenAll(cluster.Names.Select(cluster.StartAsync));
+        await StopAsync(cluster, members);
+        await Task.WhenAll(members.Select(cluster.StartAsync));
         Assert.Equal(Expected, Describe(await RegistryFollower.ReadOnceAsync(client.Root, ServiceRegistry.PrefixDefault, Token)));
 
         // More leases than fit into one request.
