@@ -114,6 +114,17 @@ public sealed class UnconfirmedInstancesTests
         Assert.Equal("admin:80 web:81", Usable);
     }
 
+    [Fact]
+    public void A_lost_registration_without_a_lease_is_not_kept_at_the_address_of_a_running_service()
+    {
+        Read([Admin, Web with { Lease = LeaseId.None }]);
+        _copy.RecordDataLoss();
+
+        Read([Admin]);
+
+        Assert.Equal("admin:80", Usable);
+    }
+
     private static RegistryCopy NewCopy() => new("", "services/", TimeSpan.FromMinutes(10), new FakeTimeProvider(), NullLogger.Instance);
 
     private static KeyValue KeyOf(string service, int port, long revision) =>

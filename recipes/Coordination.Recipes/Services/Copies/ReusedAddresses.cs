@@ -4,7 +4,7 @@ namespace Coordination.Recipes;
 internal static class ReusedAddresses
 {
     /// <summary>Returns the kept instances at the ports of new registrations.</summary>
-    /// <param name="before">The state before the registrations. Instances in it do not count, since one process can have two names.</param>
+    /// <param name="before">The state before the registrations. Instances that share a port in it can be names of one process.</param>
     /// <param name="after">The state with the registrations.</param>
     /// <param name="registered">The instances that the store has sent.</param>
     public static List<(string Service, string Id)> FindKept(
@@ -16,12 +16,13 @@ internal static class ReusedAddresses
         }
 
         var claims = (from instance in registered
-                      from port in NewPortsOf(instance, before)
-                      select (Port: port, instance.Service)).ToLookup(static claim => claim.Port, static claim => claim.Service);
-        return claims.Count == 0 ? [] : [.. after.Kept.Where(IsClaimed)];
+                      from port in PortsOf(instance)
+                      select (Port: port, Owner: instance)).ToLookup(static claim => claim.Port, static claim => claim.Owner);
+        return claims.Count == 0 ? [] : [.. after.Kept.Where(kept => IsClaimed(after.Services[kept.Service][kept.Id]))];
 
-        bool IsClaimed((string Service, string Id) kept) =>
-            PortsOf(after.Services[kept.Service][kept.Id]).Any(port => claims[port].Any(service => service != kept.Service));
+        // A process registers all its names in the same way, so an entry without a lease is no second name of one with a lease.
+        bool IsClaimed(ServiceInstance kept) => PortsOf(kept).Any(port => claims[port].Any(owner => owner.Service != kept.Service
+            && (NewPortsOf(owner, before).Contains(port) || (kept.Lease == LeaseId.None && owner.Lease != LeaseId.None))));
     }
 
     private static IEnumerable<(string Host, int Port)> NewPortsOf(ServiceInstance instance, RegistryState state) =>
