@@ -25,7 +25,16 @@ internal static class OperatorContext
         var name = NameOf(options);
         try
         {
-            var file = ContextFile.Read(ContextFile.DefaultPath).With(name, new()
+            // If a restore is undone, the earlier context can have the only copy of the password.
+            var file = ContextFile.Read(ContextFile.DefaultPath);
+            var kept = "";
+            if (file.Contexts.TryGetValue(name, out var earlier))
+            {
+                var free = Enumerable.Range(1, int.MaxValue).Select(number => $"{name}-old{number}").Except(file.Contexts.Keys).First();
+                (file, kept) = (file.With(free, earlier), $"The earlier context of coordctl is now named {free}. ");
+            }
+
+            file = file.With(name, new()
             {
                 ["endpoints"] = string.Join(',', cluster.ClientUrls),
                 [ContextFile.Authority] = cluster.Root,
@@ -33,7 +42,9 @@ internal static class OperatorContext
                 ["password"] = password,
             });
             file.Write(ContextFile.DefaultPath);
-            return file.Current == name ? $"coordctl signs in with the context {name}." : $"To manage it, run: coordctl context use {name}";
+            return kept + (file.Current == name
+                ? $"coordctl signs in with the context {name}."
+                : $"To manage it, run: coordctl context use {name}");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
