@@ -79,12 +79,6 @@ internal static class MemberEndpoints
     private static async Task AnswerAsync(
         HttpContext context, ClusterMembers members, Participants participants, LocalIncarnation incarnation)
     {
-        // Before the report, so that a member that yields does not stop the caller, too.
-        if (members.IsKnown && MemberClaim.Parse(context.Request.Headers[MemberClaim.Header].ToString()) is { } claim)
-        {
-            incarnation.Receive(claim, members.All);
-        }
-
         // In this order, a member that decides right now sends one of the headers. Without both, it would look like an earlier release.
         if (incarnation.Agreement is { } agreement)
         {
@@ -100,6 +94,11 @@ internal static class MemberEndpoints
             // An empty list would look like a cluster that has never run.
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             return;
+        }
+
+        if (MemberClaim.Parse(context.Request.Headers[MemberClaim.Header].ToString()) is { } claim)
+        {
+            incarnation.Receive(claim, members.All.Select(static member => member.Id).ToHashSet());
         }
 
         context.Response.ContentType = "application/json";

@@ -31,10 +31,7 @@ internal sealed class LocalMember : IAsyncDisposable
         Reader = reader;
         Ports = new NodePorts(options, tls);
         Incarnation = new LocalIncarnation(
-            directory, new SecondClusterMark(directory), reader, options.TimeProvider, logging.Loggers.CreateLogger<LocalIncarnation>())
-        {
-            HasAuthority = options.Trust is not null,
-        };
+            directory, new SecondClusterMark(directory), reader, options.TimeProvider, logging.Loggers.CreateLogger<LocalIncarnation>());
         Members = new ClusterMembers(
             directory.Identity, directory.IsNew, options.TimeProvider, logging.Loggers.CreateLogger<ClusterMembers>());
         _watchdog = new(tolerance: TimeSpan.Zero, logging.Loggers.CreateLogger("Coordination.Replication"));

@@ -199,6 +199,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
         if (member.TakesOver)
         {
             member.Directory.Store(member.Identity);
+            member.Incarnation.Mark.Clear();
             var takeover = new ClusterTakeover(store, member.Members, member.Loggers.CreateLogger<ClusterTakeover>());
             await StartStep.RunAsync(takeover.RunAsync, store.Failed, cancellationToken);
         }

@@ -14,14 +14,10 @@ internal sealed class IncarnationWatch : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    /// <summary>The time in which a running cluster normally sends its claim.</summary>
-    private static readonly TimeSpan ClaimWait = Interval * 1.5;
-
     private readonly LocalMember _member;
     private readonly PeerNetwork _network;
     private readonly TaskCompletionSource<Exception> _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly BackgroundTask _task;
-    private volatile bool _isServing;
 
     public IncarnationWatch(LocalMember member, PeerNetwork network)
     {
@@ -42,13 +38,6 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         {
             throw reason;
         }
-
-        if (_member.Incarnation.CanBeUndone(_member.Members.All))
-        {
-            await Task.Delay(ClaimWait, _member.Time, cancellationToken);
-        }
-
-        _isServing = true;
     }
 
     /// <inheritdoc/>
@@ -68,7 +57,7 @@ internal sealed class IncarnationWatch : IAsyncDisposable
         var connected = _network.GetStatus().Where(static link => link.ConnectedSince is not null).Select(static link => link.Peer.Value);
         var (own, members) = (_member.Identity, _member.Members.All);
         var peers = members.ExceptBy(connected.Append(own.MemberId), static peer => peer.Id).ToList();
-        var claim = _member.Incarnation.HasLeader ? new MemberClaim(own.ClusterId, own.PeerClusterId, own.MemberId, _isServing) : null;
+        var claim = _member.Incarnation.HasLeader ? new MemberClaim(own.ClusterId, own.PeerClusterId, own.MemberId) : null;
         var responses = await Task.WhenAll(peers.Select(peer => _member.Reader.ReadAnyAsync(peer.PeerUrls, cancellationToken, claim)));
         List<string> emptied = [];
         foreach (var (peer, response) in peers.Zip(responses))
@@ -81,7 +70,7 @@ internal sealed class IncarnationWatch : IAsyncDisposable
 
             // A restore changes the id of a cluster with the built-in CA. Only that cluster's members have certificates from this CA.
             var hasSameId = report.ClusterId == own.ClusterId;
-            if ((hasSameId || _member.Incarnation.HasAuthority) && !other.IsBootstrap && other.Term > (own.Incarnation?.Term ?? 0))
+            if ((hasSameId || _member.Certificate is not null) && !other.IsBootstrap && other.Term > (own.Incarnation?.Term ?? 0))
             {
                 return other.Removed.Contains(own.PeerClusterId)
                     ? new MemberRemovedException()

@@ -4,8 +4,6 @@ using Coordination.Server.Cluster;
 using Coordination.Server.Identity;
 using Microsoft.Extensions.Logging;
 
-using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
-
 namespace Coordination.Server.Incarnations;
 
 /// <summary>Gives the data directory its incarnation while the node starts, and reports it to other members on any thread.</summary>
@@ -23,20 +21,10 @@ internal sealed partial class LocalIncarnation(
     private static readonly TimeSpan FirstWarning = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>Covers a round of claims in which another peer does not answer.</summary>
-    private static readonly TimeSpan UndoWindow = TimeSpan.FromSeconds(15);
-
-    /// <summary>The restore with which this directory has already run; null at its first start, and without a restore.</summary>
-    private readonly Incarnation? _resumed = directory.Identity.Incarnation is { IsPending: false, Source: not 0 } run ? run : null;
-
-    private long _attached;
     private volatile IncarnationChoice? _choice;
     private volatile PartitionReplica? _home;
 
     public SecondClusterMark Mark => mark;
-
-    /// <summary>Gets a value that indicates whether the peer port accepts only certificates of the built-in CA.</summary>
-    public bool HasAuthority { get; init; }
 
     public bool IsPending => directory.Identity.Incarnation is { IsPending: true };
 
@@ -67,7 +55,11 @@ internal sealed partial class LocalIncarnation(
     /// <exception cref="NodeStartException">The directory cannot be written, or has a second cluster.</exception>
     public void Prepare(bool takesOver)
     {
-        mark.Check();
+        if (!takesOver)
+        {
+            mark.Check();
+        }
+
         var identity = directory.Identity;
         var stored = identity.Incarnation;
         if (takesOver)
@@ -140,32 +132,20 @@ internal sealed partial class LocalIncarnation(
     }
 
     /// <summary>Reports from now on whether the replica of partition 0 has a leader.</summary>
-    public void Attach(PartitionReplica home) => (_attached, _home) = (time.GetTimestamp(), home);
+    public void Attach(PartitionReplica home) => _home = home;
 
-    /// <summary>
-    /// Returns whether this is the restart of a restored member that is a majority by itself. Nobody has confirmed that restore by adding
-    /// members, and the earlier cluster can have continued in the meantime.
-    /// </summary>
-    public bool CanBeUndone(IEnumerable<ClusterMember> members) =>
-        _resumed is not null && _resumed.Id == directory.Identity.PeerClusterId && _home is not null
-        && time.GetElapsedTime(_attached) < UndoWindow && members.Count(static member => member.IsVoter) == 1;
-
-    /// <summary>Stops this member if the claim shows that it runs a second cluster.</summary>
-    public void Receive(MemberClaim claim, IReadOnlyCollection<ClusterMember> members)
+    /// <summary>Stops this member if the claim shows that it has begun a second cluster.</summary>
+    public void Receive(MemberClaim claim, IReadOnlySet<ulong> members)
     {
-        if (HasLeader && claim.Outranks(directory.Identity, members.Select(static member => member.Id).ToHashSet()))
+        if (HasLeader && claim.Outranks(directory.Identity, members))
         {
             mark.SetBootstrapped();
-        }
-        else if (CanBeUndone(members) && claim.Contests(directory.Identity, HasAuthority))
-        {
-            mark.SetUndone();
         }
     }
 
     /// <summary>Returns the report for other members; null without an incarnation.</summary>
     public IncarnationReport? FindReport() => directory.Identity is { Incarnation: { } incarnation } identity
-        ? new IncarnationReport(identity.ClusterId, incarnation, _choice?.Supported ?? 0, HasLeader && !mark.Refusal.IsCompleted)
+        ? new IncarnationReport(identity.ClusterId, incarnation, _choice?.Supported ?? 0, HasLeader)
         : null;
 
     [LoggerMessage(8200, LogLevel.Warning, "this restored member starts when {Quorum} of {Members} members are restored and run. {States}")]

@@ -24,18 +24,15 @@ internal sealed class SecondClusterMark(DataDirectory directory)
     /// <summary>Marks a member that began with an empty directory while its cluster was running.</summary>
     public void SetBootstrapped() => Set(BootstrapReason);
 
-    /// <summary>Marks a restored member whose earlier cluster has continued without it.</summary>
-    public void SetUndone() => Set(
-        $"The data directory {directory.Path} is from a restore, but the cluster that it replaced has started again and serves clients. "
-        + "If the restore was undone, move this directory away, and let this member join that cluster with an empty one. To keep the "
-        + $"restored data instead, stop the old members, and delete {_file}.");
-
     /// <summary>Marks a member from before a restore, and returns the reason.</summary>
     public NodeStartException SetReplaced(ulong clusterId, string url) => Set(
         $"The data directory {directory.Path} is from before a restore: the restored cluster {clusterId:x} at {url} has rejected this "
         + $"member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored members, and move their directories away "
-        + $"instead. Then delete {_file}, start this member, add them with empty directories, and restart the clients and proxies. "
-        + "Fencing tokens will be lower than those of the restored cluster, so also reset the systems that check them.");
+        + "instead. Then start one old member with --force-new-cluster --raise-revisions; see 'Undo a restore' in "
+        + "docs/operations/backups.md.");
+
+    /// <summary>Removes the mark, after the operator has made this directory the latest incarnation.</summary>
+    public void Clear() => File.Delete(_file);
 
     /// <exception cref="NodeStartException">The directory has the mark.</exception>
     public void Check()

@@ -22,15 +22,6 @@ public sealed class MemberClaimTests
     public void Only_a_grown_cluster_with_the_same_id_stops_a_bootstrap(string caller, string header, bool stops) =>
         Assert.Equal((caller, stops), (caller, MemberClaim.Parse(header)?.Outranks(Own, Initial) ?? false));
 
-    [Theory]
-    [InlineData("a serving member of the earlier cluster", "c.b.2.1", false, true)]
-    [InlineData("the same with another id and the built-in CA", "d.b.2.1", true, true)]
-    [InlineData("another cluster that had this address", "d.b.2.1", false, false)]
-    [InlineData("an old member that is still starting", "c.b.2.0", true, false)]
-    [InlineData("a member that joins", "c.a.2.1", true, false)]
-    public void Only_a_cluster_that_would_stop_contests_a_restore(string caller, string header, bool sharesAuthority, bool contests) =>
-        Assert.Equal((caller, contests), (caller, MemberClaim.Parse(header)!.Contests(Own, sharesAuthority)));
-
     [Fact]
     public void Grown_and_restored_clusters_ignore_claims()
     {

@@ -7,55 +7,49 @@ namespace Coordination.Server.Tests.Restoring;
 [Trait("Tier", "System")]
 public sealed class UndoneRestoreTests
 {
+    private static readonly string[] Old = ["n2", "n3"];
+
     [Fact]
-    public async Task Restored_member_does_not_stop_the_cluster_that_has_continued_without_it()
+    public async Task Rejected_members_stay_out_until_an_undo_which_then_lasts_in_any_order_of_starts()
     {
         await using var cluster = await EmbeddedCluster.StartAsync(members: 1);
         await RestoreAloneAsync(cluster);
+        var restored = await PutAsync(cluster, "n1", "regretted");
+        await ExpectRefusalsAsync(cluster);
         await StopAsync(cluster, "n1");
-        await Task.WhenAll(cluster.StartAsync("n2"), cluster.StartAsync("n3"));
+        await ExpectRefusalsAsync(cluster);
 
-        await ExpectRefusalAsync(cluster, "n1", "has started again and serves clients");
-
-        await PutAsync(cluster, "n2", "new");
-        Assert.Equal("later new saved", await ReadAsync(cluster, "n3"));
-        Assert.False(cluster["n2"].Failed.IsCompleted || cluster["n3"].Failed.IsCompleted);
-
-        // The operator can still choose the restored data.
-        await StopAsync(cluster, "n2", "n3");
-        await ExpectRefusalAsync(cluster, "n1", MarkOf(cluster, "n1"));
-        File.Delete(MarkOf(cluster, "n1"));
+        cluster.Configure = static options => options with { RaiseRevisions = options.ForceNewCluster };
+        await cluster.StartAloneAsync("n2");
+        await StopAsync(cluster, "n2");
         await cluster.StartAsync("n1");
-        Assert.Equal("saved", await ReadAsync(cluster, "n1"));
+        await cluster.StartAsync("n2");
+
+        var undone = (await new PartitionClient(cluster.Channel("n2")).PutAsync("new")).Header;
+        Assert.Equal("later new saved", await ReadAsync(cluster, "n2"));
+        Assert.True(undone.Revision > restored.Revision && undone.RaftTerm > restored.RaftTerm, $"{undone} follows {restored}.");
     }
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task Rejected_members_stay_out_while_the_restored_one_is_down_until_the_operator_decides()
+    public async Task Old_members_that_boot_first_do_not_undo_a_restore()
     {
-        string[] old = ["n2", "n3"];
         await using var cluster = await EmbeddedCluster.StartAsync(members: 1);
         await RestoreAloneAsync(cluster);
         await StopAsync(cluster, "n1");
+        await Task.WhenAll(Old.Select(cluster.StartAsync));
+
         await cluster.StartAsync("n1");
 
-        await Task.WhenAll(old.Select(name => ExpectRefusalAsync(cluster, name, "is from before a restore")));
-
-        Assert.False(cluster["n1"].Failed.IsCompleted);
-        await StopAsync(cluster, "n1");
-        await Task.WhenAll(old.Select(name => ExpectRefusalAsync(cluster, name, MarkOf(cluster, name))));
-        Array.ForEach(old, name => File.Delete(MarkOf(cluster, name)));
-        await Task.WhenAll(old.Select(cluster.StartAsync));
-        Assert.Equal("later saved", await ReadAsync(cluster, "n3"));
+        await Task.WhenAll(Old.Select(name => cluster[name].Failed)).WaitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal("saved", await ReadAsync(cluster, "n1"));
     }
 
-    private static string MarkOf(EmbeddedCluster cluster, string name) => Path.Combine(cluster.GetDataDirectory(name), "second-cluster");
-
-    private static async Task ExpectRefusalAsync(EmbeddedCluster cluster, string name, string text)
+    private static Task ExpectRefusalsAsync(EmbeddedCluster cluster) => Task.WhenAll(Old.Select(async name =>
     {
         var refusal = await Assert.ThrowsAsync<NodeStartException>(() => cluster.StartAsync(name));
-        Assert.Contains(text, refusal.Message, StringComparison.Ordinal);
-    }
+        Assert.Contains("is from before a restore", refusal.Message, StringComparison.Ordinal);
+    }));
 
     private static async Task RestoreAloneAsync(EmbeddedCluster cluster)
     {
