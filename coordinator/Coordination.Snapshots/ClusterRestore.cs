@@ -74,7 +74,7 @@ public static class ClusterRestore
         using var snapshot = SnapshotFile.Open(request.Path, Path.Combine(directory, "snapshot"), request.SkipsDigest);
         using var store = RocksDbStateStore.Open(RestoredGroup.GetStoreDirectory(directory), new StateStoreOptions());
         var restored = SnapshotRestore.Run(
-            snapshot.Content, store, request.RevisionsAdded, request.MarksCompacted, request.Progress);
+            snapshot.Content, store, request.RevisionsAdded, request.MarksCompacted, request.Progress, request.OnChange);
         store.Flush();
         return (restored, RestoredHash.Of(snapshot.Content, restored));
     }

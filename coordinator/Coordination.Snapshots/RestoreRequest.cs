@@ -28,4 +28,7 @@ public sealed record RestoreRequest(string Path, string DataDirectory, StoredIde
 
     /// <summary>Gets the receiver of the number of restored changes.</summary>
     public IProgress<long>? Progress { get; init; }
+
+    /// <summary>Gets the receiver of each change in the history: the key, and whether it exists without a lease afterwards.</summary>
+    public Action<ReadOnlyMemory<byte>, bool>? OnChange { get; init; }
 }

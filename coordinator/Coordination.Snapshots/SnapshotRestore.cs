@@ -53,10 +53,12 @@ public sealed class SnapshotRestore
     /// </param>
     /// <param name="isCompacted">Whether the history before the new revision is compacted, which ends the watches of such clients.</param>
     /// <param name="progress">Receives the number of restored changes from time to time.</param>
+    /// <param name="onChange">See <see cref="RestoreRequest.OnChange"/>.</param>
     /// <returns>The metadata of the restored state.</returns>
     /// <exception cref="InvalidDataException">The snapshot is damaged.</exception>
     public static StoreMetadata Run(
-        BoltReader snapshot, IStateStore store, long revisionsAdded = 0, bool isCompacted = false, IProgress<long>? progress = null)
+        BoltReader snapshot, IStateStore store, long revisionsAdded = 0, bool isCompacted = false, IProgress<long>? progress = null,
+        Action<ReadOnlyMemory<byte>, bool>? onChange = null)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         ArgumentNullException.ThrowIfNull(store);
@@ -64,7 +66,7 @@ public sealed class SnapshotRestore
         var restore = new SnapshotRestore(snapshot, store);
         var leases = restore.AddLeases();
         restore.AddAccess();
-        restore.AddKeys(restore.FindOrphans(leases), progress);
+        restore.AddKeys(restore.FindOrphans(leases), progress, onChange);
         restore.Finish(revisionsAdded, isCompacted);
         return restore._metadata;
     }
@@ -179,7 +181,7 @@ public sealed class SnapshotRestore
         return [.. orphans.Values];
     }
 
-    private void AddKeys(HashSet<Revision> orphans, IProgress<long>? progress)
+    private void AddKeys(HashSet<Revision> orphans, IProgress<long>? progress, Action<ReadOnlyMemory<byte>, bool>? onChange)
     {
         // In etcd, whose snapshots have members, keys without their lease never expire, so they are restored without a lease. Earlier
         // releases of this server saved such keys if the lease was newer than their copy of partition 0. These keys must not stay.
@@ -196,7 +198,9 @@ public sealed class SnapshotRestore
                 _changes.SetPartitionRow(PartitionRows.JoinedKey, PartitionRows.EncodeNumber((ulong)joinedSub));
             }
 
-            _changes.Add(orphans.Contains(version.Revision) ? version with { Lease = 0 } : version);
+            var restored = orphans.Contains(version.Revision) ? version with { Lease = 0 } : version;
+            _changes.Add(restored);
+            onChange?.Invoke(restored.Key, restored is { Lease: 0, Version: > 0 });
             _metadata = _metadata with { Revision = version.Revision.Main };
             bytes += version.Key.Length + version.Value.Length;
             count++;

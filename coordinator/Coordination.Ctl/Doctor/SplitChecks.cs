@@ -1,3 +1,5 @@
+using Coordination.Client;
+
 namespace Coordination.Ctl.Doctor;
 
 /// <summary>Finds members and endpoints that belong to different clusters. Each cluster can look healthy on its own.</summary>
@@ -21,5 +23,21 @@ internal static class SplitChecks
                 "List the endpoints of one cluster only, also in applications and balancers. After a restore or the loss of a data "
                 + "directory, stop the members that do not have the current data.");
         }
+        else if (IsRestored(cluster) && cluster.Responding.FirstOrDefault(RejectsPeers) is { } called)
+        {
+            yield return Finding.Critical(
+                Problem.SeveralClusters, "",
+                $"This cluster was restored, and {called.Name} rejects peers without a certificate of its CA. If they are members from "
+                + "before the restore, they can still serve applications as a second cluster.",
+                "Find their addresses in its log, after 'rejected connection on peer endpoint'. Stop them, and let them join with empty "
+                + "data directories.");
+        }
     }
+
+    /// <summary>Old members stop by themselves, unless the restore has created a new built-in CA.</summary>
+    private static bool IsRestored(Examination cluster) => cluster.HasBuiltInCa
+        && cluster.Partitions.SelectMany(static partition => partition.Replicas).Any(static one => RevisionLeap.IsTermOfRestore(one.Term));
+
+    private static bool RejectsPeers(ObservedServer member) =>
+        member.IncreaseOf("coordination_tls_rejected_connections_total", static sample => sample["endpoint"] == "peer") > 0;
 }

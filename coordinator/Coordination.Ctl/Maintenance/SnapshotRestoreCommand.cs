@@ -92,13 +92,15 @@ internal static class SnapshotRestoreCommand
     /// <exception cref="CommandException">The snapshot cannot be restored.</exception>
     public static void Restore(RestoreRequest request)
     {
-        var revision = ClusterRestore.Run(request);
+        var registrations = new PermanentRegistrations();
+        var revision = ClusterRestore.Run(request with { OnChange = registrations.Apply });
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"Restored revision {revision} to {request.DataDirectory}, for member {request.Identity.MemberId:x} of cluster "
             + $"{request.Identity.ClusterId:x}."));
         var files = new DirectoryInfo(RestoredGroup.GetStoreDirectory(request.DataDirectory)).EnumerateFiles();
-        if (FindQuotaWarning(files.Sum(static file => file.Length)) is { } warning)
+        string?[] warnings = [FindQuotaWarning(files.Sum(static file => file.Length)), registrations.FindWarning()];
+        foreach (var warning in warnings.OfType<string>())
         {
             Console.Error.WriteLine(warning);
         }

@@ -186,6 +186,37 @@ public sealed class InitTests : IAsyncDisposable
         await First.ExpectRefusalAsync("is from before a restore");
     }
 
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task A_restore_with_a_new_authority_reports_what_returns_and_can_be_undone()
+    {
+        const string Split = "as a second cluster";
+        await _site.StartAsync(3);
+        await _site.Machines[2].KillAsync();
+        var old = _site.Machines[1];
+        await _site.RunAsync("put", "services/web/deleted", """{"address":"127.0.0.1"}""");
+        await _site.RunAsync("del", "services/web/deleted");
+        await _site.RunAsync("put", "services/web/fixed", """{"address":"127.0.0.1"}""");
+        await _site.RunAsync("snapshot", "save", _site.PathOf("snapshot"));
+        await _site.RunAsync("put", "later", "1");
+        await old.KillAsync();
+        await First.LoseDataAsync();
+
+        await ExpectErrorAsync(
+            "after the backup: web/fixed. ", "snapshot", "restore", _site.PathOf("snapshot"), "--name=m1", $"--data-dir={First.Data}",
+            $"--initial-cluster=m1={First.PeerUrl}", $"--initial-advertise-peer-urls={First.PeerUrl}");
+        await First.StartAsync("--init");
+        Assert.DoesNotContain(Split, (await _site.TryAsync("doctor")).Output, StringComparison.Ordinal);
+        await old.LaunchAsync();
+        await Eventually.Returns(() => _site.TryAsync("doctor"), static run => run.Output.Contains(Split, StringComparison.Ordinal));
+
+        await First.KillAsync();
+        await old.KillAsync();
+        await old.StartAsync(_site.Join, "--force-new-cluster", "--raise-revisions");
+        await _site.RunAsync("context", "use", $"127.0.0.1:{First.Ports.Client}-old1");
+        Assert.Equal("later\n1", await _site.RunAsync("get", "later"));
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     private async Task ExpectErrorAsync(string error, params string[] arguments) =>
