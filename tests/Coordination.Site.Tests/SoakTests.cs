@@ -7,6 +7,7 @@ namespace Coordination.Site.Tests;
 public sealed class SoakTests
 {
     private const double GrowthMax = 1.1;
+    private const int SegmentMiB = 64;
 
     [Fact(Explicit = true)]
     public async Task Members_stop_growing_under_a_steady_load()
@@ -40,5 +41,8 @@ public sealed class SoakTests
 
     /// <summary>Returns the highest disk use that lasts for two samples. Log rotation causes shorter spikes.</summary>
     private static double LastingDiskPeak(List<Usage> history) =>
-        history.Zip(history.Skip(1), static (one, next) => Math.Min(one.DiskMiB, next.DiskMiB)).Max();
+        history.Zip(history.Skip(1), static (one, next) => Math.Min(FullDiskMiB(one), FullDiskMiB(next))).Max();
+
+    /// <summary>The log keeps two segments. The time at which it gets the second one depends on the speed of the machine.</summary>
+    private static int FullDiskMiB(Usage usage) => usage.DiskMiB + (usage.LogSegments == 1 ? SegmentMiB : 0);
 }

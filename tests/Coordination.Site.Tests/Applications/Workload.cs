@@ -98,7 +98,7 @@ internal sealed class Workload(Cluster cluster, Certificates certificates, AcmeA
     }
 
     /// <summary>Deletes what the applications have written so far.</summary>
-    public Task DeleteLedgers() => Task.WhenAll(Ledgers.Select(ledger => ledger.DeleteOldKeys(Root)));
+    public Task DeleteLedgers() => Task.WhenAll(Ledgers.Append(Orleans.Ledger).Select(ledger => ledger.DeleteOldKeys(Root)));
 
     /// <summary>Checks all promises to the applications.</summary>
     public async Task Check()
