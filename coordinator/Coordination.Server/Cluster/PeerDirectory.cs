@@ -2,6 +2,7 @@ using Coordination.Partitioning.Members;
 using Coordination.Replication;
 using Coordination.Replication.Members;
 using Coordination.Server.Elastic;
+using Coordination.Server.Incarnations;
 using Coordination.Transport;
 
 namespace Coordination.Server.Cluster;
@@ -28,7 +29,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
     private readonly MemberLocations? _locations;
     private readonly NewerAddresses _newer;
     private readonly TimeProvider _time;
-    private readonly TaskCompletionSource<Exception> _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly SecondClusterMark _mark;
     private readonly BackgroundTask _task;
     private long? _departing;
 
@@ -37,10 +38,11 @@ internal sealed class PeerDirectory : IAsyncDisposable
     /// <param name="members">The members.</param>
     /// <param name="locations">Addresses that take precedence over the recorded ones; null if only an operator changes addresses.</param>
     /// <param name="time">The clock of pauses.</param>
+    /// <param name="mark">Stops this member when it was removed.</param>
     /// <param name="logger">Receives failures.</param>
     public PeerDirectory(
         PeerNetwork network, PartitionReplica home, ClusterMembers members, MemberLocations? locations, TimeProvider time,
-        ILogger<PeerDirectory> logger)
+        SecondClusterMark mark, ILogger<PeerDirectory> logger)
     {
         _network = network;
         _home = home;
@@ -48,14 +50,12 @@ internal sealed class PeerDirectory : IAsyncDisposable
         _locations = locations;
         _newer = new NewerAddresses(home, members);
         _time = time;
+        _mark = mark;
         network.AddressReceived = _newer.Receive;
         network.IsRemoved = member => HasLeft(member.Value);
         network.RemovedFromCluster = OnRemoved;
         _task = BackgroundTask.Start("following the members of the cluster", RunAsync, time, logger);
     }
-
-    /// <summary>Gets a task that completes when this member was removed from the cluster.</summary>
-    public Task<Exception> Removed => _removed.Task;
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _task.DisposeAsync();
@@ -124,6 +124,6 @@ internal sealed class PeerDirectory : IAsyncDisposable
     private void OnRemoved()
     {
         _members.HasLeft = true;
-        _removed.TrySetResult(new MemberRemovedException());
+        _mark.SetRemoved();
     }
 }

@@ -90,7 +90,7 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
     /// Gets a task that completes with the reason when the node cannot continue: the store failed, or this member was removed from the
     /// cluster, or another incarnation has replaced the cluster.
     /// </summary>
-    public Task<Exception> Ended => Task.WhenAny(Store.Failed, _peers.Removed, _watch.Outdated).Unwrap();
+    public Task<Exception> Ended => Task.WhenAny(Store.Failed, _watch.Outdated).Unwrap();
 
     /// <summary>
     /// Opens the peer ports and the store, and waits for a linearizable read, which needs a majority of the members. Owns
@@ -129,13 +129,13 @@ internal sealed partial class NodeFoundation : IAsyncDisposable
             await TakeOverAsync(member, store, cancellationToken);
             peers = new PeerDirectory(
                 network.Replicas.Network, store.Default, member.Members, member.Options.Locator?.Locations, member.Time,
-                member.Loggers.CreateLogger<PeerDirectory>());
+                member.Incarnation.Mark, member.Loggers.CreateLogger<PeerDirectory>());
             watch = new IncarnationWatch(member, network.Replicas.Network);
             options.ReplicaOpened?.Invoke(store.Default);
 
             // A single member waits only until it has applied its own log.
             progress?.Report(member.Identity.Members.Count > 1 ? StartPhase.Joining : StartPhase.Recovering);
-            var ended = Task.WhenAny(store.Failed, peers.Removed, watch.Outdated).Unwrap();
+            var ended = Task.WhenAny(store.Failed, watch.Outdated).Unwrap();
             await StartStep.RunAsync(stop => AwaitReadAsync(member, store, stop), ended, cancellationToken);
             await StartStep.RunAsync(watch.CheckAsync, ended, cancellationToken);
             await StartStep.RunAsync(stop => RevisionStart.RunAsync(member, store, stop), ended, cancellationToken);

@@ -73,7 +73,7 @@ internal sealed class IncarnationWatch : IAsyncDisposable
             if ((hasSameId || _member.Certificate is not null) && !other.IsBootstrap && other.Term > (own.Incarnation?.Term ?? 0))
             {
                 return other.Removed.Contains(own.PeerClusterId)
-                    ? new MemberRemovedException()
+                    ? _member.Incarnation.Mark.SetRemoved()
                     : _member.Incarnation.Mark.SetReplaced(report.ClusterId, peer.PeerUrls[0]);
             }
 

@@ -1,19 +1,27 @@
 using System.Text;
+using Coordination.Partitioning.Members;
 using Coordination.Server.Identity;
 
 namespace Coordination.Server.Incarnations;
 
 /// <summary>
-/// Stops a member whose cluster has yielded to another one at the same addresses. A file with the reason blocks later starts. Otherwise
-/// the member would serve clients again after a restart, at least while the other cluster is down. Thread-safe.
+/// Stops a member that was removed, or whose cluster was replaced. A file with the reason blocks later starts. Otherwise such members
+/// could form their old cluster again while the current one is down. Thread-safe.
 /// </summary>
 internal sealed class SecondClusterMark(DataDirectory directory)
 {
+    private const string RemovedReason = "removed";
+
+    private readonly Lock _lock = new();
     private readonly string _file = Path.Combine(directory.Path, "second-cluster");
     private readonly TaskCompletionSource<Exception> _refusal = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Gets a task that completes with the reason when this member must stop.</summary>
     public Task<Exception> Refusal => _refusal.Task;
+
+    private string UnknownReason =>
+        $"The file {_file} shows that this member was removed, or that another cluster has replaced its own. The log of its last run has "
+        + "the reason. Move the directory away, and add the member again.";
 
     private string BootstrapReason =>
         $"This member began a second cluster in the empty directory {directory.Path}, while its cluster still runs. Give the --data-dir "
@@ -25,25 +33,52 @@ internal sealed class SecondClusterMark(DataDirectory directory)
     public void SetBootstrapped() => Set(BootstrapReason);
 
     /// <summary>Marks a member from before a restore, and returns the reason.</summary>
-    public NodeStartException SetReplaced(ulong clusterId, string url) => Set(
+    public Exception SetReplaced(ulong clusterId, string url) => Set(
         $"The data directory {directory.Path} is from before a restore: the restored cluster {clusterId:x} at {url} has rejected this "
         + $"member. {LocalIncarnation.Advice} If the restore was a mistake, stop the restored members, and move their directories away "
         + "instead. Then start one old member with --force-new-cluster --raise-revisions; see 'Undo a restore' in "
         + "docs/operations/backups.md.");
 
+    /// <summary>Marks a removed member, and returns the reason. <c>--force-new-cluster</c> can remove a majority.</summary>
+    public Exception SetRemoved() => Set(RemovedReason);
+
     /// <summary>Removes the mark, after the operator has made this directory the latest incarnation.</summary>
     public void Clear() => File.Delete(_file);
 
-    /// <exception cref="NodeStartException">The directory has the mark.</exception>
+    /// <summary>Throws the reason if the directory has the mark, and still has the data that were marked.</summary>
     public void Check()
     {
-        if (File.Exists(_file))
+        if (directory.IsNew)
         {
-            throw new NodeStartException(File.ReadAllText(_file) is [_, ..] reason ? reason : BootstrapReason);
+            Clear();
+        }
+        else if (File.Exists(_file))
+        {
+            // The file is empty if the disk was full.
+            throw Describe(File.ReadAllText(_file) is [_, ..] reason ? reason : UnknownReason);
         }
     }
 
-    private NodeStartException Set(string reason)
+    private static Exception Describe(string reason) =>
+        reason == RemovedReason ? new MemberRemovedException() : new NodeStartException(reason);
+
+    private Exception Set(string reason)
+    {
+        var refusal = Describe(reason);
+        lock (_lock)
+        {
+            // The process can end at any time after the first reason, which must stay whole.
+            if (!Refusal.IsCompleted)
+            {
+                WriteLocked(reason);
+                _refusal.SetResult(refusal);
+            }
+        }
+
+        return refusal;
+    }
+
+    private void WriteLocked(string reason)
     {
         try
         {
@@ -55,9 +90,5 @@ internal sealed class SecondClusterMark(DataDirectory directory)
         {
             // The next contact with the other cluster then stops the member again.
         }
-
-        var refusal = new NodeStartException(reason);
-        _refusal.TrySetResult(refusal);
-        return refusal;
     }
 }

@@ -1,9 +1,10 @@
 using Coordination.EmbeddedNodes;
+using Coordination.Partitioning.Members;
 using static Coordination.Server.Tests.Restoring.RestoreSteps;
 
 namespace Coordination.Server.Tests.Restoring;
 
-/// <summary>The first member of a grown cluster is restored alone, so that it and the two old members each have a majority.</summary>
+/// <summary>The first member of a cluster continues alone, so that it and the two old members each have a majority.</summary>
 [Trait("Tier", "System")]
 public sealed class UndoneRestoreTests
 {
@@ -43,6 +44,22 @@ public sealed class UndoneRestoreTests
 
         await Task.WhenAll(Old.Select(name => cluster[name].Failed)).WaitAsync(TestContext.Current.CancellationToken);
         Assert.Equal("saved", await ReadAsync(cluster, "n1"));
+    }
+
+    [Fact]
+    public async Task Members_that_a_takeover_has_removed_stay_out_while_it_is_down()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await StopAsync(cluster, "n1", "n2", "n3");
+        await cluster.StartAloneAsync("n1");
+        await ExpectRemovalsAsync();
+
+        await StopAsync(cluster, "n1");
+
+        await ExpectRemovalsAsync();
+
+        Task ExpectRemovalsAsync() =>
+            Task.WhenAll(Old.Select(name => Assert.ThrowsAsync<MemberRemovedException>(() => cluster.StartAsync(name))));
     }
 
     private static Task ExpectRefusalsAsync(EmbeddedCluster cluster) => Task.WhenAll(Old.Select(async name =>
