@@ -81,7 +81,10 @@ for n in 1 2 3; do start $n $cluster; done
 for n in 1 2 3; do await $n; done
 ETCDCTL_ENDPOINTS=http://127.0.0.1:12379
 coordctl put orders/1 first
-eventually coordctl partitions create orders/
+
+# A command that has timed out can still create the partition, so the result decides.
+has_partition() { [[ $(coordctl partitions) == *orders/* ]]; }
+coordctl partitions create orders/ || eventually has_partition
 crash 3
 eventually coordctl put orders/2 second
 start 3 $cluster
