@@ -29,6 +29,7 @@ internal sealed class SimulatedReplica : ILogClient
     private readonly List<Entry> _toApply = [];
     private readonly SnapshotExchange _snapshots;
     private bool _applyScheduled;
+    private bool _mustWakeGroup;
     private readonly LateAnswers _lateAnswers = new();
     private LogIndex _compacted;
 
@@ -92,7 +93,9 @@ internal sealed class SimulatedReplica : ILogClient
     {
         if (!Node.IsQuiesced)
         {
+            var hadLeader = Node.Leader.IsSome && Node.Role == ReplicaRole.Follower;
             Node.Tick();
+            _mustWakeGroup |= hadLeader && !Node.Leader.IsSome && Node.Membership.IsLearner(Record.Id);
             Drain();
         }
     }
@@ -364,6 +367,13 @@ internal sealed class SimulatedReplica : ILogClient
 
     private void Send(IReadOnlyList<Message> messages)
     {
+        // The liveness phase wakes all replicas, so it rarely notices a learner that waits for a sleeping group.
+        if (_mustWakeGroup && !messages.Any(static message => message is PreVoteRequest))
+        {
+            throw new ViolationException(Rules.NoLeader, $"The learner {Record} has lost its leader, and tells no voter.");
+        }
+
+        _mustWakeGroup = false;
         for (var i = 0; i < messages.Count; i++)
         {
             var message = messages[i];
