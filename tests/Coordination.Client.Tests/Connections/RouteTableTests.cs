@@ -23,7 +23,7 @@ public sealed class RouteTableTests : IDisposable
                 prefixes[table.Find(key).Partition]));
         }
 
-        string Draw() => random.GetString("ab\u00ff", random.Next(5));
+        string Draw() => new(random.GetItems<char>("ab\u00ff", random.Next(5)));
     }
 
     [Fact]

@@ -21,7 +21,7 @@ public sealed class BatchTests(SharedServers servers)
         var puts = Enumerable.Range(0, Writes)
             .Select(i => client.KeyValues.PutAsync($"{i / 2}", $"{i}", i % 10 == 9 ? missing : null, Token)).ToList();
 
-        foreach (var (i, put) in puts.Index())
+        foreach (var (i, put) in puts.Select(static (put, i) => (i, put)))
         {
             if (i % 10 == 9)
             {

@@ -21,7 +21,7 @@ public sealed class HandoverTests(SharedServers servers)
             waiting.Add((await Enqueue(client, a, waiting.Count + 2)).Acquired);
         }
 
-        foreach (var (position, waiter) in waiting.Index())
+        foreach (var (position, waiter) in waiting.Select(static (waiter, position) => (position, waiter)))
         {
             Assert.DoesNotContain(waiting.Skip(position), static later => later.IsCompleted);
             await held.DisposeAsync();
