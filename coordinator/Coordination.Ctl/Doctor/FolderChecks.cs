@@ -67,6 +67,15 @@ internal static class FolderChecks
                {
                    Page = "runbooks/full-disk.md",
                },
+            .. from one in all
+               where one.Member.IsRejected
+               select Finding.Critical(
+                   Problem.SeveralClusters, one.Folder,
+                   $"{one.Folder} does not start, and counts as no voter: it was removed, or another cluster has replaced its own.",
+                   "Use its data only if the cluster that rejected it is stopped permanently, as when you undo a restore.") with
+               {
+                   Page = "operations/backups.md",
+               },
             .. all.Count > 0 ? Choose(all) : [],
         ];
     }
@@ -90,7 +99,7 @@ internal static class FolderChecks
         // Members can be equal in the first partition, and differ in others.
         var (folder, newest) = candidates.Where(one => !candidates.Any(other => IsAhead(other.Member, one.Member, partition: 0)))
             .MinBy(one => FindNewer(one.Member, all).Count());
-        var present = newest.Voters.Count(voter => all.Any(one => one.Member.Identity.MemberId == voter));
+        var present = newest.Voters.Count(voter => all.Any(one => one.Member.Identity.MemberId == voter && !one.Member.IsRejected));
         if (2 * present > newest.Voters.Count)
         {
             return
@@ -98,7 +107,8 @@ internal static class FolderChecks
                 Finding.Warning(
                     Problem.MembersAreStopped, "",
                     $"These directories have {present} of {newest.Voters.Count} voters, which is a majority. {folder} has the newest data.",
-                    "Start these members as usual. The cluster then continues, and no --force-new-cluster is needed."),
+                    "Start these members as usual. The cluster then continues, and no --force-new-cluster is needed, unless you are "
+                    + "undoing a restore."),
             ];
         }
 

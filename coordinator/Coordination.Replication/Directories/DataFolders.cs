@@ -11,6 +11,9 @@ public static class DataFolders
     /// <summary>The name of the folder with the stores of the partitions.</summary>
     public const string State = "state";
 
+    /// <summary>The file that blocks the start of a member that was removed, or whose cluster was replaced.</summary>
+    public const string SecondCluster = "second-cluster";
+
     /// <summary>Returns the free space of a data directory, or of its log if that is on a disk with less.</summary>
     public static long ReadFreeBytes(string dataDirectory)
     {

@@ -25,7 +25,10 @@ public static class StoppedMember
                 identity,
                 partitions.TryGetValue(0, out var first) ? [.. SoleMember.FindMembership(first).Voters.Select(static id => id.Value)] : [],
                 partitions.ToDictionary(static partition => partition.Key, static partition => EndOf(partition.Value)),
-                log.FindDamaged().Count(static entry => !entry.IsSkipped), DataFolders.ReadFreeBytes(path));
+                log.FindDamaged().Count(static entry => !entry.IsSkipped), DataFolders.ReadFreeBytes(path))
+            {
+                IsRejected = File.Exists(Path.Combine(path, DataFolders.SecondCluster)),
+            };
         },
         whenRunning: ", or examine the running cluster with --endpoints");
 

@@ -7,4 +7,8 @@ namespace Coordination.Replication.Directories;
 /// <param name="DamagedEntries">The number of entries that the member cannot apply, and does not skip.</param>
 /// <param name="FreeBytes">The free space of its disk.</param>
 public sealed record StoredMember(
-    StoredIdentity Identity, IReadOnlyList<ulong> Voters, IReadOnlyDictionary<uint, LogEnd> Logs, int DamagedEntries, long FreeBytes);
+    StoredIdentity Identity, IReadOnlyList<ulong> Voters, IReadOnlyDictionary<uint, LogEnd> Logs, int DamagedEntries, long FreeBytes)
+{
+    /// <summary>Gets a value that indicates whether it has the file <see cref="DataFolders.SecondCluster"/>.</summary>
+    public bool IsRejected { get; init; }
+}

@@ -1,5 +1,6 @@
 using System.Text;
 using Coordination.Partitioning.Members;
+using Coordination.Replication.Directories;
 using Coordination.Server.Identity;
 
 namespace Coordination.Server.Incarnations;
@@ -13,7 +14,7 @@ internal sealed class SecondClusterMark(DataDirectory directory)
     private const string RemovedReason = "removed";
 
     private readonly Lock _lock = new();
-    private readonly string _file = Path.Combine(directory.Path, "second-cluster");
+    private readonly string _file = Path.Combine(directory.Path, DataFolders.SecondCluster);
     private readonly TaskCompletionSource<Exception> _refusal = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Gets a task that completes with the reason when this member must stop.</summary>

@@ -23,6 +23,17 @@ public sealed class FolderChecksTests
         [(Problem.MajorityIsLost, "1")], Run(Folder(1, new LogEnd(3, 9)), Folder(1, new LogEnd(3, 9)), Folder(2, new LogEnd(3, 8))));
 
     [Fact]
+    public void A_rejected_member_is_no_part_of_a_majority()
+    {
+        var end = new LogEnd(3, 9);
+        var (folder, member) = Folder(3, end);
+
+        Assert.Equal(
+            [(Problem.SeveralClusters, "3"), (Problem.MajorityIsLost, "1")],
+            Run(Folder(1, end), Folder(2, end), (folder, member with { IsRejected = true })));
+    }
+
+    [Fact]
     public void A_member_without_data_cannot_continue() => Assert.Equal([(Problem.DataIsIncomplete, "")], Run(Folder(1)));
 
     [Fact]
