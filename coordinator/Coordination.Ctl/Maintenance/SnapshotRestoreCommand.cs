@@ -11,6 +11,10 @@ namespace Coordination.Ctl.Maintenance;
 /// <summary>The command <c>snapshot restore</c>. Names and defaults are those of etcdctl and etcdutl.</summary>
 internal static class SnapshotRestoreCommand
 {
+    /// <summary>Old members cannot learn of a restore while the restored ones are down.</summary>
+    public const string OldMembersAdvice = "If this replaces a cluster, move the data directories of all old members away before you start "
+        + "it. After a reboot, they could otherwise continue as a second cluster.";
+
     private const string DefaultName = "default";
     private const string DefaultPeerUrl = "http://localhost:2380";
     private const string DefaultToken = "etcd-cluster";
@@ -61,6 +65,7 @@ internal static class SnapshotRestoreCommand
             MarksCompacted = parsed.Is("mark-compacted"),
             RaisesRevisions = parsed.Is("raise-revisions"),
         });
+        Console.WriteLine(OldMembersAdvice);
         return Task.FromResult(ExitCode.Success);
     }
 

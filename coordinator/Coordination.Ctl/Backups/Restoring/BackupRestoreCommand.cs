@@ -52,6 +52,7 @@ internal static class BackupRestoreCommand
         }
 
         SnapshotRestoreCommand.Restore(request with { Path = await point.WriteSnapshotAsync() });
+        invocation.Output.Line(SnapshotRestoreCommand.OldMembersAdvice);
         invocation.Output.Line($"It has the state of {point.Time}.");
         return ExitCode.Success;
     }
