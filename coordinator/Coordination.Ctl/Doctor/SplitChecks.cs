@@ -34,7 +34,7 @@ internal static class SplitChecks
         }
     }
 
-    /// <summary>Old members stop by themselves, unless the restore has created a new built-in CA.</summary>
+    /// <summary>A restore can create a new built-in CA. Old members then fail the TLS handshake, and never learn of it.</summary>
     private static bool IsRestored(Examination cluster) => cluster.HasBuiltInCa
         && cluster.Partitions.SelectMany(static partition => partition.Replicas).Any(static one => RevisionLeap.IsTermOfRestore(one.Term));
 
