@@ -24,7 +24,7 @@ internal sealed class ProviderKeys(IEnumerable<string> prefixes)
         RequestOp operation => AreUsedBy(operation.RequestRange) || AreUsedBy(operation.RequestPut)
             || AreUsedBy(operation.RequestDeleteRange) || AreUsedBy(operation.RequestTxn),
         LockStreamRequest locks => locks.Operations.Any(AreUsedBy),
-        LockOperation { Renew: not null } => false,
+        LockOperation { Renew: not null } or LockOperation { Confirm: not null } => false,
         LockOperation { Register: { } register } => Contains(register.Key),
         LockOperation { Observe: { } observe } => Contains(observe.Key),
         LockOperation { Release: { } release } => Contains(release.Key),
