@@ -1,6 +1,7 @@
 using Coordination.Api.Calls;
 using Coordination.Api.Gateway;
 using Coordination.Api.Json;
+using Coordination.Api.Locking;
 using Coordination.Api.Watching;
 
 namespace Coordination.Api;
@@ -19,5 +20,6 @@ internal static class ApiEndpoints
         var watches = endpoints.ServiceProvider.GetRequiredService<WatchService>();
         routes.Add(GatewayWatch.Method, null, (http, _) => GatewayWatch.ServeAsync(watches, http));
         routes.Map(endpoints);
+        endpoints.ServiceProvider.GetRequiredService<SessionSocketEndpoint>().Map(endpoints);
     }
 }

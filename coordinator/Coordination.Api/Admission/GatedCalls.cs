@@ -10,7 +10,7 @@ internal static partial class GatedCalls
     /// <summary>Gets the paths of renewals and probes: in gRPC, the HTTP API, etcd's HTTP routes, and Consul's API.</summary>
     [GeneratedRegex(
         @"^/([\w.]+/(LeaseKeepAlive|Attach|RenewSession|Heartbeat|Extend)"
-        + "|v1/(sessions/[^/]+/renew|services/[^/]+/instances/[^/]+/heartbeat|queues/[^/]+/claims/[^/]+/extend)"
+        + "|v1/(attach|sessions/[^/]+/renew|services/[^/]+/instances/[^/]+/heartbeat|queues/[^/]+/claims/[^/]+/extend)"
         + @"|v3\w*/lease/keepalive|health|(livez|readyz)(/\w+)?|grpc\.health\.v1\.Health/Check"
         + "|v1/(session/renew|agent/check/(pass|warn|fail|update))/.*)$",
         RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]

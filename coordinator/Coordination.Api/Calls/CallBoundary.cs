@@ -22,7 +22,7 @@ internal sealed partial class CallBoundary(
     AuditLog audit, WitnessCalls witness, EtcdServiceOptions options, TimeProvider time, IHostApplicationLifetime lifetime,
     ClientMemory memory, OverloadGate gate, PartitionReplica home, ApplicationAccounts accounts, ILogger<CallBoundary> logger)
 {
-    private const string RequireLeaderHeader = "hasleader";
+    public const string RequireLeaderHeader = "hasleader";
 
     private readonly long _slow = (long)(options.WarningUnaryRequestDuration.TotalSeconds * time.TimestampFrequency);
 

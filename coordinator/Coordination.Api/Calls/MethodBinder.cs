@@ -71,7 +71,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
     }
 
     /// <summary>Binds the method that signs users in. Its callers have no user yet.</summary>
-    public void SignIn<TRequest, TResponse>(
+    public BoundMethod<TRequest, TResponse> SignIn<TRequest, TResponse>(
         string name,
         MessageParser<TRequest> request,
         MessageParser<TResponse> response,
@@ -173,7 +173,8 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
     }
 
     /// <summary>Binds a method with streams in both directions that makes calls of other methods, for gRPC and grains.</summary>
-    public void DuplexCarrier<TRequest, TResponse>(
+    /// <returns>The method for WebSockets. Only sessions use those, so their calls count as streams of renewals.</returns>
+    public BoundStream<TRequest, TResponse> DuplexCarrier<TRequest, TResponse>(
         string name,
         MessageParser<TRequest> request,
         MessageParser<TResponse> response,
@@ -188,6 +189,10 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         context.AddDuplexStreamingMethod(
             definition, [],
             (_, reader, writer, call) => _boundary.StreamAsync(binding, Serve(reader, writer, call.GetHttpContext().Features), call));
+        var session = binding with { IsRenewal = true };
+        return new(
+            binding.Counters,
+            (reader, writer, features, left) => _boundary.StreamAsync(session, Serve(reader, writer, features), features, left));
 
         Func<Caller, CancellationToken, Task> Serve(
             IAsyncStreamReader<TRequest> reader, IServerStreamWriter<TResponse> writer, IFeatureCollection features) => (caller, ended) =>

@@ -12,5 +12,5 @@ internal sealed record MethodBinding(
     string FullName, MethodCounters Counters, bool SignsIn = false, bool IsWatch = false, bool IsCarrier = false)
 {
     /// <summary>Gets a value that indicates whether the method renews leases. It is still served when watches are refused.</summary>
-    public bool IsRenewal { get; } = FullName.EndsWith("/LeaseKeepAlive", StringComparison.Ordinal);
+    public bool IsRenewal { get; init; } = FullName.EndsWith("/LeaseKeepAlive", StringComparison.Ordinal);
 }

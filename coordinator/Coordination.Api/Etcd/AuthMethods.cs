@@ -1,11 +1,12 @@
 using Coordination.Api.Calls;
+using Coordination.Api.Locking;
 using Coordination.Protocol.Etcd;
 using Grpc.AspNetCore.Server.Model;
 
 namespace Coordination.Api.Etcd;
 
 /// <summary>The Auth service's methods by their names in the protocol.</summary>
-internal sealed class AuthMethods(AuthService service, UserService users, RoleService roles, CallSetup calls)
+internal sealed class AuthMethods(AuthService service, UserService users, RoleService roles, SessionSocketEndpoint sockets, CallSetup calls)
     : IServiceMethods
 {
     public void Bind(ServiceMethodProviderContext<ApiService> context)
@@ -14,7 +15,7 @@ internal sealed class AuthMethods(AuthService service, UserService users, RoleSe
         methods.Unary("AuthEnable", AuthEnableRequest.Parser, AuthEnableResponse.Parser, service.EnableAsync);
         methods.Unary("AuthDisable", AuthDisableRequest.Parser, AuthDisableResponse.Parser, service.DisableAsync);
         methods.Unary("AuthStatus", AuthStatusRequest.Parser, AuthStatusResponse.Parser, service.StatusAsync);
-        methods.SignIn("Authenticate", AuthenticateRequest.Parser, AuthenticateResponse.Parser, service.AuthenticateAsync);
+        sockets.SignIn = methods.SignIn("Authenticate", AuthenticateRequest.Parser, AuthenticateResponse.Parser, service.AuthenticateAsync);
         BindUsers(methods);
         BindRoles(methods);
     }

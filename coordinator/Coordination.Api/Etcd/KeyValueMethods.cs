@@ -10,7 +10,7 @@ namespace Coordination.Api.Etcd;
 /// <summary>Binds etcd's KV service, and the services that carry its writes, to the protocol's names.</summary>
 internal sealed class KeyValueMethods(
     KeyValueService keys, RangeStreamService ranges, CompactionService service, LockStreamService locks, PartitionMaps maps,
-    CallSetup calls) : IServiceMethods
+    SessionSocketEndpoint sockets, CallSetup calls) : IServiceMethods
 {
     public void Bind(ServiceMethodProviderContext<ApiService> context)
     {
@@ -23,7 +23,7 @@ internal sealed class KeyValueMethods(
         methods.Unary("Compact", CompactionRequest.Parser, CompactionResponse.Parser, service.CompactAsync);
         new MethodBinder(ServiceNames.Batches, context, calls)
             .Carrier("Write", WriteBatchRequest.Parser, WriteBatchResponse.Parser, new BatchService(maps, put, txn).WriteAsync);
-        new MethodBinder(ServiceNames.LockStreams, context, calls)
+        sockets.Attach = new MethodBinder(ServiceNames.LockStreams, context, calls)
             .DuplexCarrier("Attach", LockStreamRequest.Parser, LockStreamResponse.Parser, features => locks.Open(txn, features));
     }
 }

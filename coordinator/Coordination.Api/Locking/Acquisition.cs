@@ -45,6 +45,9 @@ internal sealed class Acquisition(long number, AcquireOperation request) : Watch
 
     public bool HasEnded { get; set; }
 
+    /// <summary>Gets or sets the keys ahead that it watches, as they were read.</summary>
+    public IReadOnlyList<KeyValue> Blockers { get; set; } = [];
+
     /// <summary>Gets a value that indicates whether an entry has begun that writes nothing unless the queue is empty.</summary>
     public bool HasTriedEmptyQueue { get; private set; }
 
@@ -91,6 +94,18 @@ internal sealed class Acquisition(long number, AcquireOperation request) : Watch
         AddQueueReads(read, isStale, leasedOnly: !request.CountsAllKeys);
         return new LockStep(Number, isStale ? StepKind.StaleRead : StepKind.Read, request.Key, read, this);
     }
+
+    /// <summary>Returns a read of the own key that succeeds if the blockers are unchanged. Its cost does not depend on the queue.</summary>
+    public LockStep CreateConfirmation()
+    {
+        var read = LockStep.CreateKeyRead(request.Key);
+        read.Failure.Add(read.Success[0]);
+        read.Compare.Add(Blockers.Select(static blocker => LockStep.IsModifiedAt(blocker.Key, blocker.ModRevision)));
+        return new LockStep(Number, StepKind.Confirmation, request.Key, read, this);
+    }
+
+    /// <summary>Returns whether a result for the own key shows that the acquisition is still in its queue.</summary>
+    public bool IsOwnKey(KeyValue? found) => found?.CreateRevision == Token && found.Lease != 0;
 
     /// <summary>
     /// Returns the waiters ahead, the last one first. Returns null if other keys have filled the page; the next read then has a larger one.

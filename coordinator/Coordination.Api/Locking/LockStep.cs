@@ -10,6 +10,7 @@ internal enum StepKind
     StaleRead,
     Read,
     Observation,
+    Confirmation,
     Entry,
     EntryIfEmpty,
     Release,
@@ -30,13 +31,22 @@ internal sealed record LockStep(long Number, StepKind Kind, ByteString Key, TxnR
     public bool IsAlone { get; init; }
 
     /// <summary>Gets its memory: the request, the command, the log entry and a small result.</summary>
-    public long Bytes => 4096 + (8L * (Acquisition?.RequestBytes ?? (Key.Length + (Put?.Value.Length ?? 0))));
+    public long Bytes => Kind == StepKind.Confirmation
+        ? 1024 + (2L * Key.Length)
+        : 4096 + (8L * (Acquisition?.RequestBytes ?? (Key.Length + (Put?.Value.Length ?? 0))));
 
     /// <summary>Gets the write of a registration; null for a deletion.</summary>
     public PutRequest? Put => Request.Success[0].RequestPut;
 
     public static Compare IsCreatedAt(ByteString key, long revision) =>
         new() { Key = key, Target = Compare.Types.CompareTarget.Create, CreateRevision = revision };
+
+    public static Compare IsModifiedAt(ByteString key, long revision) =>
+        new() { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = revision };
+
+    /// <summary>Returns a linearizable read of a key without its value.</summary>
+    public static TxnRequest CreateKeyRead(ByteString key) =>
+        new() { Success = { new RequestOp { RequestRange = new() { Key = key, KeysOnly = true } } } };
 
     public static LockStep CreateRelease(long number, ReleaseOperation release) => new(
         number, StepKind.Release, release.Key,

@@ -15,8 +15,8 @@ namespace Coordination.Api.Locking;
 /// <see cref="LockStreamServer"/>, and carries out what it returns.
 /// </summary>
 /// <remarks>
-/// The queue has at most one request, one watch response, one tick, and the results of running batches and renewals. While the client does
-/// not read, the loop takes no input.
+/// The queue has at most one request, one watch response, one tick, one state of the session, and the results of running batches and
+/// renewals. While the client does not read, the loop takes no input.
 /// </remarks>
 internal sealed class LockStreamCall : IDisposable
 {
@@ -37,7 +37,8 @@ internal sealed class LockStreamCall : IDisposable
     private readonly LockStreamServer _server;
     private readonly IAsyncStreamReader<LockStreamRequest> _requests;
     private readonly LocalWatch _watch;
-    private readonly Func<TxnRequest, ValueTask<TxnResponse>> _txn;
+    private readonly ServedSession _session;
+    private readonly Func<StepBatch, ValueTask<TxnResponse>> _txn;
     private readonly Func<long, ValueTask<LeaseKeepAliveResponse>> _renew;
     private readonly ClientMemory _memory;
     private readonly CancellationTokenSource _ending;
@@ -45,16 +46,19 @@ internal sealed class LockStreamCall : IDisposable
     private Task _reading = Task.CompletedTask;
     private Task _watching = Task.CompletedTask;
     private int _running;
+    private SessionState? _unsentState;
+    private bool? _isSession;
+    private bool _isDescribing;
     private bool _needsRequest = true;
     private bool _hasAllRequests;
     private bool _isTickDue;
 
     public LockStreamCall(
-        LockStreamServer server, IAsyncStreamReader<LockStreamRequest> requests, LocalWatch watch,
-        Func<TxnRequest, ValueTask<TxnResponse>> txn, Func<long, ValueTask<LeaseKeepAliveResponse>> renew, ClientMemory memory,
+        LockStreamServer server, ServedSession session, IAsyncStreamReader<LockStreamRequest> requests, LocalWatch watch,
+        Func<StepBatch, ValueTask<TxnResponse>> txn, Func<long, ValueTask<LeaseKeepAliveResponse>> renew, ClientMemory memory,
         CancellationToken ended)
     {
-        (_server, _requests, _watch, _txn, _renew, _memory) = (server, requests, watch, txn, renew, memory);
+        (_server, _session, _requests, _watch, _txn, _renew, _memory) = (server, session, requests, watch, txn, renew, memory);
         _ending = CancellationTokenSource.CreateLinkedTokenSource(ended);
         _timer = TimeProvider.System.CreateTimer(_ => Add(Signal.Tick), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -73,7 +77,7 @@ internal sealed class LockStreamCall : IDisposable
         _watching = ReadAsync(_watch);
         try
         {
-            while (!_hasAllRequests || !_server.IsEmpty)
+            while (!_hasAllRequests || !_server.IsEmpty || _isDescribing)
             {
                 if (_needsRequest && _server.CanReceive)
                 {
@@ -83,7 +87,7 @@ internal sealed class LockStreamCall : IDisposable
 
                 await _inputs.Reader.WaitToReadAsync(_ending.Token).ConfigureAwait(false);
                 Pass(reserved);
-                while (_server.TakeResponse() is { } response)
+                while (TakeResponse() is { } response)
                 {
                     await responses.WriteAsync(response, _ending.Token).ConfigureAwait(false);
                 }
@@ -146,13 +150,15 @@ internal sealed class LockStreamCall : IDisposable
     {
         switch (input)
         {
+            case LockStreamRequest { Hello: not null, Operations.Count: 0 } when _isSession is null:
+                (_isSession, _isDescribing, _needsRequest) = (true, true, true);
+                _ = DescribeAsync(_session.OpenAsync());
+                break;
             case LockStreamRequest request:
-                _needsRequest = true;
-                if (_server.Receive(request) is { } violation)
-                {
-                    throw EtcdErrors.Refuse(new Status(StatusCode.InvalidArgument, $"coordination: {violation}"));
-                }
-
+                Receive(request);
+                break;
+            case SessionState state:
+                (_unsentState, _isDescribing) = (state, false);
                 break;
             case BatchResult result:
                 _running--;
@@ -189,6 +195,42 @@ internal sealed class LockStreamCall : IDisposable
         }
     }
 
+    private void Receive(LockStreamRequest request)
+    {
+        _needsRequest = true;
+        _isSession ??= false;
+        if (_server.Receive(request) is { } violation)
+        {
+            throw EtcdErrors.Refuse(new Status(StatusCode.InvalidArgument, $"coordination: {violation}"));
+        }
+
+        if (_isSession == true && !_isDescribing && _unsentState is null && _session.IsOutdated)
+        {
+            _isDescribing = true;
+            _ = DescribeAsync(_session.UpdateAsync());
+        }
+    }
+
+    private LockStreamResponse? TakeResponse()
+    {
+        var response = _unsentState is null ? _server.TakeResponse() : new LockStreamResponse { Session = _unsentState };
+        _unsentState = null;
+        return response;
+    }
+
+    private async Task DescribeAsync(ValueTask<SessionState> state)
+    {
+        try
+        {
+            Add(await state.ConfigureAwait(false));
+        }
+        catch (Exception failure)
+        {
+            // The loop throws it, and so ends the stream.
+            Add(ExceptionDispatchInfo.Capture(failure));
+        }
+    }
+
     private void StartBatches()
     {
         _server.TakeBatches(_batches);
@@ -217,11 +259,15 @@ internal sealed class LockStreamCall : IDisposable
         result.Enter();
         try
         {
-            result.Response = await _txn(batch.CreateRequest()).ConfigureAwait(false);
+            result.Response = await _txn(batch).ConfigureAwait(false);
         }
         catch (RpcException refusal)
         {
             result.Failure = refusal.Status;
+        }
+        catch (RefusedException refused)
+        {
+            result.Failure = EtcdErrors.Of(refused.Refusal);
         }
         finally
         {

@@ -11,6 +11,11 @@ internal static class LockStreamRules
     /// <param name="lastNumber">The number of the stream's last operation; 0 for none.</param>
     public static string? FindViolation(LockStreamRequest request, long lastNumber)
     {
+        if (request.Hello is not null)
+        {
+            return "a hello must be the first request, and have no operations";
+        }
+
         if (request.Operations.Count > LockStreamClient.OperationsMax)
         {
             return $"a request can have up to {LockStreamClient.OperationsMax} operations";

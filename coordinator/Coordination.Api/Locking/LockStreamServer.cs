@@ -16,6 +16,7 @@ namespace Coordination.Api.Locking;
 /// <remarks>
 /// A lock is granted only by a result that shows, at one revision, the waiter's own key and fewer waiters ahead than permits. No key can
 /// join ahead later, so that result may be stale. Watches only decide when to read. An acquisition has either one step or watches.
+/// A confirmation can run beside them, because it never grants.
 /// </remarks>
 /// <param name="partitionOf">Returns the partition of a key.</param>
 /// <param name="merges">False to give each write its own transaction.</param>
@@ -38,7 +39,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
     private readonly DeletionWatches _watches = new();
     private readonly Queue<LockEvent> _events = new();
     private readonly Queue<LockOperation> _unbegunRenewals = new();
-    private Dictionary<(ByteString, int, bool), SortedSet<Acquisition>> _waiters = [];
+    private readonly StreamWaiters _waiters = new();
     private Dictionary<long, Acquisition> _acquisitions = [];
 
     /// <summary>The holders without a watch, since this tick and since the last one. Busy locks are released before they get one.</summary>
@@ -85,13 +86,17 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         for (var i = 0; i < batch.Steps.Count; i++)
         {
             var step = batch.Steps[i];
-            if (step.Kind is StepKind.Registration or StepKind.Observation)
+            if (step.Acquisition is null && step.Kind != StepKind.Release)
             {
                 Registrations.OnResult(step, response);
             }
             else if (step.Acquisition is null)
             {
                 _events.Enqueue(new LockEvent { Number = step.Number, Kind = Kind.Released });
+            }
+            else if (!step.Acquisition.HasEnded && step.Kind == StepKind.Confirmation)
+            {
+                OnConfirmation(step.Acquisition, response);
             }
             else if (!step.Acquisition.HasEnded)
             {
@@ -234,6 +239,9 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
             case { Observe: { } observe }:
                 Registrations.Observe(operation.Number, observe.Key);
                 break;
+            case { Confirm: { } confirm }:
+                Confirm(confirm.Operation);
+                break;
             default:
                 _unbegunRenewals.Enqueue(operation);
                 _renewals++;
@@ -264,6 +272,33 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         }
     }
 
+    private void Confirm(long number)
+    {
+        Registrations.Confirm(number);
+        if (_acquisitions.GetValueOrDefault(number) is { Token: not 0, IsConfirming: false } acquisition)
+        {
+            acquisition.IsConfirming = true;
+            _steps.Add(acquisition.CreateConfirmation());
+        }
+    }
+
+    private void OnConfirmation(Acquisition acquisition, TxnResponse result)
+    {
+        acquisition.IsConfirming = false;
+        var own = result.Responses[0].ResponseRange.Kvs.FirstOrDefault();
+        if (!acquisition.IsOwnKey(own))
+        {
+            Lose(acquisition, own);
+            return;
+        }
+
+        Report(acquisition, Kind.Confirmed);
+        if (acquisition is { IsGranted: false, Watches.Count: > 0 } && (acquisition.WatchesQueue || !result.Succeeded))
+        {
+            Read(acquisition, isStale: false);
+        }
+    }
+
     private void Continue(Acquisition acquisition, StepKind step, TxnResponse result, long revision)
     {
         if (step == StepKind.StaleRead && revision < acquisition.Revision)
@@ -285,7 +320,7 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         {
             ContinueWithoutToken(acquisition, step, result, own);
         }
-        else if (own?.CreateRevision != acquisition.Token || own.Lease == 0)
+        else if (!acquisition.IsOwnKey(own))
         {
             Lose(acquisition, own);
         }
@@ -370,19 +405,11 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
 
     private void Wait(Acquisition acquisition, List<KeyValue> ahead)
     {
-        if (!_waiters.TryGetValue(acquisition.Rules, out var waiters))
+        if (_waiters.Add(acquisition))
         {
-            _waiters[acquisition.Rules] = waiters = new SortedSet<Acquisition>(Acquisition.ByToken);
-        }
-
-        if (waiters.Add(acquisition))
-        {
-            acquisition.IsQueued = true;
             Report(acquisition, Kind.Queued);
         }
 
-        // The keys that block an earlier waiter also block this one, even if the earlier waiter's own key is deleted.
-        acquisition.IsParked = waiters.Min != acquisition;
         if (acquisition.IsParked)
         {
             return;
@@ -397,31 +424,18 @@ internal sealed class LockStreamServer(Func<ByteString, uint> partitionOf, bool 
         }
 
         // The waiter cannot get a permit until one of these keys is deleted, so it watches only them.
-        acquisition.DeletionsNeeded = 1;
-        for (var i = 0; i < permits; i++)
+        (acquisition.DeletionsNeeded, acquisition.Blockers) = (1, ahead[..permits]);
+        foreach (var blocker in acquisition.Blockers)
         {
-            _watches.Add(acquisition, ahead[i].Key, ByteString.Empty);
+            _watches.Add(acquisition, blocker.Key, ByteString.Empty);
         }
     }
 
     private void StopWaiting(Acquisition acquisition)
     {
-        if (!acquisition.IsQueued)
+        acquisition.Blockers = [];
+        if (_waiters.Remove(acquisition) is { } next)
         {
-            return;
-        }
-
-        acquisition.IsQueued = false;
-        var waiters = _waiters[acquisition.Rules];
-        waiters.Remove(acquisition);
-        if (waiters.Count == 0)
-        {
-            _waiters.Remove(acquisition.Rules);
-            _waiters = Tables.Shrink(_waiters);
-        }
-        else if (waiters.Min is { IsParked: true } next)
-        {
-            next.IsParked = false;
             Read(next, isStale: true);
         }
     }

@@ -4,9 +4,12 @@ using Coordination.Api.Audit;
 using Coordination.Api.Calls;
 using Coordination.Api.Etcd;
 using Coordination.Api.Local;
+using Coordination.Api.Requests;
 using Coordination.Api.Watching;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Routing;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
 using Grpc.Core;
@@ -15,10 +18,13 @@ using Microsoft.Extensions.Primitives;
 
 namespace Coordination.Api.Locking;
 
-/// <summary>Serves lock streams. Each transaction is a call of the KV service, with its <see cref="CallBoundary"/>. Thread-safe.</summary>
+/// <summary>
+/// Serves lock streams. Each transaction is a call of the KV service, with its <see cref="CallBoundary"/>. Confirmations are a part of the
+/// heartbeat, so like renewals they count for no limit on requests. Thread-safe.
+/// </summary>
 internal sealed class LockStreamService(
     PartitionMaps maps, WatchService watches, LeaseService leases, UserLimits limits, AuditLog audit, ClientMemory memory,
-    ApplicationAccounts accounts)
+    ApplicationAccounts accounts, PartitionRouter router, LocalPartition home, ClusterMembers members, SessionTokens tokens)
 {
     /// <summary>Returns the method that serves one call.</summary>
     /// <param name="txn">The method for transactions.</param>
@@ -35,7 +41,14 @@ internal sealed class LockStreamService(
 
         // User limits and the audit log count requests, so writes are not merged while either is on.
         var server = new LockStreamServer(key => maps.Current.OwnerOf(key.Span).Id, merges: !limits.IsOn && !audit.IsOn);
+        var session = new ServedSession(home, members, tokens, caller, features.Get<SessionSignIn>()?.Token);
         var origin = CopyOrigin(features);
+        if (tokens.IsRenewable(caller))
+        {
+            // The token in the headers expires while a holder has nothing to write.
+            origin.Set(new BasicUser(caller.User!, caller));
+        }
+
         var owner = new WatchOwner(NeedsLeader: true)
         {
             FindRefusal = caller.FindReadRefusal,
@@ -45,7 +58,8 @@ internal sealed class LockStreamService(
         };
         using var watch = new LocalWatch(watches, owner, ended);
         using var call = new LockStreamCall(
-            server, requests, watch, request => txn(request, origin),
+            server, session, requests, watch,
+            batch => batch.IsConfirmation ? router.TxnAsync(batch.CreateRequest(), caller) : txn(batch.CreateRequest(), origin),
             lease => leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = lease }, caller, canWait: true), memory, ended);
         await call.RunAsync(responses).ConfigureAwait(false);
     };

@@ -23,7 +23,7 @@ internal sealed class Registrations(StepQueue steps, DeletionWatches watches, Qu
     {
         var write = new TxnRequest
         {
-            Compare = { new Compare { Key = request.Key, Target = Compare.Types.CompareTarget.Mod, ModRevision = request.ModRevision } },
+            Compare = { LockStep.IsModifiedAt(request.Key, request.ModRevision) },
             Success =
             {
                 request.HasValue
@@ -41,6 +41,16 @@ internal sealed class Registrations(StepQueue steps, DeletionWatches watches, Qu
         _observations.Add(number, observation);
         Bytes += ObservationBytes + key.Length;
         Read(observation);
+    }
+
+    /// <summary>Checks that an observation has reported the current state. Ignores unknown numbers.</summary>
+    public void Confirm(long number)
+    {
+        if (_observations.GetValueOrDefault(number) is { IsConfirming: false } observation)
+        {
+            observation.IsConfirming = true;
+            steps.Add(new LockStep(number, StepKind.Confirmation, observation.Key, LockStep.CreateKeyRead(observation.Key), null));
+        }
     }
 
     /// <summary>Ends an observation. Ignores unknown numbers.</summary>
@@ -65,11 +75,20 @@ internal sealed class Registrations(StepQueue steps, DeletionWatches watches, Qu
                 : found;
             Report(step.Number, (present?.Lease, present?.Value) == (put?.Lease, put?.Value) ? Kind.Registered : Kind.Busy, present);
         }
-        else if (_observations.TryGetValue(step.Number, out var observation))
+        else if (_observations.TryGetValue(step.Number, out var observation) && step.Kind == StepKind.Confirmation)
+        {
+            observation.IsConfirming = false;
+            Report(step.Number, Kind.Confirmed, key: null);
+            if (observation.Watches.Count > 0 && observation.ReportedRevision != (found?.ModRevision ?? 0))
+            {
+                Read(observation);
+            }
+        }
+        else if (observation is not null)
         {
             observation.Revision = result.Header.Revision;
             watches.Add(observation, observation.Key, ByteString.Empty);
-            Report(step.Number, Kind.Changed, found);
+            ReportChange(observation, found);
         }
     }
 
@@ -88,15 +107,21 @@ internal sealed class Registrations(StepQueue steps, DeletionWatches watches, Qu
         // A deleted key has no create revision.
         foreach (var change in response.Events)
         {
-            Report(number, Kind.Changed, change.Kv.CreateRevision == 0 ? null : change.Kv);
+            ReportChange(_observations[number], change.Kv.CreateRevision == 0 ? null : change.Kv);
         }
     }
 
     private void Read(Observation observation)
     {
         watches.Cancel(observation);
-        var read = new TxnRequest { Success = { new RequestOp { RequestRange = new() { Key = observation.Key, KeysOnly = true } } } };
+        var read = LockStep.CreateKeyRead(observation.Key);
         steps.Add(new LockStep(observation.Number, StepKind.Observation, observation.Key, read, Acquisition: null));
+    }
+
+    private void ReportChange(Observation observation, KeyValue? key)
+    {
+        observation.ReportedRevision = key?.ModRevision ?? 0;
+        Report(observation.Number, Kind.Changed, key);
     }
 
     private void Report(long number, Kind kind, KeyValue? key) =>
@@ -105,5 +130,8 @@ internal sealed class Registrations(StepQueue steps, DeletionWatches watches, Qu
     private sealed class Observation(long number, ByteString key) : WatchingOperation(number)
     {
         public ByteString Key => key;
+
+        /// <summary>Gets or sets the mod revision in the last event; 0 for a missing key.</summary>
+        public long ReportedRevision { get; set; }
     }
 }

@@ -14,6 +14,8 @@ internal sealed class StepBatch(uint partition, LockStep first)
 
     public bool IsWrite => Steps[0].IsWrite;
 
+    public bool IsConfirmation => Steps[0].Kind == StepKind.Confirmation;
+
     /// <summary>Returns whether a request consists of independent transactions that a lock stream has merged.</summary>
     public static bool IsMerged(TxnRequest request) => request.Success is [.., var last] && ReferenceEquals(last, MergedMark);
 

@@ -33,7 +33,7 @@ internal sealed class StepQueue(Func<ByteString, uint> partitionOf, bool merges)
             _partitions[partition] = steps = new PartitionSteps();
         }
 
-        (step.IsWrite ? steps.Writes : steps.Reads).Enqueue(step);
+        (step.IsWrite ? steps.Writes : step.Kind == StepKind.Confirmation ? steps.Confirmations : steps.Reads).Enqueue(step);
         Count++;
         Bytes += step.Bytes;
     }
@@ -48,7 +48,8 @@ internal sealed class StepQueue(Func<ByteString, uint> partitionOf, bool merges)
                 TakeWrites(partition, steps, batches);
             }
 
-            while (steps.RunningReads < RunningReadsMax && TakeNext(steps.Reads) is { } read)
+            // Confirmations are small, and a heartbeat of many holders must not need a round to the leader for each few of them.
+            while (((steps.RunningReads < RunningReadsMax ? TakeNext(steps.Reads) : null) ?? TakeNext(steps.Confirmations)) is { } read)
             {
                 steps.RunningReads++;
                 batches.Add(new StepBatch(partition, read));
@@ -66,7 +67,7 @@ internal sealed class StepQueue(Func<ByteString, uint> partitionOf, bool merges)
         }
 
         // An idle stream must not keep the queues of its largest burst.
-        if (steps is { RunningWrites: 0, RunningReads: 0, Writes.Count: 0, Reads.Count: 0 })
+        if (steps is { RunningWrites: 0, RunningReads: 0, Writes.Count: 0, Reads.Count: 0, Confirmations.Count: 0 })
         {
             _partitions.Remove(batch.Partition);
         }
@@ -117,6 +118,8 @@ internal sealed class StepQueue(Func<ByteString, uint> partitionOf, bool merges)
         public Queue<LockStep> Writes { get; } = new();
 
         public Queue<LockStep> Reads { get; } = new();
+
+        public Queue<LockStep> Confirmations { get; } = new();
 
         public int RunningWrites { get; set; }
 

@@ -244,6 +244,8 @@ internal static class NodeServices
         services.AddSingleton<DowngradeService>();
         services.AddSingleton<WatchService>();
         services.AddSingleton<LockStreamService>();
+        services.AddSingleton<SessionTokens>();
+        services.AddSingleton<SessionSocketEndpoint>();
         AddService<CompactionService, KeyValueMethods>(services);
         services.AddSingleton<LeaseAccess>();
         services.AddSingleton<ApplicationReplicas>();

@@ -38,6 +38,9 @@ public sealed class MethodAccessTests(SecuredNode secured) : IClassFixture<Secur
     /// <summary>Routes that refuse everything that has no other route.</summary>
     private static readonly string[] Refusals = ["* /v3/{**rest}", "* /v3beta/{**rest}", "* /v1/{**rest}", "* /{service}/{method}"];
 
+    /// <summary>Routes that are called with other clients. <c>SessionSocketTests</c> checks their access.</summary>
+    private static readonly string[] WebSockets = ["* /v1/attach"];
+
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(30) };
 
     private static readonly JsonFormatter Json = new(JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true));
@@ -58,7 +61,8 @@ public sealed class MethodAccessTests(SecuredNode secured) : IClassFixture<Secur
 
         Assert.Equal(MethodTable.Rows.Keys.Order(), methods.Distinct().Order());
         Assert.Equal(
-            MethodTable.Rows.Values.SelectMany(RoutesOf).Concat(OpenRoutes).Concat(Refusals).Order(), routes.Distinct().Order());
+            MethodTable.Rows.Values.SelectMany(RoutesOf).Concat(OpenRoutes).Concat(Refusals).Concat(WebSockets).Order(),
+            routes.Distinct().Order());
     }
 
     [Theory, MemberData(nameof(Methods))]
