@@ -51,7 +51,7 @@ public static class CoordinationBuilderProxyExtensions
             }
 
             (options.RequestTimeout, options.AttemptTimeout) = (shared.RequestTimeout, shared.AttemptTimeout);
-            options.ConnectTimeout = shared.ConnectTimeout;
+            (options.ConnectTimeout, options.DiscoverMembers) = (shared.ConnectTimeout, shared.DiscoverMembers);
             own?.Invoke(options);
         };
     }

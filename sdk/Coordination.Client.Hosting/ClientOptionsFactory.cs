@@ -40,6 +40,7 @@ internal static class ClientOptionsFactory
         UseTls(options, settings.Tls);
         options.Namespace = settings.Namespace is { } prefix ? prefix : options.Namespace;
         options.EndpointSelection = settings.EndpointSelection ?? options.EndpointSelection;
+        options.DiscoverMembers = settings.DiscoverMembers ?? options.DiscoverMembers;
         options.Zone = settings.Zone ?? options.Zone;
         options.PreferLeader = settings.PreferLeader ?? options.PreferLeader;
         options.RequestTimeout = settings.RequestTimeout ?? options.RequestTimeout;

@@ -13,6 +13,10 @@ public sealed class CoordinationSettings
     /// </summary>
     public IList<Uri> Endpoints { get; } = [];
 
+    /// <summary>See <see cref="CoordinationClientOptions.DiscoverMembers"/>.</summary>
+    /// <value>The default is null.</value>
+    public bool? DiscoverMembers { get; set; }
+
     /// <summary>See <see cref="CoordinationClientOptions.EndpointSelection"/>.</summary>
     /// <value>The default is null.</value>
     public EndpointSelection? EndpointSelection { get; set; }

@@ -27,10 +27,10 @@ internal class ClientScope
     {
     }
 
-    /// <summary>Cancels a token that is visible to the application. Only an expiry thread runs the callbacks itself.</summary>
+    /// <summary>Cancels a token that is visible to the application. Only a substitute for the pool runs the callbacks itself.</summary>
     public virtual void Cancel(CancellationTokenSource source)
     {
-        if (!ExpiryThread.TryCancel(source))
+        if (!LossNotices.TryCancel(source))
         {
             _ = source.CancelAsync();
         }

@@ -54,8 +54,8 @@ public sealed class CoordinationClient : IAsyncDisposable
         _root = new CoordinationNamespace(shared._root.Prefix, _connections, scope);
     }
 
-    /// <summary>Gets the addresses of the servers, without user names and passwords.</summary>
-    public IReadOnlyList<Uri> Endpoints => [.. _connections.Endpoints.All.Select(static endpoint => endpoint.Address)];
+    /// <summary>Gets the configured addresses of the servers, without user names and passwords.</summary>
+    public IReadOnlyList<Uri> Endpoints => [.. _connections.Endpoints.Seeds];
 
     /// <summary>Gets the namespace of the options. Recipes take it, or a namespace within it.</summary>
     public CoordinationNamespace Root => _root;
@@ -64,7 +64,7 @@ public sealed class CoordinationClient : IAsyncDisposable
     internal string? Zone => _connections.Zone;
 
     /// <summary>Gets the id of the cluster that requests are restricted to; null if there is none.</summary>
-    internal string? PinnedCluster => _connections.Endpoints.Pin?.Id;
+    internal string? PinnedCluster => _connections.Endpoints.Pin.Id;
 
     /// <summary>Gets the client for keys and values in the namespace of the options.</summary>
     public KeyValueClient KeyValues => _root.KeyValues;
@@ -83,6 +83,9 @@ public sealed class CoordinationClient : IAsyncDisposable
 
     /// <summary>Gets the client for partitions.</summary>
     internal PartitionClient Partitions => new(_connections.UnaryCaller);
+
+    /// <summary>Gets the components that the client shares with its namespaces.</summary>
+    internal Connections Connections => _connections;
 
     /// <summary>Gets the caller for methods that have no client of their own.</summary>
     internal UnaryCaller UnaryCaller => _connections.UnaryCaller;

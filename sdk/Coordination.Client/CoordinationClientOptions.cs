@@ -26,6 +26,14 @@ public sealed class CoordinationClientOptions
     /// </summary>
     public IList<Uri> Endpoints { get; } = [];
 
+    /// <summary>
+    /// Gets or sets a value that indicates whether the client also uses the other members of its cluster, and members that are added later.
+    /// It does so only if one of <see cref="Endpoints"/> is a URL that a member advertises, so not behind NAT or a balancer. It learns the
+    /// members while it has a lease or a watch, from servers since 0.4.0.
+    /// </summary>
+    /// <value>The default is true.</value>
+    public bool DiscoverMembers { get; set; } = true;
+
     /// <summary>Gets or sets how the client selects one of the healthy endpoints for a call.</summary>
     /// <value>The default is <see cref="EndpointSelection.Sticky"/>.</value>
     public EndpointSelection EndpointSelection { get; set; } = EndpointSelection.Sticky;

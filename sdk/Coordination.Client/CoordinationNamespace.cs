@@ -47,9 +47,6 @@ public sealed class CoordinationNamespace
     /// <summary>Gets the lock stream of the client.</summary>
     internal LockStream LockStream => _connections.Locks;
 
-    /// <inheritdoc cref="LeaseKeeper.Standby"/>
-    internal StandbyKeeper? Standby => _connections.Keeper.Standby;
-
     /// <inheritdoc cref="CoordinationClientOptions.FeedLimits"/>
     internal Func<IFeedLimit>? FeedLimits => _connections.Options.FeedLimits;
 

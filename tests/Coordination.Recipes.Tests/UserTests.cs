@@ -78,7 +78,7 @@ public sealed class UserTests
             await root.KeyValues.PutAsync($"{prefix}{number}", "", new PutOptions { Lease = sessions[^1].Id }, Cancelled);
         }
 
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
 
         await Eventually.Holds(() => allowed.TrueForAll(IsRenewed));
         Assert.DoesNotContain(denied, IsRenewed);

@@ -14,7 +14,7 @@ internal sealed class KeptKey(CoordinationNamespace store, Key key, TimeSpan tim
     private static readonly TimeSpan RefusedDelay = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private readonly RegisteredKey _key = new(store, key);
+    private readonly RegisteredKey _key = new(store, key, timeToLive);
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _replaced = new();
     private readonly SemaphoreSlim _changed = new(0);

@@ -4,7 +4,7 @@ namespace Coordination.Recipes;
 /// Writes and observes the key of a <see cref="KeptKey"/> on the client's lock stream. If the server has no such stream, or refuses an
 /// operation, it uses transactions and a watch. Thread-safe.
 /// </summary>
-internal sealed class RegisteredKey(CoordinationNamespace store, Key key)
+internal sealed class RegisteredKey(CoordinationNamespace store, Key key, TimeSpan timeToLive)
 {
     /// <summary>Writes the key, whoever has it. Returns the revision.</summary>
     public async Task<long> TakeOverAsync(Value value, LeaseId lease, CancellationToken cancellationToken)
@@ -50,7 +50,7 @@ internal sealed class RegisteredKey(CoordinationNamespace store, Key key)
     /// <summary>Passes the states of the key after a revision to a function, until that returns true. Returns that state.</summary>
     public async Task<KeyState> ObserveAsync(long writtenAt, Predicate<KeyState> isReached, CancellationToken cancellationToken)
     {
-        if (store.LockStream.TryBegin(StreamedKey.Observe(store.Prefix.Append(key))) is { } ticket)
+        if (store.LockStream.TryBegin(StreamedKey.Observe(store.Prefix.Append(key), timeToLive)) is { } ticket)
         {
             try
             {

@@ -4,7 +4,7 @@ namespace Coordination.Recipes;
 
 /// <summary>The right that a key gives to its holder. It is lost with the session, and when the key is removed. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The sources have no timer and no handle, and their tokens outlive the ownership.")]
-internal sealed class KeyOwnership : IHeldKey
+internal sealed class KeyOwnership
 {
     private readonly CancellationTokenSource _watching = new();
     private readonly CoordinationNamespace _store;
@@ -26,10 +26,9 @@ internal sealed class KeyOwnership : IHeldKey
     {
         (_store, _session, _entry, Holder) = (store, session, entry, holder);
         _lost = endsSession ? null : new CancellationTokenSource();
-        store.Standby?.Add(this);
         _sessionLoss = session.LostToken.UnsafeRegister(static ownership => ((KeyOwnership)ownership!).OnSessionLost(), this);
         _ = WatchAsync(entry?.WaitForRemovalAsync(_watching.Token)
-            ?? RemovalWatch.WaitAsync(store, holder, session.TimeToLive, confirm: null, _watching.Token));
+            ?? RemovalWatch.WaitAsync(store, holder, session, confirm: null, _watching.Token));
     }
 
     public OwnedKey Holder { get; }
@@ -40,20 +39,8 @@ internal sealed class KeyOwnership : IHeldKey
 
     public TimeSpan Remaining => _session.Remaining;
 
-    Key IHeldKey.Key => _store.Prefix.Append(Holder.Key);
-
-    long IHeldKey.CreateRevision => Holder.Revision;
-
-    LeaseId IHeldKey.Lease => _session.Id;
-
-    LockEntry? IHeldKey.Entry => _entry?.Rules;
-
     /// <summary>Called before the holder tries to delete the key itself. The loss of the session still counts.</summary>
-    public void IgnoreRemoval()
-    {
-        _watching.Cancel();
-        _store.Standby?.Remove(this);
-    }
+    public void IgnoreRemoval() => _watching.Cancel();
 
     /// <summary>Called before the holder gives up the key.</summary>
     public void StopWatching()
@@ -66,10 +53,6 @@ internal sealed class KeyOwnership : IHeldKey
             _sessionLoss.Unregister();
         }
     }
-
-    bool IHeldKey.IsWaiterName(ReadOnlySpan<byte> name) => WaiterKeys.IsWaiterName(name);
-
-    void IHeldKey.OnRemoved() => _ = WatchAsync(Task.FromResult(!_watching.IsCancellationRequested));
 
     private void OnSessionLost()
     {
@@ -85,8 +68,12 @@ internal sealed class KeyOwnership : IHeldKey
         }
 
         _isRemoved = true;
-        _store.Standby?.Remove(this);
-        if (_lost is null)
+        if (_lost is null && _entry is { IsUnconfirmed: true })
+        {
+            // A revocation would pass the lock on while the holder's work is still being stopped.
+            _session.Abandon();
+        }
+        else if (_lost is null)
         {
             await _session.RevokeAsync(LeaseLossCause.KeyRemoved).ConfigureAwait(false);
         }

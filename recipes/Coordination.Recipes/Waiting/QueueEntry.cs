@@ -21,11 +21,11 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     /// <summary>Gets a value that indicates whether every request that can create the key has got its response.</summary>
     public bool IsSettled { get; private set; } = true;
 
-    /// <summary>Gets a value that indicates whether a server has already pushed the loss of the key.</summary>
-    public bool IsRemoved => _streamed?.Ended is { IsCompletedSuccessfully: true, Result: LockOutcome.Lost };
+    /// <summary>Gets a value that indicates whether the session has already reported the loss of the key.</summary>
+    public bool IsRemoved => _streamed?.Ended is { IsCompletedSuccessfully: true, Result: LockOutcome.Lost or LockOutcome.Unconfirmed };
 
-    /// <summary>Gets the rules of the queue.</summary>
-    public LockEntry Rules => queue.Describe(key, value: default, session.Id, canWait: true, retriedKey: default);
+    /// <summary>Gets a value that indicates whether the hold has ended although its key may still exist.</summary>
+    public bool IsUnconfirmed => _streamed?.Ended is { IsCompletedSuccessfully: true, Result: LockOutcome.Unconfirmed };
 
     /// <summary>Adds a waiter whose lease has no other key; see <see cref="WaiterQueue.TryEnterAsync"/>.</summary>
     public async Task<WaiterStatus?> TryEnterAsync(Value value, bool canWait, CancellationToken cancellationToken)
@@ -85,14 +85,14 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
             ? Accept(end)
             : await queue.WaitForHeadAsync(Waiter, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Returns true when the hold is lost, and false when the token is cancelled or the client is disposed.</summary>
+    /// <summary>Returns true when the hold is lost. After a release, it returns false or never.</summary>
     public async Task<bool> WaitForRemovalAsync(CancellationToken released)
     {
         // Unless a stream has ended since, the first read comes right after the grant.
         var isJustGranted = _streamed is null or { Token: 0 };
-        return _streamed is not null && await _streamed.Ended.ConfigureAwait(false) is not LockOutcome.Refused and var end
-            ? end == LockOutcome.Lost && !released.IsCancellationRequested
-            : await RemovalWatch.WaitAsync(store, Waiter, session.TimeToLive, ConfirmAsync, released).ConfigureAwait(false);
+        return _streamed is not null && await _streamed.Dropped.ConfigureAwait(false) != LockOutcome.Refused
+            ? !released.IsCancellationRequested
+            : await RemovalWatch.WaitAsync(store, Waiter, session, ConfirmAsync, released).ConfigureAwait(false);
 
         async Task ConfirmAsync(CancellationToken token)
         {
@@ -124,7 +124,8 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
         }
     }
 
-    private StreamedLock? TryBegin(in LockEntry entry) => store.LockStream.TryBegin(new StreamedLock(entry));
+    private StreamedLock? TryBegin(in LockEntry entry) =>
+        store.LockStream.TryBegin(new StreamedLock(entry) { TimeToLive = session.TimeToLive });
 
     private WaiterStatus Accept(LockOutcome outcome)
     {

@@ -15,10 +15,25 @@ internal static class RemovalWatch
     /// <summary>Returns true when the key is gone, and false when the token is cancelled or the client is disposed.</summary>
     /// <param name="store">The namespace of the key.</param>
     /// <param name="holder">The key.</param>
-    /// <param name="timeToLive">The time to live of its session.</param>
+    /// <param name="session">Its session.</param>
     /// <param name="confirm">Called after each read of the key. It throws a <see cref="LockLostException"/> to report a loss.</param>
     /// <param name="released">Ends the watch.</param>
     public static async Task<bool> WaitAsync(
+        CoordinationNamespace store, OwnedKey holder, LeaseSession session, Func<CancellationToken, Task>? confirm,
+        CancellationToken released)
+    {
+        var watching = WatchAsync(store, holder, session.TimeToLive, confirm, released);
+        if (store.LockStream.TryBegin(new ObservedHold(store.Prefix.Append(holder.Key), session)) is not { } observed)
+        {
+            return await watching.ConfigureAwait(false);
+        }
+
+        var first = await Task.WhenAny(watching, observed.Removed).ConfigureAwait(false);
+        store.LockStream.Forget(observed);
+        return first == watching ? await watching.ConfigureAwait(false) : !released.IsCancellationRequested;
+    }
+
+    private static async Task<bool> WatchAsync(
         CoordinationNamespace store, OwnedKey holder, TimeSpan timeToLive, Func<CancellationToken, Task>? confirm,
         CancellationToken released)
     {

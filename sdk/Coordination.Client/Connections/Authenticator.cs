@@ -48,9 +48,6 @@ internal sealed class Authenticator
     /// <summary>Gets a value that indicates whether the client has a user.</summary>
     public bool HasUser => _request is not null;
 
-    /// <summary>Gets the current token, if there is one.</summary>
-    public string? Token => Current?.Token;
-
     /// <summary>Gets the current headers; null if the client must sign in first.</summary>
     public CallHeaders? Current => Volatile.Read(ref _headers);
 
@@ -95,6 +92,19 @@ internal sealed class Authenticator
         }
 
         return true;
+    }
+
+    /// <summary>Like <see cref="Forget"/>. Null stands for a sign-in whose token the client has never got.</summary>
+    public bool TryForget(CallHeaders? rejected) => rejected is null ? HasUser : Forget(rejected);
+
+    /// <summary>Uses a token that a member has sent to the session. Returns its headers; null for a client without a user.</summary>
+    public CallHeaders? Accept(string token)
+    {
+        lock (_lock)
+        {
+            _rejection = default;
+            return HasUser ? _headers = CallHeaders.Of(token) : null;
+        }
     }
 
     /// <summary>Signs in and replaces the current token. Does not wait for the shared request, whose server may be unresponsive.</summary>

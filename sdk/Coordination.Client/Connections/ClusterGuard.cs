@@ -18,43 +18,38 @@ internal sealed class ClusterGuard(ClusterPin pin, Uri address, Action<Uri>? onP
     /// <summary>The end of the value in the response of a member without a leader.</summary>
     public const string NoLeader = ";no-leader";
 
+    private readonly ClusterCheck _check = new(pin, address, onPinned);
+
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-        request.Headers.NonValidated.Contains(Header)
+        !pin.IsOn || request.Headers.NonValidated.Contains(Header)
             ? base.SendAsync(request, cancellationToken)
             : SendPinnedAsync(request, cancellationToken);
 
+    private static string? Find(HttpResponseMessage response, string name) =>
+        response.Headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
+
     private async Task<HttpResponseMessage> SendPinnedAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var expected = pin.Id;
-        request.Headers.TryAddWithoutValidation(Header, expected ?? Any);
+        var expected = _check.Expected;
+        request.Headers.TryAddWithoutValidation(Header, expected);
         HttpResponseMessage response;
-        string? named = null, cluster = null;
-        var restored = 0UL;
         try
         {
             response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
-            named = response.Headers.NonValidated.TryGetValues(Header, out var values) ? values.ToString() : null;
-            cluster = named?.Replace(NoLeader, "", StringComparison.Ordinal);
-            _ = response.Headers.NonValidated.TryGetValues(RestoredHeader, out var time) && ulong.TryParse(time.ToString(), out restored);
         }
-        finally
+        catch
         {
-            if (pin.Observe(address, cluster, hasLeader: cluster is not null && cluster == named, restored))
-            {
-                onPinned?.Invoke(address);
-            }
+            _check.Observe(expected, named: null, restored: null);
+            throw;
         }
 
-        if (cluster is null || (expected ?? pin.Id) is not { } own || own == cluster)
+        if (_check.Observe(expected, Find(response, Header), Find(response, RestoredHeader)) is not { } foreign)
         {
             return response;
         }
 
         // A request that was sent before the cluster was known may have been processed.
         response.Dispose();
-        throw new HttpRequestException(
-            expected is null ? HttpRequestError.Unknown : HttpRequestError.ConnectionError,
-            $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
-            + "After a restore, stop all old members. After undoing one, restart this client.");
+        throw new HttpRequestException(expected == Any ? HttpRequestError.Unknown : HttpRequestError.ConnectionError, foreign);
     }
 }

@@ -22,10 +22,25 @@ internal sealed class ClusterPin(int endpointCount)
     /// <summary>The cluster at each endpoint that was tried since the first replacement.</summary>
     private readonly Dictionary<Uri, string?> _tried = [];
     private volatile string? _id;
+    private volatile bool _isOn = true;
+    private int _endpointCount = endpointCount;
     private ulong _restored;
 
     /// <summary>Gets the id of the client's cluster; null until it is known.</summary>
     public string? Id => _id;
+
+    /// <summary>Gets a value that indicates whether requests name the cluster. A client with one endpoint has no choice.</summary>
+    public bool IsOn { get => _isOn; init => _isOn = value; }
+
+    /// <summary>Called when members were discovered, or have left.</summary>
+    public void SetEndpointCount(int count)
+    {
+        lock (_lock)
+        {
+            (_endpointCount, _isOn) = (count, _isOn || count > 1);
+            EndSearchLocked();
+        }
+    }
 
     /// <summary>Records the result of a request, and returns whether <see cref="Id"/> has changed.</summary>
     /// <param name="endpoint">The endpoint.</param>
@@ -88,7 +103,7 @@ internal sealed class ClusterPin(int endpointCount)
 
     /// <summary>The counts distinguish an election in the client's cluster from a minority that was not restored.</summary>
     private bool IsSuccessorLocked(Uri endpoint, string? cluster) =>
-        _replaced.ContainsKey(endpoint) && _tried.Count == endpointCount && CountLocked(cluster) > CountLocked(_id);
+        _replaced.ContainsKey(endpoint) && _tried.Count >= _endpointCount && CountLocked(cluster) > CountLocked(_id);
 
     private int CountLocked(string? cluster) => _tried.Values.Count(found => found == cluster);
 

@@ -11,12 +11,14 @@ internal sealed class Connections : IAsyncDisposable
         Authenticator = new Authenticator(options, Telemetry);
         Leaders = options.PreferLeader ? new LeaderTracker(Endpoints, Authenticator, options, Telemetry) : null;
         Zone = string.IsNullOrWhiteSpace(options.Zone) ? null : options.Zone.Trim();
-        Zones = Zone is not null && Endpoints.All.Count > 1 ? new ZoneLocator(Endpoints, Authenticator, Zone, options) : null;
-        LockLeaders = Leaders
-            ?? (Zone is null && Endpoints.All.Count > 1 ? new LeaderTracker(Endpoints, Authenticator, options, telemetry: null) : null);
+        Members = options is { DiscoverMembers: true, CallInvokers: null } ? new MemberDiscovery(this) : null;
+        var hasChoice = Endpoints.All.Count > 1 || Members is not null;
+        Zones = Zone is not null && hasChoice ? new ZoneLocator(Endpoints, Authenticator, Zone, options) : null;
+        LockLeaders = Leaders ?? (Zone is null && hasChoice ? new LeaderTracker(Endpoints, Authenticator, options, telemetry: null) : null);
         UnaryCaller = new UnaryCaller(Endpoints, Authenticator, Leaders, Zones, options, Telemetry);
+        Keeper = new LeaseKeeper(this, SuspendAwareTime.For(options.TimeProvider));
+        Session = new ClientSession(this, Keeper.Time);
         Locks = new LockStream(this);
-        Keeper = new LeaseKeeper(Endpoints, Authenticator, Zones, Locks, options, Telemetry);
         Spares = new SpareLeases(Keeper.Time);
     }
 
@@ -40,7 +42,12 @@ internal sealed class Connections : IAsyncDisposable
     /// <summary>Gets the search for endpoints in the client's zone; null without a zone or a choice.</summary>
     public ZoneLocator? Zones { get; }
 
+    /// <summary>Gets the discovery of further endpoints; null if it is off.</summary>
+    public MemberDiscovery? Members { get; }
+
     public UnaryCaller UnaryCaller { get; }
+
+    public ClientSession Session { get; }
 
     public LeaseKeeper Keeper { get; }
 
@@ -52,7 +59,11 @@ internal sealed class Connections : IAsyncDisposable
     {
         await Spares.DisposeAsync().ConfigureAwait(false);
         await Keeper.DisposeAsync().ConfigureAwait(false);
-        await Locks.DisposeAsync().ConfigureAwait(false);
+        if (Members is not null)
+        {
+            await Members.DisposeAsync().ConfigureAwait(false);
+        }
+
         if (LockLeaders is not null)
         {
             await LockLeaders.DisposeAsync().ConfigureAwait(false);

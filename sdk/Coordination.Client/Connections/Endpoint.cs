@@ -64,8 +64,11 @@ internal sealed class Endpoint : IDisposable
 
     public WatchProbe WatchProbe { get; }
 
+    /// <summary>Gets the check of the cluster for requests that do not use the channel; null if they need none.</summary>
+    public ClusterCheck? Guard => _pin is { IsOn: true } ? new ClusterCheck(_pin, Address, _onPinned) : null;
+
     /// <summary>Gets the URL of requests. Servers on unix sockets ignore the host name.</summary>
-    private Uri Url => EndpointAddress.FindSocketFile(Address) is null
+    public Uri Url => EndpointAddress.FindSocketFile(Address) is null
         ? Address
         : new Uri(Address.Scheme == "unix" ? "http://localhost" : "https://localhost");
 

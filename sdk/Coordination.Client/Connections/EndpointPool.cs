@@ -1,8 +1,9 @@
 namespace Coordination.Client;
 
 /// <summary>
-/// The endpoints of a client and their health. An endpoint that failed is avoided for a time that doubles with each consecutive failure,
-/// unless all endpoints are unhealthy. Endpoints in the zone of the client come first. Thread-safe.
+/// The endpoints of a client and their health: the configured ones, and the members that it has discovered. An endpoint that failed is
+/// avoided for a time that doubles with each consecutive failure, unless all endpoints are unhealthy. Endpoints in the zone of the client
+/// come first. Thread-safe.
 /// </summary>
 internal sealed class EndpointPool : IDisposable
 {
@@ -10,29 +11,30 @@ internal sealed class EndpointPool : IDisposable
     private static readonly TimeSpan BackoffMax = TimeSpan.MaxValue / 2;
 
     private readonly Lock _lock = new();
-    private readonly IReadOnlyList<Endpoint> _endpoints;
-    private readonly Health[] _health;
-    private readonly bool[] _isNear;
-    private readonly EndpointOutage[] _outages;
+
+    /// <summary>Includes former members, because calls can still use their connections.</summary>
+    private readonly Dictionary<Uri, PooledEndpoint> _known = [];
     private readonly ClusterOutage _outage;
+    private readonly CoordinationClientOptions _options;
     private readonly EndpointSelection _selection;
     private readonly TimeSpan _backoffMin;
     private readonly TimeSpan _backoffMax;
     private readonly TimeProvider _time;
     private readonly Telemetry _telemetry;
     private readonly long _began;
+    private PooledEndpoint[] _used;
+    private volatile IReadOnlyList<Endpoint> _all;
     private int _first;
     private long _failures;
+    private bool _isDisposed;
 
     public EndpointPool(CoordinationClientOptions options, Telemetry telemetry)
     {
-        _telemetry = telemetry;
-        Uri[] addresses = [.. options.ReadEndpoints([]).Distinct()];
-        Pin = addresses.Length > 1 ? new ClusterPin(addresses.Length) : null;
-        _endpoints = [.. addresses.Select(address => new Endpoint(address, options, Pin, IdentifyOthers))];
-        _health = new Health[_endpoints.Count];
-        _isNear = new bool[_endpoints.Count];
-        _outages = [.. _endpoints.Select(_ => new EndpointOutage())];
+        (_options, _telemetry) = (options, telemetry);
+        Seeds = [.. options.ReadEndpoints([]).Distinct()];
+        Pin = new ClusterPin(Seeds.Count) { IsOn = Seeds.Count > 1 };
+        _used = [.. Seeds.Select(GetOrAddLocked)];
+        _all = [.. _used.Select(static used => used.Endpoint)];
         _selection = options.EndpointSelection;
         _backoffMin = options.EndpointBackoffMin;
         _backoffMax = options.EndpointBackoffMax < BackoffMax ? options.EndpointBackoffMax : BackoffMax;
@@ -65,16 +67,28 @@ internal sealed class EndpointPool : IDisposable
         {
             lock (_lock)
             {
-                return _isNear.AsSpan().Contains(true);
+                return FindNearLocked() is not null;
             }
         }
     }
 
-    /// <summary>Gets the choice of the cluster; null if there is only one endpoint.</summary>
-    public ClusterPin? Pin { get; }
+    /// <summary>Gets the choice of the cluster.</summary>
+    public ClusterPin Pin { get; }
 
-    /// <summary>Gets all endpoints.</summary>
-    public IReadOnlyList<Endpoint> All => _endpoints;
+    /// <summary>Gets the configured addresses. They stay endpoints, because a restored cluster can return there.</summary>
+    public IReadOnlyList<Uri> Seeds { get; }
+
+    /// <summary>Gets the current endpoints, the configured ones first.</summary>
+    public IReadOnlyList<Endpoint> All => _all;
+
+    /// <summary>Returns a current or former endpoint.</summary>
+    public Endpoint Get(Uri address)
+    {
+        lock (_lock)
+        {
+            return _known[address].Endpoint;
+        }
+    }
 
     /// <summary>
     /// Returns the endpoint for the next call: a healthy one, or the one that failed longest ago, so that a call's attempts reach them all.
@@ -85,30 +99,53 @@ internal sealed class EndpointPool : IDisposable
         lock (_lock)
         {
             var now = Now;
-            if (preferred is not null && _health[IndexOfLocked(preferred)].AvoidedUntil <= now)
+            if (preferred is not null && _known[preferred.Address] is { HasLeft: false } wanted && wanted.AvoidedUntil <= now)
             {
                 return preferred;
             }
 
             var chosen = _first;
-            var hasNear = _isNear.AsSpan().Contains(true);
-            for (var step = 0; step < _endpoints.Count; step++)
+            var hasNear = FindNearLocked() is not null;
+            for (var step = 0; step < _used.Length; step++)
             {
-                var candidate = (_first + step) % _endpoints.Count;
-                if (hasNear ? _isNear[candidate] : _health[candidate].AvoidedUntil <= now)
+                var candidate = (_first + step) % _used.Length;
+                if (hasNear ? _used[candidate].IsNear : IsUsableLocked(_used[candidate], now))
                 {
                     chosen = candidate;
                     break;
                 }
 
-                if (_health[candidate].LastFailure < _health[chosen].LastFailure)
+                if (_used[candidate].LastFailure < _used[chosen].LastFailure)
                 {
                     chosen = candidate;
                 }
             }
 
-            _first = _selection == EndpointSelection.Sticky ? chosen : (chosen + 1) % _endpoints.Count;
-            return _endpoints[chosen];
+            _first = _selection == EndpointSelection.Sticky ? chosen : (chosen + 1) % _used.Length;
+            return _used[chosen].Endpoint;
+        }
+    }
+
+    /// <summary>Returns all addresses for a caller that tries them in turn, beginning with that of <see cref="Choose"/>.</summary>
+    public List<Uri> Rank(Endpoint? preferred)
+    {
+        var first = Choose(preferred);
+        lock (_lock)
+        {
+            return
+            [
+                .. _used.OrderBy(used => (used.Endpoint != first, used.HasLeft, !used.IsNear, used.LastFailure))
+                    .Select(static used => used.Endpoint.Address),
+            ];
+        }
+    }
+
+    /// <summary>Returns an endpoint in the client's zone; null if there is none, or if an address is one.</summary>
+    public Endpoint? FindNearer(Uri address)
+    {
+        lock (_lock)
+        {
+            return _known[address].IsNear ? null : FindNearLocked()?.Endpoint;
         }
     }
 
@@ -117,8 +154,42 @@ internal sealed class EndpointPool : IDisposable
     {
         lock (_lock)
         {
-            _isNear[IndexOfLocked(endpoint)] = isNear;
+            _known[endpoint.Address].IsNear = isNear;
         }
+    }
+
+    /// <summary>Replaces the discovered endpoints. Returns whether they have changed.</summary>
+    /// <param name="members">The addresses of the members.</param>
+    /// <param name="source">The endpoint that has listed them.</param>
+    /// <param name="cluster">The id of its cluster.</param>
+    public bool SetMembers(IReadOnlyList<Uri> members, Uri source, string cluster)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+            {
+                return false;
+            }
+
+            PooledEndpoint[] used = [.. Seeds.Union(members).Select(GetOrAddLocked)];
+            foreach (var (address, known) in _known)
+            {
+                known.SetListed(members.Contains(address));
+            }
+
+            if (used.SequenceEqual(_used))
+            {
+                return false;
+            }
+
+            IReadOnlyList<Endpoint> all = [.. used.Select(static each => each.Endpoint)];
+            Pin.Observe(source, cluster, hasLeader: true);
+            Pin.SetEndpointCount(used.Length);
+            (_first, _used, _all) = (Math.Max(0, Array.IndexOf(used, _used[_first])), used, all);
+        }
+
+        IdentifyOthers(source);
+        return true;
     }
 
     /// <summary>Returns whether a call may send a request. False during a long outage in which requests would only time out.</summary>
@@ -137,93 +208,78 @@ internal sealed class EndpointPool : IDisposable
     }
 
     /// <summary>Marks an endpoint as healthy after a response, even if that was an error.</summary>
-    public void ReportAnswer(Endpoint endpoint)
+    public void ReportAnswer(Endpoint endpoint) => NoteAnswer(endpoint.Address)?.Invoke();
+
+    /// <summary>Like <see cref="ReportAnswer"/>, but returns the log entry for another thread; null for none.</summary>
+    public Action? NoteAnswer(Uri address)
     {
-        TimeSpan? outage = null;
         lock (_lock)
         {
             _outage.End();
-            var index = IndexOfLocked(endpoint);
-            if (_health[index].Failures > 0)
-            {
-                outage = _outages[index].End(Now);
-                _health[index] = default;
-            }
+            return _known[address] is { Failures: > 0 } known && known.Recover(Now) is { } outage ? Describe(address, outage) : null;
         }
 
-        if (outage is { } duration)
-        {
-            _telemetry.EndpointRespondsAgain(endpoint.Address, duration);
-        }
+        Action Describe(Uri endpoint, TimeSpan outage) => () => _telemetry.EndpointRespondsAgain(endpoint, outage);
     }
 
     /// <summary>Marks an endpoint as unhealthy, because it did not respond or cannot serve.</summary>
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="reason">The reason, for the log.</param>
     /// <param name="duration">How long a caller waited for the endpoint; zero if that is not known.</param>
-    public void ReportFailure(Endpoint endpoint, string reason, TimeSpan duration = default)
+    public void ReportFailure(Endpoint endpoint, string reason, TimeSpan duration = default) =>
+        NoteFailure(endpoint.Address, reason, duration)?.Invoke();
+
+    /// <summary>Like <see cref="ReportFailure"/>, but returns the log entry for another thread; null for none.</summary>
+    public Action? NoteFailure(Uri address, string reason, TimeSpan duration)
     {
-        TimeSpan backoff;
-        bool isFirstFailure;
         lock (_lock)
         {
-            var index = IndexOfLocked(endpoint);
-            ref var health = ref _health[index];
-            _isNear[index] = false;
-            var now = Now;
-            _outage.Fail(now, $"{endpoint.Address}: {reason}", duration);
-            health = health with { LastFailure = ++_failures };
-            if (health.AvoidedUntil > now && health.Failures > 0)
+            var (known, now) = (_known[address], Now);
+            _outage.Fail(now, $"{address}: {reason}", duration);
+            (known.IsNear, known.LastFailure) = (false, ++_failures);
+            if (known.AvoidedUntil > now && known.Failures > 0)
             {
                 // Concurrent calls that fail for the same reason count as one failure.
-                return;
+                return null;
             }
 
-            backoff = Backoff.GetLimit(_backoffMin, _backoffMax, health.Failures);
-            health = new Health(health.Failures + 1, now + backoff, health.LastFailure);
-            isFirstFailure = _outages[index].Fail(now);
-            if (_first == index)
-            {
-                // The next call uses another endpoint, even after the back-off.
-                _first = (index + 1) % _endpoints.Count;
-            }
+            var backoff = Backoff.GetLimit(_backoffMin, _backoffMax, known.Failures);
+            var isFirstFailure = known.Fail(now, backoff);
+
+            // The next call uses another endpoint, even after the back-off.
+            _first = _used[_first] == known ? (_first + 1) % _used.Length : _first;
+            return () => _telemetry.EndpointFailed(address, reason, isFirstFailure, backoff);
         }
-
-        _telemetry.EndpointFailed(endpoint.Address, reason, isFirstFailure, backoff);
     }
 
     public void Dispose()
     {
-        foreach (var endpoint in _endpoints)
+        lock (_lock)
         {
-            endpoint.Dispose();
+            _isDisposed = true;
+        }
+
+        foreach (var known in _known.Values)
+        {
+            known.Endpoint.Dispose();
         }
     }
 
     /// <summary>Finds the cluster's other endpoints while it is alive. The one in use may not return after a restore.</summary>
     private void IdentifyOthers(Uri known)
     {
-        foreach (var endpoint in _endpoints.Where(endpoint => endpoint.Address != known))
+        foreach (var endpoint in _all.Where(endpoint => endpoint.Address != known))
         {
-            _ = endpoint.IdentifyAsync();
+            _ = Task.Run(endpoint.IdentifyAsync);
         }
     }
 
-    private int IndexOfLocked(Endpoint endpoint)
-    {
-        for (var index = 0; index < _endpoints.Count; index++)
-        {
-            if (ReferenceEquals(_endpoints[index], endpoint))
-            {
-                return index;
-            }
-        }
+    private PooledEndpoint GetOrAddLocked(Uri address) =>
+        _known.GetValueOrDefault(address) ?? (_known[address] = new PooledEndpoint(new Endpoint(address, _options, Pin, IdentifyOthers)));
 
-        throw new ArgumentException($"{endpoint.Address} is not of this pool.", nameof(endpoint));
-    }
+    private PooledEndpoint? FindNearLocked() => Array.Find(_used, static used => used is { IsNear: true, HasLeft: false });
 
-    /// <param name="Failures">The number of consecutive failures.</param>
-    /// <param name="AvoidedUntil">The end of the back-off on the pool's clock; zero for a healthy endpoint.</param>
-    /// <param name="LastFailure">The position of its last failure among those of all endpoints.</param>
-    private readonly record struct Health(int Failures, TimeSpan AvoidedUntil, long LastFailure);
+    /// <summary>The configured address of a former member gets calls only when all members have failed.</summary>
+    private bool IsUsableLocked(PooledEndpoint endpoint, TimeSpan now) =>
+        endpoint.AvoidedUntil <= now && !(endpoint.HasLeft && Array.Exists(_used, static used => used is { HasLeft: false, Failures: 0 }));
 }

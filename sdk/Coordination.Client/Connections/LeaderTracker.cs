@@ -55,8 +55,9 @@ internal sealed class LeaderTracker : IAsyncDisposable
 
     private async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(_endpoints.All.Select(endpoint => AskAsync(endpoint, cancellationToken))).ConfigureAwait(false);
-        var routes = RouteTable.Of(answers.SelectMany((answer, i) => answer.Select(route => (_endpoints.All[i], route))));
+        var all = _endpoints.All;
+        var answers = await Task.WhenAll(all.Select(endpoint => AskAsync(endpoint, cancellationToken))).ConfigureAwait(false);
+        var routes = RouteTable.Of(answers.SelectMany((answer, i) => answer.Select(route => (all[i], route))));
         var found = routes.Find(default).Leader;
         bool hasChanged;
         lock (_lock)

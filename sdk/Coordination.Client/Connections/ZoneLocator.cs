@@ -29,8 +29,9 @@ internal sealed class ZoneLocator : IAsyncDisposable
     }
 
     /// <summary>Starts a search if one is due, and returns the latest search.</summary>
-    public Task SearchIfDueAsync() =>
-        _searches.RunIfOlderAsync(_endpoints.HasNear ? PauseMax : Backoff.GetLimit(PauseMin, PauseMax, _searchesInVain));
+    public Task SearchIfDueAsync() => _endpoints.All.Count == 1
+        ? Task.CompletedTask
+        : _searches.RunIfOlderAsync(_endpoints.HasNear ? PauseMax : Backoff.GetLimit(PauseMin, PauseMax, _searchesInVain));
 
     /// <summary>Waits briefly for a search, unless an endpoint of the zone is known.</summary>
     public async Task WaitAsync(CancellationToken cancellationToken)

@@ -79,15 +79,21 @@ internal static class CallFailure
     public static bool IsOutOfWatchMemory(string detail) =>
         detail.StartsWith("coordination: this member has no memory for more watches", StringComparison.Ordinal);
 
-    public static FailureKind KindOf(RpcException error)
+    /// <summary>Returns whether the server does not accept the client's user. The caller checks whether a new token can help.</summary>
+    public static bool IsAccessDenied(Status status) =>
+        ErrorOf(status) is CoordinationError.Unauthenticated or CoordinationError.PermissionDenied;
+
+    public static FailureKind KindOf(RpcException error) => KindOf(error.Status);
+
+    public static FailureKind KindOf(Status status)
     {
-        if (NotBegun.Contains(error.Status.Detail) || error.Status.Detail.StartsWith(IsWitness, StringComparison.Ordinal)
-            || WasNeverSent(error.Status.DebugException))
+        if (NotBegun.Contains(status.Detail) || status.Detail.StartsWith(IsWitness, StringComparison.Ordinal)
+            || WasNeverSent(status.DebugException))
         {
             return FailureKind.NotDone;
         }
 
-        return error.StatusCode switch
+        return status.StatusCode switch
         {
             StatusCode.InvalidArgument or StatusCode.NotFound or StatusCode.AlreadyExists or StatusCode.PermissionDenied
                 or StatusCode.FailedPrecondition or StatusCode.OutOfRange or StatusCode.Unimplemented or StatusCode.ResourceExhausted
@@ -95,7 +101,7 @@ internal static class CallFailure
             StatusCode.Unavailable or StatusCode.Cancelled or StatusCode.DeadlineExceeded or StatusCode.Aborted => FailureKind.Interrupted,
 
             // A connection that breaks during a response is an internal error with a cause; an error of the server has none.
-            _ => error.Status.DebugException is null ? FailureKind.Faulted : FailureKind.Interrupted,
+            _ => status.DebugException is null ? FailureKind.Faulted : FailureKind.Interrupted,
         };
     }
 

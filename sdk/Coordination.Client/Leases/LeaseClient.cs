@@ -175,8 +175,10 @@ public sealed class LeaseClient
         await _keeper.Crashes.StartAsync(this, _keeper.Stopping).WaitAsync(cancellationToken).ConfigureAwait(false);
         var (grant, sentAt, header) = await GrantToSessionAsync(timeToLive, cancellationToken).ConfigureAwait(false);
         _keeper.Crashes.Add(grant.Id);
-        var session = new LeaseSession(this, _keeper, scope, grant, sentAt) { RequestedTimeToLive = timeToLive };
-        _keeper.Add(session, header);
+        var lease = new KeptLease(grant.Id, grant.TimeToLive, sentAt, _keeper.Time);
+        lease.UpdateStore(header?.ClusterId ?? 0, header?.Revision ?? 0);
+        var session = new LeaseSession(this, _keeper, scope, lease) { RequestedTimeToLive = timeToLive };
+        _keeper.Add(lease);
         _keeper.Telemetry.Instruments.Sessions.Add(1);
         scope.Add(session);
         return session;

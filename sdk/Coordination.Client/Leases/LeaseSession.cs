@@ -20,31 +20,30 @@ public sealed class LeaseSession : IAsyncDisposable
     private readonly LeaseKeeper _keeper;
     private readonly ClientScope _scope;
     private readonly CancellationTokenSource _lost = new();
-    private readonly ITimer? _timer;
+
+    /// <summary>The lease and its deadline, which a borrower shares with its lender.</summary>
+    private readonly KeptLease _lease;
 
     /// <summary>The session that renews the lease, if this one has only borrowed it; see <see cref="SpareLeases"/>.</summary>
     private readonly LeaseSession? _lender;
     private readonly CancellationTokenRegistration _lenderLoss;
-    private long _renewedAt;
-    private TimeSpan _validFor;
     private LeaseLossCause _cause;
     private int _isDisposed;
 
     /// <param name="client">The client that revokes the lease.</param>
     /// <param name="keeper">The keeper that renews it.</param>
     /// <param name="scope">The scope of the client.</param>
-    /// <param name="grant">The response of the server.</param>
-    /// <param name="sentAt">The time at which the request was sent, on the keeper's clock.</param>
-    internal LeaseSession(LeaseClient client, LeaseKeeper keeper, ClientScope scope, LeaseGrant grant, long sentAt)
+    /// <param name="lease">The lease.</param>
+    internal LeaseSession(LeaseClient client, LeaseKeeper keeper, ClientScope scope, KeptLease lease)
     {
         _client = client;
         _keeper = keeper;
         _scope = scope;
-        Id = grant.Id;
-        TimeToLive = grant.TimeToLive;
+        _lease = lease;
+        Id = lease.Id;
+        TimeToLive = lease.TimeToLive;
         LostToken = _lost.Token;
-        _timer = keeper.Time.CreateTimer(_ => CheckExpiry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        Renewed(sentAt, grant.TimeToLive);
+        lease.OnEnded = OnLeaseEnded;
     }
 
     /// <summary>Initializes a session that is the only user of a lease until it returns or revokes it.</summary>
@@ -56,6 +55,7 @@ public sealed class LeaseSession : IAsyncDisposable
         _client = lender._client;
         _keeper = lender._keeper;
         _scope = scope;
+        _lease = lender._lease;
         Id = lender.Id;
         TimeToLive = lender.TimeToLive;
         LostToken = _lost.Token;
@@ -96,7 +96,7 @@ public sealed class LeaseSession : IAsyncDisposable
         {
             lock (_lock)
             {
-                return CauseLocked() == LeaseLossCause.None ? _lender?.Remaining ?? RemainingLocked() : TimeSpan.Zero;
+                return _cause == LeaseLossCause.None ? _lease.Remaining : TimeSpan.Zero;
             }
         }
     }
@@ -108,19 +108,7 @@ public sealed class LeaseSession : IAsyncDisposable
     /// Gets or sets a value that indicates whether the owner deletes or rewrites keys of this lease. If so, the session ends when the
     /// store is restored. Otherwise, renewals would keep the outdated keys from the backup alive.
     /// </summary>
-    internal bool HasChangingKeys { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-    /// <summary>Gets a value that indicates whether the time is up, but the timer has not fired.</summary>
-    internal bool IsEndOverdue
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _cause == LeaseLossCause.None && RemainingLocked() <= TimeSpan.Zero;
-            }
-        }
-    }
+    internal bool HasChangingKeys { get => _lease.HasChangingKeys; set => _lease.HasChangingKeys = value; }
 
     /// <summary>Gets a token that is cancelled when the client is disposed.</summary>
     internal CancellationToken ClientStopping => _keeper.Stopping;
@@ -145,9 +133,8 @@ public sealed class LeaseSession : IAsyncDisposable
             return;
         }
 
-        _keeper.Remove(this);
+        _keeper.Remove(_lease);
         _scope.Remove(this);
-        await _timer!.DisposeAsync().ConfigureAwait(false);
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0 || Cause == LeaseLossCause.GoneAtServer || ClientStopping.IsCancellationRequested)
         {
             return;
@@ -181,25 +168,8 @@ public sealed class LeaseSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Extends the session after a renewal.</summary>
-    /// <param name="sentAt">The time at which the renewal was sent.</param>
-    /// <param name="timeToLive">The time to live in the response of the server.</param>
-    internal void Renewed(long sentAt, TimeSpan timeToLive)
-    {
-        lock (_lock)
-        {
-            // A session that was reported as lost stays lost, even if the server still had the lease.
-            if (CauseLocked() != LeaseLossCause.None)
-            {
-                return;
-            }
-
-            // After a blocked thread pool, the stream's response can be older than the last renewal of the standby.
-            _renewedAt = _validFor > TimeSpan.Zero ? Math.Max(_renewedAt, sentAt) : sentAt;
-            _validFor = timeToLive * 0.9;
-            _timer!.Change(Durations.TimerDue(RemainingLocked()), Timeout.InfiniteTimeSpan);
-        }
-    }
+    /// <summary>Stops the renewal without a revocation, so the holder has the rest of the time to live to stop its work.</summary>
+    internal void Abandon() => (_lender ?? this).OnLeaseEnded(LeaseLossCause.NotRenewedInTime);
 
     /// <summary>Ends the session. Returns false when it had already ended.</summary>
     internal bool End(LeaseLossCause cause)
@@ -215,37 +185,29 @@ public sealed class LeaseSession : IAsyncDisposable
             _cause = cause = late == LeaseLossCause.None ? cause : late;
         }
 
-        if (_lender is null)
+        try
         {
-            _keeper.Telemetry.SessionEnded(Id, cause);
+            if (_lender is null)
+            {
+                _lease.End(cause);
+                _keeper.Telemetry.SessionEnded(Id, cause);
+            }
+        }
+        finally
+        {
+            // A logger that throws must not hide the loss.
+            _scope.Cancel(_lost);
         }
 
-        // On another thread: callbacks that throw or block must not stop the renewal of other leases.
-        _scope.Cancel(_lost);
         return true;
     }
 
-    /// <summary>Ends the session if its time is up.</summary>
-    internal void CheckExpiry()
+    /// <summary>A disposed client keeps the record of its leases, because their holders may still run.</summary>
+    private void OnLeaseEnded(LeaseLossCause cause)
     {
-        lock (_lock)
+        if (End(cause) && cause != LeaseLossCause.Disposed)
         {
-            if (_cause != LeaseLossCause.None)
-            {
-                return;
-            }
-
-            // The lease was renewed in between, or outlives the longest timer.
-            if (RemainingLocked() is var remaining && remaining > TimeSpan.Zero)
-            {
-                _timer!.Change(Durations.TimerDue(remaining), Timeout.InfiniteTimeSpan);
-                return;
-            }
-        }
-
-        if (End(LeaseLossCause.NotRenewedInTime))
-        {
-            _keeper.Remove(this);
+            _keeper.Remove(_lease);
         }
     }
 
@@ -277,11 +239,5 @@ public sealed class LeaseSession : IAsyncDisposable
         await lender.DisposeAsync().ConfigureAwait(false);
     }
 
-    private LeaseLossCause CauseLocked() =>
-        _cause != LeaseLossCause.None ? _cause
-        : _lender is not null ? _lender.Cause
-        : _validFor > TimeSpan.Zero && RemainingLocked() <= TimeSpan.Zero ? LeaseLossCause.NotRenewedInTime
-        : LeaseLossCause.None;
-
-    private TimeSpan RemainingLocked() => _validFor - _keeper.Time.GetElapsedTime(_renewedAt);
+    private LeaseLossCause CauseLocked() => _cause != LeaseLossCause.None ? _cause : _lease.Cause;
 }

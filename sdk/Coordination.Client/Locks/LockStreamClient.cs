@@ -6,22 +6,25 @@ namespace Coordination.Client;
 
 /// <summary>
 /// The client's side of the lock protocol (<c>lock_streams.proto</c>), as a pure state machine without a clock, a task or a connection. It
-/// keeps the open tickets, numbers their operations, and repeats them on each new stream. <see cref="LockStream"/> and the simulation own
-/// one. Not thread-safe.
+/// keeps the open tickets, numbers their operations, repeats them on each new stream, and ends the holds that are not confirmed in time. It
+/// is a part of the <see cref="SessionMachine"/>. Not thread-safe.
 /// </summary>
 /// <param name="overdueTicks">The number of ticks after which an operation without an answer needs another member.</param>
-/// <param name="pings">Whether a silent member gets pings. They are useless without another endpoint.</param>
-internal sealed class LockStreamClient(int overdueTicks, bool pings)
+internal sealed class LockStreamClient(int overdueTicks)
 {
+    public const int TicksPerSecond = 4;
     public const int OperationsMax = 128;
     public const int OperationBytesMax = 4096;
 
     /// <summary>Limits the work that a member gets at once, so that resuming many locks is not mistaken for a failure.</summary>
     private const int UnansweredMax = 1024;
 
-    /// <summary>A frozen member delays a waiter's turn, but only the rare removal of a holder.</summary>
+    /// <summary>A postponed ticket waits for at least one whole tick.</summary>
+    private const int PostponedTicks = 2;
+
+    /// <summary>A frozen member delays a waiter's turn, but only the rare removal of a holder. Default leases need no ping.</summary>
     private const int WaiterPingTicks = 4;
-    private const int HolderPingTicks = 20;
+    private const int HolderPingTicks = 24;
 
     private readonly HashSet<LockTicket> _open = [];
     private readonly Queue<LockTicket> _unsent = new();
@@ -30,8 +33,13 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
     private readonly HashSet<LockTicket> _failed = [];
     private readonly Queue<long> _forgotten = new();
     private readonly Queue<long> _unsentRenewals = new();
-    private readonly HashSet<long> _sentRenewals = [];
+    private readonly Dictionary<long, long> _sentRenewals = [];
+    private readonly Confirmations _lockConfirmations = new();
+
+    /// <summary>These never make a stream late, so those in a partition without a majority must not delay the locks'.</summary>
+    private readonly Confirmations _keyConfirmations = new();
     private bool _isConnected;
+    private bool _pings;
     private bool _isPingDue;
     private long _lastNumber;
     private int _silentTicks;
@@ -39,7 +47,7 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
 
     public bool IsEmpty => _open.Count == 0;
 
-    public bool HasUnsent => _unsent.Count > 0;
+    public bool HasUnanswered => _unanswered.Count > 0;
 
     /// <summary>Gets the events of renewals, which the owner takes.</summary>
     public Queue<V1.LockEvent> RenewalResults { get; } = new();
@@ -47,11 +55,28 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
     public void Begin(LockTicket ticket)
     {
         _open.Add(ticket);
-        Enqueue(ticket);
+        if (!ticket.IsPostponed)
+        {
+            Enqueue(ticket);
+        }
     }
 
-    /// <summary>Renews a lease on the current stream, ahead of all tickets. Only the owner knows whether a repetition is in time.</summary>
-    public void Renew(long lease) => _unsentRenewals.Enqueue(lease);
+    /// <summary>
+    /// Renews leases on the current stream, ahead of all tickets, and confirms their keys. Only the owner knows whether a repetition of a
+    /// renewal is in time.
+    /// </summary>
+    public void Beat(HashSet<long> leases)
+    {
+        foreach (var lease in leases)
+        {
+            _unsentRenewals.Enqueue(lease);
+        }
+
+        foreach (var ticket in _open.Where(ticket => ticket.UnconfirmedTicks > 0 && leases.Contains(ticket.Lease)))
+        {
+            Confirm(ticket);
+        }
+    }
 
     /// <summary>Begins to delete a ticket's key. Returns false if the ticket has ended or has no token.</summary>
     public bool TryRelease(LockTicket ticket)
@@ -84,15 +109,18 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
         End(ticket);
     }
 
-    /// <summary>Called when a member has answered the first ping of a stream. So no operation reaches a server that lacks them.</summary>
-    public void Connect() => _isConnected = true;
+    /// <summary>Called when a member has answered the hello of a stream. So no operation reaches a server that lacks them.</summary>
+    /// <param name="pings">Whether the stream answers pings.</param>
+    public void Connect(bool pings) => (_isConnected, _pings) = (true, pings);
 
     /// <summary>Called when the stream has ended. Its member may still run the operations that it has received.</summary>
-    public void Disconnect()
+    /// <param name="wasLate">Whether it was left for being late. Its unanswered tickets then get more time on the next one.</param>
+    public void Disconnect(bool wasLate = false)
     {
         foreach (var ticket in _open)
         {
             ticket.MayArriveLate |= ticket is { Number: not 0, Token: 0 };
+            ticket.LateStreams += wasLate && ticket.Ticks > 0 ? 1 : 0;
             (ticket.ReleasedNumber, ticket.Ticks) = (0, 0);
             Detach(ticket);
             Enqueue(ticket);
@@ -101,19 +129,22 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
         _forgotten.Clear();
         _unsentRenewals.Clear();
         _sentRenewals.Clear();
+        _lockConfirmations.Clear();
+        _keyConfirmations.Clear();
         (_isConnected, _isPingDue, _silentTicks, _pingTicks) = (false, false, 0, null);
     }
 
     /// <summary>Ends the stream and all tickets, which count as <see cref="LockOutcome.Refused"/>.</summary>
-    public void RefuseAll(List<(LockTicket Ticket, LockOutcome Outcome)> outcomes)
+    /// <param name="outcomes">Receives the outcomes.</param>
+    /// <param name="isDenied">Whether the user has no access, so that holders cannot continue in another way.</param>
+    public void RefuseAll(List<(LockTicket Ticket, LockOutcome Outcome)> outcomes, bool isDenied = false)
     {
         Disconnect();
         while (_unsent.TryDequeue(out var ticket))
         {
             if (ticket.Stage != LockStage.Ended)
             {
-                End(ticket);
-                outcomes.Add((ticket, LockOutcome.Refused));
+                outcomes.Add((ticket, Refuse(ticket, isDenied)));
             }
         }
     }
@@ -127,7 +158,8 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
             return new V1.LockStreamRequest();
         }
 
-        if (!_isConnected || _unsentRenewals.Count + _forgotten.Count + _unsent.Count == 0)
+        if (!_isConnected
+            || (_unsentRenewals.Count + _forgotten.Count + _unsent.Count == 0 && !_lockConfirmations.HasDue && !_keyConfirmations.HasDue))
         {
             return null;
         }
@@ -137,7 +169,12 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
         while (operations.Count < OperationsMax && _unsentRenewals.TryDequeue(out var lease))
         {
             operations.Add(new V1.LockOperation { Number = ++_lastNumber, Renew = new() { LeaseId = lease } });
-            _sentRenewals.Add(_lastNumber);
+            _sentRenewals.Add(_lastNumber, lease);
+        }
+
+        while (operations.Count < OperationsMax && (_lockConfirmations.TryTake(out var due) || _keyConfirmations.TryTake(out due)))
+        {
+            operations.Add(new V1.LockOperation { Number = ++_lastNumber, Confirm = new() { Operation = due.Number } });
         }
 
         while (operations.Count < OperationsMax && _forgotten.TryDequeue(out var number))
@@ -168,21 +205,29 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
             {
                 outcomes.Add((ticket, outcome));
             }
-            else if (_sentRenewals.Remove(received.Number))
+            else if (_sentRenewals.Remove(received.Number, out var lease))
             {
+                received.LeaseId = lease;
                 RenewalResults.Enqueue(received);
             }
         }
     }
 
-    /// <summary>Lets time pass on the current stream, and retries failed operations. Returns false if the stream must end.</summary>
+    /// <summary>Lets time pass, and retries failed operations. Returns false while the current stream is late.</summary>
     public bool Tick(List<(LockTicket Ticket, LockOutcome Outcome)> outcomes)
     {
+        Age(outcomes);
+        if (!_isConnected)
+        {
+            return true;
+        }
+
         RefuseOverdueRegistrations(outcomes);
         var isHealthy = true;
-        foreach (var ticket in _unanswered.Concat(_failed).Where(static ticket => ticket.Acquisition is not null))
+        var pending = _unanswered.Concat(_failed).Where(static ticket => ticket.Acquisition is not null);
+        foreach (var ticket in pending.Concat(_lockConfirmations.Sent))
         {
-            isHealthy &= ++ticket.Ticks <= overdueTicks;
+            isHealthy &= ++ticket.Ticks <= GetPatience(ticket);
         }
 
         foreach (var ticket in _failed)
@@ -196,13 +241,52 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
             return ++_pingTicks <= Math.Max(1, overdueTicks / 3) && isHealthy;
         }
 
-        if (pings && !IsEmpty && ++_silentTicks >= WaiterPingTicks
+        if (_pings && ++_silentTicks >= WaiterPingTicks
             && (_silentTicks >= HolderPingTicks || _open.Any(static ticket => ticket.Stage == LockStage.Waiting)))
         {
             (_isPingDue, _pingTicks) = (true, 0);
         }
 
         return isHealthy;
+    }
+
+    private static double GetTicksToLive(LockTicket ticket) => ticket.TimeToLive.TotalSeconds * TicksPerSecond;
+
+    /// <summary>A holder with a short lease must find another member before its hold ends.</summary>
+    private double GetPatience(LockTicket ticket) => ticket is { Stage: LockStage.Holding, LateStreams: 0 }
+        ? Math.Min(overdueTicks, Math.Ceiling(GetTicksToLive(ticket) / RenewalSchedule.LateShare))
+        : overdueTicks * RenewalSchedule.GetPatienceFactor(ticket.LateStreams);
+
+    private Confirmations ConfirmationsOf(LockTicket ticket) => ticket.Acquisition is null ? _keyConfirmations : _lockConfirmations;
+
+    /// <summary>Ends the holds whose time is up. Confirms the keys that no heartbeat of this client covers.</summary>
+    private void Age(List<(LockTicket Ticket, LockOutcome Outcome)> outcomes)
+    {
+        foreach (var ticket in _open)
+        {
+            if (++ticket.UnconfirmedTicks > GetTicksToLive(ticket) && ticket.Stage == LockStage.Holding)
+            {
+                Forget(ticket);
+                outcomes.Add((ticket, LockOutcome.Unconfirmed));
+            }
+            else if (ticket is { IsPostponed: true, UnconfirmedTicks: >= PostponedTicks })
+            {
+                Enqueue(ticket);
+            }
+            else if (ticket.UnconfirmedTicks > (GetTicksToLive(ticket) / RenewalSchedule.RenewalsPerTimeToLive) + 1)
+            {
+                Confirm(ticket);
+            }
+        }
+    }
+
+    /// <summary>A ticket whose operation has no answer yet needs none: that answer confirms it.</summary>
+    private void Confirm(LockTicket ticket)
+    {
+        if (ticket is { Number: not 0, Confirmation: ConfirmationStage.None } && !_unanswered.Contains(ticket))
+        {
+            ConfirmationsOf(ticket).Add(ticket);
+        }
     }
 
     /// <summary>Registrations in a partition without a majority must not block or end the stream. A ping shows whether it works.</summary>
@@ -255,10 +339,17 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
             return Fail(ticket, new Status((StatusCode)received.Code, received.Message));
         }
 
-        ticket.Ticks = 0;
+        // Like a renewal, the confirmation of a hold counts from its request.
+        (ticket.UnconfirmedTicks, ticket.Ticks) = (ticket.Stage == LockStage.Holding ? ticket.Ticks : 0, 0);
+        ticket.LateStreams = 0;
         _unanswered.Remove(ticket);
-        if (ticket.Acquisition is null)
+        if (received.Kind == Kind.Confirmed)
         {
+            ConfirmationsOf(ticket).End(ticket);
+        }
+        else if (ticket.Acquisition is null)
+        {
+            ticket.Lease = received.LeaseId;
             ticket.OnKey(received);
         }
 
@@ -284,12 +375,11 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
 
     private LockOutcome? Fail(LockTicket ticket, Status status)
     {
-        var kind = CallFailure.KindOf(new RpcException(status));
+        var kind = CallFailure.KindOf(status);
         ticket.MayArriveLate |= ticket.Token == 0 && kind is FailureKind.Interrupted or FailureKind.Faulted;
         if (kind is FailureKind.Refused or FailureKind.Faulted)
         {
-            End(ticket);
-            return LockOutcome.Refused;
+            return Refuse(ticket, isDenied: status.StatusCode == StatusCode.PermissionDenied);
         }
 
         Detach(ticket);
@@ -297,11 +387,18 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
         return null;
     }
 
+    private LockOutcome Refuse(LockTicket ticket, bool isDenied)
+    {
+        var outcome = isDenied && ticket.Stage == LockStage.Holding ? LockOutcome.Unconfirmed : LockOutcome.Refused;
+        End(ticket);
+        return outcome;
+    }
+
     private void Enqueue(LockTicket ticket)
     {
         if (!ticket.IsUnsent)
         {
-            ticket.IsUnsent = true;
+            (ticket.IsUnsent, ticket.IsPostponed) = (true, false);
             _unsent.Enqueue(ticket);
         }
     }
@@ -324,6 +421,7 @@ internal sealed class LockStreamClient(int overdueTicks, bool pings)
         _sent.Remove(ticket.Number);
         _unanswered.Remove(ticket);
         _failed.Remove(ticket);
+        ConfirmationsOf(ticket).End(ticket);
         ticket.Number = 0;
     }
 }

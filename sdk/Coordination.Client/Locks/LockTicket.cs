@@ -12,6 +12,14 @@ internal enum LockStage
     Ended,
 }
 
+/// <summary>How far the confirmation of a <see cref="LockTicket"/> has come.</summary>
+internal enum ConfirmationStage
+{
+    None,
+    Due,
+    Sent,
+}
+
 /// <summary>What a server has reported about a <see cref="LockTicket"/>.</summary>
 internal enum LockOutcome
 {
@@ -22,6 +30,9 @@ internal enum LockOutcome
     Delayed,
     Busy,
     Lost,
+
+    /// <summary>A holder's key was not confirmed for its time to live, or may no longer be read. It can still exist.</summary>
+    Unconfirmed,
     Released,
 
     /// <summary>The write of a registration has its result.</summary>
@@ -43,7 +54,18 @@ internal class LockTicket(V1.LockOperation operation)
     /// <summary>Gets the acquisition; null for a registration.</summary>
     public V1.AcquireOperation? Acquisition => operation.Acquire;
 
+    /// <summary>Gets the time for which a hold lasts without a confirmation.</summary>
+    public TimeSpan TimeToLive { get; init; } = TimeSpan.MaxValue;
+
+    /// <summary>Gets or sets the lease of its key. It is confirmed together with the renewals of that lease.</summary>
+    public long Lease { get; set; } = operation.Acquire?.LeaseId ?? 0;
+
     public LockStage Stage { get; set; }
+
+    public ConfirmationStage Confirmation { get; set; }
+
+    /// <summary>Gets or sets the number of ticks since the last request that has confirmed it.</summary>
+    public long UnconfirmedTicks { get; set; }
 
     /// <summary>Gets or sets the create revision of the key; 0 until a server has reported it.</summary>
     public long Token { get; set; }
@@ -58,6 +80,12 @@ internal class LockTicket(V1.LockOperation operation)
     public long ReleasedNumber { get; set; }
 
     public bool IsUnsent { get; set; }
+
+    /// <summary>Gets or sets a value that indicates whether it is sent only if it lasts, which saves short holds its cost.</summary>
+    public bool IsPostponed { get; set; }
+
+    /// <summary>Gets or sets the number of streams in a row that have not answered it in time.</summary>
+    public int LateStreams { get; set; }
 
     /// <summary>Gets or sets how often its entry, and later its release, was sent.</summary>
     public int Attempts { get; set; }

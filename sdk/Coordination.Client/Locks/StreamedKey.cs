@@ -33,7 +33,8 @@ internal sealed class StreamedKey(V1.LockOperation operation) : LockTicket(opera
         return new(new() { Register = write });
     }
 
-    public static StreamedKey Observe(Key key) => new(new() { Observe = new() { Key = key.ToByteString() } });
+    public static StreamedKey Observe(Key key, TimeSpan timeToLive) =>
+        new(new() { Observe = new() { Key = key.ToByteString() } }) { TimeToLive = timeToLive };
 
     public override void OnKey(V1.LockEvent state) => _states.Writer.TryWrite(new(state.Revision, new LeaseId(state.LeaseId)));
 

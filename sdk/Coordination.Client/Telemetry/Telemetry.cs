@@ -49,6 +49,8 @@ internal sealed partial class Telemetry(CoordinationClientOptions options)
         LogTokenGot(_logger, endpoint);
     }
 
+    public void EndpointsChanged(IReadOnlyList<Uri> members) => LogEndpointsChanged(_logger, members);
+
     public void LeaderChanged(Uri endpoint) => LogLeaderChanged(_logger, endpoint);
 
     public void WatchBroke(Uri endpoint, long nextRevision)
@@ -100,6 +102,9 @@ internal sealed partial class Telemetry(CoordinationClientOptions options)
 
     [LoggerMessage(9, LogLevel.Debug, "Endpoint {Endpoint} failed again: {Reason}. The client prefers others for {Backoff}.")]
     private static partial void LogEndpointFailedAgain(ILogger logger, Uri endpoint, string reason, TimeSpan backoff);
+
+    [LoggerMessage(15, LogLevel.Information, "The members of the cluster are at {Endpoints}.")]
+    private static partial void LogEndpointsChanged(ILogger logger, IReadOnlyList<Uri> endpoints);
 
     [LoggerMessage(3, LogLevel.Debug, "Endpoint {Endpoint} issued a token.")]
     private static partial void LogTokenGot(ILogger logger, Uri endpoint);

@@ -4,7 +4,7 @@ namespace Coordination.Client;
 
 /// <summary>
 /// Measures the delay of the thread pool, and adds threads when its threads are blocked. .NET adds only one or two per second, which is
-/// too slow for a lease or an election timeout. Used only by the thread of the <see cref="ThreadPoolWatchdog"/>.
+/// too slow for an election timeout. Used only by the thread of the <see cref="ThreadPoolWatchdog"/>.
 /// </summary>
 internal sealed class ThreadPoolGuard : IThreadPoolWorkItem
 {

@@ -3,12 +3,12 @@ using Microsoft.Extensions.Logging;
 namespace Coordination.Client;
 
 /// <summary>
-/// Watches the thread pool from a dedicated thread, while the process has a node, a lease session or a synchronous call. Sockets and timers
-/// need the pool, so code that blocks it would stop renewals and consensus. All instances share the thread. Thread-safe.
+/// Watches the thread pool from a dedicated thread, while the process has a node or a synchronous call. Sockets and timers need the
+/// pool, so code that blocks it would stop consensus and that call. All instances share the thread. Thread-safe.
 /// </summary>
 internal sealed partial class ThreadPoolWatchdog : IDisposable
 {
-    /// <summary>The delay that clients tolerate. The renewal of the shortest default lease can be a second late.</summary>
+    /// <summary>The delay that synchronous calls tolerate.</summary>
     public static readonly TimeSpan ClientTolerance = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
@@ -19,15 +19,13 @@ internal sealed partial class ThreadPoolWatchdog : IDisposable
 
     private readonly TimeSpan _tolerance;
     private readonly ILogger? _logger;
-    private readonly Action<TimeSpan>? _delayed;
 
     /// <summary>Starts to watch.</summary>
     /// <param name="tolerance">The delay of a blocked pool after which threads are added.</param>
     /// <param name="logger">The logger for added threads.</param>
-    /// <param name="delayed">Called with the delay after each check that finds one. It must not block.</param>
-    public ThreadPoolWatchdog(TimeSpan tolerance, ILogger? logger = null, Action<TimeSpan>? delayed = null)
+    public ThreadPoolWatchdog(TimeSpan tolerance, ILogger? logger = null)
     {
-        (_tolerance, _logger, _delayed) = (tolerance, logger, delayed);
+        (_tolerance, _logger) = (tolerance, logger);
         lock (Gate)
         {
             if (!_isRunning)
@@ -76,7 +74,6 @@ internal sealed partial class ThreadPoolWatchdog : IDisposable
             active = [.. Active];
         }
 
-        active.ForEach(one => one._delayed?.Invoke(delay));
         active.RemoveAll(one => one._tolerance > delay);
         if (active.Count > 0 && Guard.AddThreads() is { } threads && active.Find(static one => one._logger is not null) is { } logging)
         {

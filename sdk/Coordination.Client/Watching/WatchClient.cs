@@ -24,6 +24,7 @@ public sealed class WatchClient
 
     private readonly EndpointPool _endpoints;
     private readonly ZoneLocator? _zones;
+    private readonly MemberDiscovery? _members;
     private readonly Authenticator _authenticator;
     private readonly Telemetry _telemetry;
     private readonly KeyPrefix _prefix;
@@ -38,6 +39,7 @@ public sealed class WatchClient
     {
         _endpoints = connections.Endpoints;
         _zones = connections.Zones;
+        _members = connections.Members;
         _authenticator = connections.Authenticator;
         _telemetry = connections.Telemetry;
         _prefix = prefix;
@@ -87,6 +89,7 @@ public sealed class WatchClient
         ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision, nameof(options));
         var progress = new WatchProgress(_prefix, options.StartRevision);
         using var active = _telemetry.BeginWatch();
+        using var discovery = _members?.BeginWatch();
         var backoff = new Backoff(ReconnectDelayMin, ReconnectDelayMax, _time);
         var isTokenFresh = false;
         var isBroken = options.ReadTimestamp > 0 && Stopwatch.GetElapsedTime(options.ReadTimestamp) > RestartMin;
@@ -125,6 +128,12 @@ public sealed class WatchClient
                         refusal = loss as CompactedException;
                         reason = loss.Message;
                         break;
+                    }
+
+                    if (isBroken)
+                    {
+                        // The member may have been replaced.
+                        _members?.Refresh();
                     }
 
                     isTokenFresh = false;

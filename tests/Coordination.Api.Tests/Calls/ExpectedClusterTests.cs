@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Net.Sockets;
 using Coordination.Client;
 using Coordination.Processes;
 using Coordination.Recipes;
@@ -37,7 +37,7 @@ public sealed class ExpectedClusterTests
     }
 
     [Fact]
-    public async Task Another_cluster_processes_no_call_stream_or_standby_request()
+    public async Task Another_cluster_processes_no_call_stream_or_session()
     {
         await using var other = await StartAsync("other", LoopbackPorts.Find().ClientUrl);
         var (pin, options) = (new ClusterPin(endpointCount: 2), new CoordinationClientOptions());
@@ -45,7 +45,7 @@ public sealed class ExpectedClusterTests
         using var endpoint = new Client.Endpoint(other.ClientUrl, options, pin);
         using var separate = endpoint.ConnectSeparately();
         using var stream = new Protocol.Etcd.Lease.LeaseClient(separate).LeaseKeepAlive(cancellationToken: Token);
-        var gateway = new BlockingGateway(options, new Authenticator(options, new Telemetry(options)), pin);
+        using var connection = new TcpClient(other.ClientUrl.Host, other.ClientUrl.Port);
 
         Grpc.Core.RpcException[] refusals =
         [
@@ -53,9 +53,9 @@ public sealed class ExpectedClusterTests
             await Assert.ThrowsAsync<Grpc.Core.RpcException>(
                 () => endpoint.Leases.LeaseGrantAsync(new() { TTL = 600 }, cancellationToken: Token).ResponseAsync),
         ];
-        var failure = Record.Exception(() => gateway.Post(other.ClientUrl, "lease/grant", """{"TTL":600}"""));
+        var upgrade = WebSocketUpgrade.Run(connection.GetStream(), other.ClientUrl.Authority, pin.Id);
 
-        Assert.True(failure is JsonException or IOException, $"{failure}");
+        Assert.True(upgrade is { IsAccepted: false, Cluster: not (null or "1") }, $"{upgrade}");
         Assert.All(refusals, static refusal => Assert.Equal(FailureKind.NotDone, CallFailure.KindOf(refusal)));
         Assert.Contains("this client uses cluster 1", CallFailure.ReasonOf(refusals[1]), StringComparison.Ordinal);
         var leases = await endpoint.Leases.LeaseLeasesAsync(new(), [new(ClusterGuard.Header, ClusterGuard.Any)], cancellationToken: Token);

@@ -134,7 +134,7 @@ public sealed class ScheduledJobTests(SharedServers servers)
 
         var running = await client.KeyValues.GetAsync("jobs/report/running", cancellationToken: Cancelled);
         await client.Leases.RevokeAsync(running.KeyValue!.Lease, Cancelled);
-        await clientClock.RenewLeases(client);
+        clientClock.SkipToRenewal();
 
         Assert.Equal(3, (await NextAsync(begun, TimeSpan.FromDays(1), clock)).Day);
         Assert.Equal(4, (await NextAsync(begun, TimeSpan.FromDays(1), clock)).Day);

@@ -40,8 +40,6 @@ public sealed class LeaseClockTests : IAsyncLifetime
     public async Task A_renewal_that_became_due_during_a_suspend_is_sent_soon_after_it()
     {
         await using var session = await _client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(60), Cancelled);
-        await _awake.NextTimer(due => due == TimeSpan.FromSeconds(20));
-        await _awake.NextTimer(due => due == TimeSpan.FromSeconds(20));
 
         Suspend(TimeSpan.FromSeconds(30));
         _awake.Advance(SuspendAwareTime.CheckInterval);

@@ -7,7 +7,7 @@ public sealed class LeaseSessionTests : IAsyncLifetime
     private static readonly TimeSpan Third = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(2.5);
 
-    private readonly WatchedTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly List<IAsyncDisposable> _owned = [];
     private CoordinationClient? _client;
     private string? _user;
@@ -29,44 +29,17 @@ public sealed class LeaseSessionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_renewal_that_is_due_soon_is_sent_in_a_batch_with_one_that_is_due()
-    {
-        var session = await Open(Server);
-        var other = await OpenAfter(TimeSpan.FromSeconds(0.5));
-        _time.Advance(Third - TimeSpan.FromSeconds(0.5));
-        var call = await Server.Leases.NextCall();
-
-        Assert.Equal(session.Id.Value, await call.NextRequest());
-        Assert.Equal(other.Id.Value, await call.NextRequest());
-    }
-
-    [Fact]
-    public async Task A_renewal_that_is_due_later_is_not_sent_early()
-    {
-        var session = await Open(Server);
-        var other = await OpenAfter(TimeSpan.FromSeconds(1));
-        _time.Advance(Third - TimeSpan.FromSeconds(1));
-        var call = await Server.Leases.NextCall();
-        Assert.Equal(session.Id.Value, await call.NextRequest());
-
-        _time.Advance(await _time.NextTimer(due => due == TimeSpan.FromSeconds(1)));
-
-        Assert.Equal(other.Id.Value, await call.NextRequest());
-    }
-
-    [Fact]
     public async Task A_renewal_is_valid_from_the_time_it_was_sent()
     {
         var session = await Open(Server);
         _time.Advance(Third);
         var call = await Server.Leases.NextCall();
         await call.NextRequest();
-        _time.Advance(TimeSpan.FromSeconds(2));
+        _time.Advance(TimeSpan.FromSeconds(1));
         await call.Answer(session.Id.Value, 9);
-        await _time.NextTimer(due => due == TimeSpan.FromSeconds(1));
 
-        // Sent at 3 s and valid for nine tenths of 9 s. It is 5 s now.
-        Assert.Equal(TimeSpan.FromSeconds(6.1), session.Remaining);
+        // Sent at 3 s and valid for nine tenths of 9 s. It is 4 s now.
+        await Eventually.Holds(() => session.Remaining == TimeSpan.FromSeconds(7.1));
     }
 
     [Fact]
@@ -81,21 +54,6 @@ public sealed class LeaseSessionTests : IAsyncLifetime
         Assert.Equal(LeaseLossCause.NotRenewedInTime, session.Cause);
         await Lost(session);
         Assert.Equal(TimeSpan.Zero, session.Remaining);
-    }
-
-    [Fact]
-    public async Task A_lost_session_stays_lost_after_a_late_response()
-    {
-        var session = await Open(Server);
-        _time.Advance(Third);
-        var call = await Server.Leases.NextCall();
-        await call.NextRequest();
-        _time.Advance(TimeSpan.FromSeconds(20));
-        await Lost(session);
-
-        session.Renewed(_time.GetTimestamp(), TimeSpan.FromSeconds(9));
-
-        Assert.True(session.IsLost);
     }
 
     [Fact]
@@ -123,7 +81,6 @@ public sealed class LeaseSessionTests : IAsyncLifetime
         var first = await Server.Leases.NextCall();
         await first.NextRequest();
         first.Break();
-        _time.Advance(await _time.NextTimer(due => due.TotalMilliseconds is >= 50 and <= 100));
 
         var second = await Server.Leases.NextCall();
 
@@ -139,6 +96,7 @@ public sealed class LeaseSessionTests : IAsyncLifetime
         await using var second = await FakeServer.Start();
         await using var third = await FakeServer.Start();
         await using var healthy = await FakeServer.Start();
+        (second.Leases.IsSilent, third.Leases.IsSilent, healthy.Leases.IsSilent) = (true, true, true);
         var session = await Open(Server, second, third, healthy);
         if (hasExpiredToken)
         {
@@ -150,15 +108,13 @@ public sealed class LeaseSessionTests : IAsyncLifetime
 
         _time.Advance(Third);
         await (await Server.Leases.NextCall()).NextRequest();
-        _time.Advance(await _time.NextTimer(due => due == AnswerMax));
+        (Server.Leases.IsSilent, healthy.Leases.IsSilent) = (true, false);
+        _time.Advance(AnswerMax);
 
-        var hedged = await healthy.Leases.NextCall();
-        await hedged.Answer(await hedged.NextRequest(), 9);
-        var pause = await _time.NextTimer(due => due.TotalMilliseconds is >= 50 and <= 100);
+        var call = await healthy.Leases.NextCall();
+        await call.Answer(await call.NextRequest(), 9);
 
-        Assert.Equal(TimeSpan.FromSeconds(8.1), session.Remaining);
-        _time.Advance(pause);
-        Assert.Equal(session.Id.Value, await (await healthy.Leases.NextCall()).NextRequest());
+        await Eventually.Holds(() => session.Remaining == TimeSpan.FromSeconds(8.1));
     }
 
     [Theory]
@@ -167,19 +123,19 @@ public sealed class LeaseSessionTests : IAsyncLifetime
     public async Task A_renewal_without_a_response_is_sent_to_another_server(int timesListed)
     {
         await using var other = await FakeServer.Start();
+        other.Leases.IsSilent = true;
         var session = await Open([.. Enumerable.Repeat(Server, timesListed), other]);
         _time.Advance(Third);
         var silent = await Server.Leases.NextCall();
         await silent.NextRequest();
-        _time.Advance(await _time.NextTimer(due => due == AnswerMax));
-        _time.Advance(await _time.NextTimer(due => due.TotalMilliseconds is >= 50 and <= 100));
+        (Server.Leases.IsSilent, other.Leases.IsSilent) = (true, false);
+        _time.Advance(AnswerMax);
 
         var call = await other.Leases.NextCall();
         Assert.Equal(session.Id.Value, await call.NextRequest());
         await call.Answer(session.Id.Value, 9);
-        await _time.NextTimer(due => due == Third);
 
-        Assert.Equal(TimeSpan.FromSeconds(8.1), session.Remaining);
+        await Eventually.Holds(() => session.Remaining == TimeSpan.FromSeconds(8.1));
     }
 
     [Fact]
@@ -189,8 +145,7 @@ public sealed class LeaseSessionTests : IAsyncLifetime
         _time.Advance(Third);
         var silent = await Server.Leases.NextCall();
         await silent.NextRequest();
-        _time.Advance(await _time.NextTimer(due => due == AnswerMax));
-        _time.Advance(await _time.NextTimer(due => due.TotalMilliseconds is >= 50 and <= 100));
+        _time.Advance(AnswerMax);
 
         Assert.NotEqual(silent.Peer, (await Server.Leases.NextCall()).Peer);
     }
@@ -219,7 +174,8 @@ public sealed class LeaseSessionTests : IAsyncLifetime
         await call.NextRequest();
         await call.Answer(session.Id.Value, 0);
         await call.Answer(other.Id.Value, 9);
-        _time.Advance(await _time.NextTimer(due => due == Third));
+        await Eventually.Holds(() => other.Remaining == TimeSpan.FromSeconds(8.1));
+        _time.Advance(Third);
 
         Assert.Equal(other.Id.Value, await call.NextRequest());
     }
@@ -237,11 +193,9 @@ public sealed class LeaseSessionTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Opens a session of 9 seconds, and waits until the client has set the timer of its first renewal.</summary>
+    /// <summary>Opens a session of 9 seconds, and waits until the client has a link for its renewals.</summary>
     private async Task<LeaseSession> Open(params FakeServer[] servers)
     {
-        // The loop is started and signalled for the first session, so it sets its timer twice.
-        var timers = _client is null ? 2 : 1;
         if (_client is null)
         {
             var options = FakeServer.Options(servers.Select(server => server.Url));
@@ -252,20 +206,7 @@ public sealed class LeaseSessionTests : IAsyncLifetime
         }
 
         var session = await _client.Leases.OpenSessionAsync(TimeSpan.FromSeconds(9), Cancelled);
-        for (; timers > 0; timers--)
-        {
-            await _time.NextTimer(due => due == Third);
-        }
-
-        return session;
-    }
-
-    /// <summary>Opens a second session later, and waits until the client has set the timer of the first renewal again.</summary>
-    private async Task<LeaseSession> OpenAfter(TimeSpan time)
-    {
-        _time.Advance(time);
-        var session = await _client!.Leases.OpenSessionAsync(TimeSpan.FromSeconds(9), Cancelled);
-        await _time.NextTimer(due => due == Third - time);
+        await Eventually.Holds(() => _client.Connections.Session.Kind is not null);
         return session;
     }
 

@@ -109,7 +109,7 @@ public sealed class LeaseTests(SharedServers servers)
         await using var registration = session.LostToken.Register(told.SetResult);
 
         await client.Leases.RevokeAsync(session.Id, Cancelled);
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
         await told.Task.WaitAsync(Cancelled);
 
         Assert.Equal(LeaseLossCause.GoneAtServer, session.Cause);

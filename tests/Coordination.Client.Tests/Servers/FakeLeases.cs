@@ -10,6 +10,9 @@ public sealed class FakeLeases(FakeUsers users) : Etcd.Lease.LeaseBase
     /// <summary>Gets the number of leases that the server chose an id for.</summary>
     public long Granted => Interlocked.Read(ref _leases);
 
+    /// <summary>Gets or sets a value that indicates whether new streams get no response.</summary>
+    public bool IsSilent { get; set; }
+
     public override Task<Etcd.LeaseGrantResponse> LeaseGrant(Etcd.LeaseGrantRequest request, ServerCallContext context) =>
         Task.FromResult(new Etcd.LeaseGrantResponse
         {
@@ -27,11 +30,19 @@ public sealed class FakeLeases(FakeUsers users) : Etcd.Lease.LeaseBase
         ServerCallContext context)
     {
         users.Check(context);
-        var call = new KeepAliveCall(requestStream) { Peer = context.Peer };
+
+        // A client tests a new stream with the lease 0.
+        while (await requestStream.MoveNext(context.CancellationToken) && requestStream.Current.ID == 0)
+        {
+            await (IsSilent ? new TaskCompletionSource().Task : responseStream.WriteAsync(new(), CancellationToken.None))
+                .WaitAsync(context.CancellationToken);
+        }
+
+        var call = new KeepAliveCall(requestStream, requestStream.Current.ID) { Peer = context.Peer };
         _calls.Writer.TryWrite(call);
         await call.Serve(responseStream, context.CancellationToken);
     }
 
-    /// <summary>Returns the next stream that a client opens.</summary>
+    /// <summary>Returns the next stream on which a client sends a renewal.</summary>
     public Task<KeepAliveCall> NextCall() => _calls.Reader.ReadAsync(TestLimits.Token).AsTask();
 }

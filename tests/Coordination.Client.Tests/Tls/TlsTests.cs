@@ -21,7 +21,7 @@ public sealed class TlsTests : IDisposable
         (options.Tls, options.TimeProvider) = (_files.ClientOptions(), clock);
         await using var client = new CoordinationClient(options);
         await using var session = await client.Leases.OpenSessionAsync(ClientClock.TimeToLive, Cancelled);
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
 
         var put = await client.KeyValues.PutAsync("k", "v", new PutOptions { Lease = session.Id }, Cancelled);
         var seen = await client.Watches.WatchAsync("k", new WatchOptions { StartRevision = put.Revision }, Cancelled).FirstAsync(Cancelled);

@@ -68,7 +68,7 @@ public sealed class ElectionTests(SharedServers servers)
         await Assert.ThrowsAsync<LockLostException>(() => old.ProclaimAsync("old again", Cancelled));
         await Assert.ThrowsAsync<LockLostException>(() => old.WriteAsync([Operation.Put("protected", "stale")], Cancelled));
         Assert.Equal("new", (await election.FindLeaderAsync(Cancelled))!.Proposal);
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
         await told.Task.WaitAsync(Cancelled);
         Assert.Equal(TimeSpan.Zero, old.Remaining);
     }

@@ -39,7 +39,7 @@ public sealed class LeaderServiceTests(SharedServers servers)
         var first = await worker.Begun.Reader.ReadAsync(Cancelled);
 
         await client.Leases.RevokeAsync((await worker.Election.FindLeaderAsync(Cancelled))!.Lease, Cancelled);
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
         await worker.Ended.Reader.ReadAsync(Cancelled);
 
         Assert.True((await worker.Begun.Reader.ReadAsync(Cancelled)).FencingToken > first.FencingToken);

@@ -76,7 +76,7 @@ public sealed class KeptKeyTests(SharedServers servers)
         // The server refuses the write because of its size, first with the revoked lease and then with new ones.
         Value tooLarge = new byte[4 * 1024 * 1024];
         await Assert.ThrowsAsync<RequestRefusedException>(() => member.UpdateAsync(tooLarge, Cancelled));
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
         for (var refusalsOfOthers = 0; refusalsOfOthers < 3;)
         {
             await Assert.ThrowsAsync<RequestRefusedException>(() => member.UpdateAsync(tooLarge, Cancelled));

@@ -51,7 +51,7 @@ public sealed class RegisteredKeyTests(SharedServers servers)
 
         async Task RenewAsync()
         {
-            await _clock.RenewLeases(client);
+            _clock.SkipToRenewal();
             await Eventually.Holds(() => session.Remaining > ClientClock.TimeToLive / 2);
         }
     }

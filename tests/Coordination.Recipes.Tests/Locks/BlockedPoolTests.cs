@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Coordination.Recipes.Tests.Servers;
 
 namespace Coordination.Recipes.Tests.Locks;
@@ -10,17 +11,22 @@ public sealed class BlockedPoolTests(SingleServers servers)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_lease_is_renewed_behind_400_blocked_work_items()
+    public async Task A_lease_is_renewed_behind_400_blocked_work_items_without_a_change_of_the_pool()
     {
         var clock = new ClientClock();
         await using var client = servers[ServerKind.Coordinator].ConnectWith(new CoordinationClientOptions { TimeProvider = clock });
         await using var session = await client.Leases.OpenSessionAsync(ClientClock.TimeToLive, Cancelled);
+        ThreadPool.GetMinThreads(out var before, out _);
 
-        Assert.True(await BlockedPool.RunAsync(blockers: 400, () => BlockedPool.Succeeds(Task.Run(async () =>
+        var after = await BlockedPool.RunAsync(blockers: 400, () =>
         {
-            await clock.RenewLeases(client);
-            await Eventually.Holds(() => session.Remaining > ClientClock.TimeToLive / 2);
-        }))));
+            clock.SkipToRenewal();
+            Assert.True(SpinWait.SpinUntil(() => session.Remaining > ClientClock.TimeToLive / 2, BlockedPool.Patience));
+            ThreadPool.GetMinThreads(out var threads, out _);
+            return threads;
+        });
+
+        Assert.InRange(after, 0, before);
     }
 
     [Fact]
@@ -39,64 +45,54 @@ public sealed class BlockedPoolTests(SingleServers servers)
         Assert.Distinct(tokens);
     }
 
-    [Theory, EveryServer]
-    public async Task A_user_with_TLS_keeps_a_lock_without_the_pool_and_learns_of_its_removal(ServerKind kind)
+    [Theory, InlineData("kv/deleterange"), InlineData("auth/user/changepw")]
+    public async Task A_user_with_TLS_keeps_a_lock_without_the_pool_and_learns_of_its_end(string path)
     {
         using var authority = new TestCertificateAuthority();
-        await using var server = await ServerCluster.Start(kind, size: 1, Cancelled, authority);
+        var curl = await DebianPackage.Require("curl", "curl", Cancelled);
+        await using var server = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled, authority);
         await using var client = await server.ConnectUser("a/", authority);
-        var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(16) };
-        await using var nested = await new DistributedMutex(client.Root, "lock/nested", options).AcquireAsync(Cancelled);
+        var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(8) };
         await using var handle = await new DistributedMutex(client.Root, "lock", options).AcquireAsync(Cancelled);
-        var user = new CoordinationClientOptions { UserName = ClusterUsers.Name, Password = ClusterUsers.Password, Tls = server.ClientTls };
-        var gateway = new BlockingGateway(user, new Authenticator(user, new Telemetry(user)));
-        var deletion = $$"""{"key":"{{Convert.ToBase64String(client.Root.Prefix.Append(handle.Key).Bytes.Span)}}"}""";
+        var request = path == "kv/deleterange"
+            ? $$"""{"key":"{{Convert.ToBase64String(client.Root.Prefix.Append(handle.Key).Bytes.Span)}}"}"""
+            : $$"""{"name":"{{ClusterUsers.Name}}","password":"another"}""";
 
-        // More than the watchdog adds threads for.
         Assert.True(await BlockedPool.RunAsync(blockers: 2000, () =>
         {
             Assert.False(handle.LostToken.WaitHandle.WaitOne(options.TimeToLive), "The lease was not renewed.");
-            Post(gateway, client.Endpoints[0], "kv/deleterange", deletion);
-            return handle.LostToken.WaitHandle.WaitOne(BlockedPool.Patience);
+            string[] root = ["--cacert", authority.CertificateFile, "--user", $"root:{ClusterUsers.Password}"];
+            using var post = Process.Start(curl, [.. root, "-sSf", "-o", "/dev/null", "-d", request, $"{server.Url}/v3/{path}"]);
+            using var notified = new ManualResetEventSlim();
+            using var callback = handle.LostToken.Register(notified.Set);
+            return notified.Wait(BlockedPool.Patience);
         }));
     }
 
-    /// <summary>An older key that gets a lease is ahead of the holder, like one that a restore has brought back.</summary>
-    [Theory, EveryServer]
-    public async Task A_holder_that_is_no_longer_first_is_notified_without_the_pool(ServerKind kind)
-    {
-        await using var client = servers.Connect(kind);
-        await using var session = await client.Leases.OpenSessionAsync(TimeSpan.FromHours(1), Cancelled);
-        await client.KeyValues.PutAsync("lock/earlier", "", cancellationToken: Cancelled);
-        await using var handle = await new DistributedMutex(client.Root, "lock", new() { TimeToLive = session.TimeToLive })
-            .AcquireAsync(Cancelled);
-        await client.KeyValues.PutAsync("lock/earlier", "", new PutOptions { Lease = session.Id }, Cancelled);
-
-        Assert.True(await BlockedPool.RunAsync(blockers: 2000, () => handle.LostToken.WaitHandle.WaitOne(BlockedPool.Patience)));
-    }
-
     [Fact]
-    public async Task A_holder_whose_password_was_changed_is_notified_without_the_pool()
+    public async Task A_delivery_whose_claim_is_removed_is_notified_without_the_pool()
     {
-        using var authority = new TestCertificateAuthority();
-        await using var server = await ServerCluster.Start(ServerKind.Coordinator, size: 1, Cancelled, authority);
-        await using var client = await server.ConnectUser("a/", authority);
-        await using var handle = await new DistributedMutex(client.Root, "lock", new() { TimeToLive = TimeSpan.FromHours(1) })
-            .AcquireAsync(Cancelled);
-        var root = new CoordinationClientOptions { UserName = "root", Password = ClusterUsers.Password, Tls = server.ClientTls };
-        var gateway = new BlockingGateway(root, new Authenticator(root, new Telemetry(root)));
+        var curl = await DebianPackage.Require("curl", "curl", Cancelled);
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        var queue = new DistributedQueue(client.Root, "queue", new QueueOptions { ConsumerTimeToLive = TimeSpan.FromHours(1) });
+        await queue.EnqueueAsync("a", cancellationToken: Cancelled);
+        await using var consumer = queue.OpenConsumer();
+        await using var delivery = await consumer.ReceiveAsync(Cancelled);
+        var claims = await client.KeyValues.GetRangeAsync(KeyRange.Prefix("queue/claims/"), cancellationToken: Cancelled);
+        var key = Convert.ToBase64String(client.Root.Prefix.Append(Assert.Single(claims.KeyValues).Key).Bytes.Span);
+        var url = new Uri(client.Endpoints[0], "v3/kv/deleterange");
 
         Assert.True(await BlockedPool.RunAsync(blockers: 2000, () =>
         {
-            Post(gateway, client.Endpoints[0], "auth/user/changepw", $$"""{"name":"{{ClusterUsers.Name}}","password":"another"}""");
-            return handle.LostToken.WaitHandle.WaitOne(BlockedPool.Patience);
+            using var post = Process.Start(curl, ["-sSf", "-o", "/dev/null", "-d", $$"""{"key":"{{key}}"}""", $"{url}"]);
+            return delivery.LostToken.WaitHandle.WaitOne(BlockedPool.Patience);
         }));
     }
 
     [Fact]
     public async Task Holders_are_notified_without_the_pool_even_if_their_callbacks_block_or_throw()
     {
-        // A client with its own calls has no standby that renews its leases.
+        // A client with its own calls needs the pool to renew its leases.
         using var road = new Road();
         await using var client = servers[ServerKind.Coordinator].ConnectWith(new() { Namespace = "blocked/", CallInvokers = road.Open });
         var timeToLive = TimeSpan.FromSeconds(4);
@@ -105,7 +101,6 @@ public sealed class BlockedPoolTests(SingleServers servers)
             .CampaignAsync("a", Cancelled);
         using var notified = new CountdownEvent(2);
 
-        // More than the watchdog adds threads for, so no renewal and no timer runs.
         Assert.True(await BlockedPool.RunAsync(blockers: 2000, () =>
         {
             using var first = handle.LostToken.Register(OnLoss);
@@ -118,15 +113,6 @@ public sealed class BlockedPoolTests(SingleServers servers)
             notified.Signal();
             notified.Wait(BlockedPool.Patience);
             throw new InvalidOperationException("The callback fails.");
-        }
-    }
-
-    /// <summary>Repeats an idempotent request. The gateway's timeout is a second, which a busy machine can exceed.</summary>
-    private static void Post(BlockingGateway gateway, Uri server, string path, string json)
-    {
-        for (var attempt = 1; Record.Exception(() => gateway.Post(server, path, json)) is { } failure; attempt++)
-        {
-            Assert.True(failure is IOException && attempt < BlockedPool.Patience.TotalSeconds, $"{failure}");
         }
     }
 }

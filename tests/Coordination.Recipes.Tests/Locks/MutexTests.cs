@@ -88,7 +88,7 @@ public sealed class MutexTests(SharedServers servers)
         await Assert.ThrowsAsync<LockLostException>(() => old.PutAsync("protected", "old again", Cancelled));
         Assert.Equal("new", (await client.KeyValues.GetAsync("protected", cancellationToken: Cancelled)).KeyValue!.Value);
         Assert.True(current.FencingToken > old.FencingToken);
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
         await told.Task.WaitAsync(Cancelled);
         Assert.True(old.IsLost);
         Assert.False(current.IsLost);

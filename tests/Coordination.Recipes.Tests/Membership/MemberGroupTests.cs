@@ -66,7 +66,7 @@ public sealed class MemberGroupTests(SharedServers servers, SingleServers shortL
         var key = (await client.KeyValues.GetAsync("group/a", cancellationToken: Cancelled)).KeyValue!;
 
         await client.Leases.RevokeAsync(key.Lease, Cancelled);
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
 
         Assert.Equal((MemberEventKind.Left, "a", "x"), await Next(events));
         Assert.Equal((MemberEventKind.Joined, "a", "x"), await Next(events));

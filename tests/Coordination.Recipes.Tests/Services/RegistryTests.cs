@@ -150,7 +150,7 @@ public sealed class RegistryTests(SharedServers servers)
         var first = (await Next(deltas)).Changes[0].Instance;
 
         await client.Leases.RevokeAsync(first.Lease, Cancelled);
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
 
         Assert.Equal((ServiceChangeKind.Removed, "1"), Describe(await Next(deltas)));
         var again = await Next(deltas);

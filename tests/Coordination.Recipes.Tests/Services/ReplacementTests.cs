@@ -85,7 +85,7 @@ public sealed class ReplacementTests(SharedServers servers)
         var lease = seen.Current[0].Lease;
         await registry.UpdateAsync("orders", "orders-1", instance => instance with { Weight = 7 }, Cancelled);
         await client.Leases.RevokeAsync(lease, Cancelled);
-        await clock.RenewLeases(client);
+        clock.SkipToRenewal();
         while (seen.Current is not [var again] || again.Lease == lease)
         {
             Assert.True(await seen.MoveNextAsync());

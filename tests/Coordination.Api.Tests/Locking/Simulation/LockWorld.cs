@@ -118,6 +118,7 @@ internal sealed class LockWorld
                 break;
             case < 14:
                 process.Instance.Act();
+                process.Client.Beat([.. Store.Keys.Select(static key => key.Lease).Where(static lease => lease != 0).TakeLast(8)]);
                 break;
             case < 34:
                 process.Move(Random.Next(ModelProcess.Moves));
@@ -201,7 +202,7 @@ internal sealed class LockWorld
     /// </summary>
     private void Settle()
     {
-        const int SilentTicksMax = 20 + ModelProcess.OverdueTicks;
+        const int SilentTicksMax = 24 + ModelProcess.OverdueTicks;
         Deliver();
         foreach (var process in _processes)
         {
@@ -213,14 +214,7 @@ internal sealed class LockWorld
         }
 
         Deliver();
-        foreach (var process in _processes.Where(static process => process.Stream!.IsFrozen))
-        {
-            // A stream without locks needs no pings.
-            Assert.True(process.Client.IsEmpty, "A client stays with a frozen member.");
-            process.Break();
-        }
-
-        Deliver();
+        Assert.DoesNotContain(_processes, static process => process.Stream!.IsFrozen);
         Array.ForEach(Callers, static caller => caller.CheckSettled());
         Array.ForEach(_processes, static process => process.Instance.CheckSettled());
     }

@@ -106,6 +106,11 @@ internal sealed class ModelCaller(LockWorld world, ModelProcess? process, bool h
                 Assert.Equal(outcome == LockOutcome.Released, Stage == LockStage.Releasing);
                 End(revokes: outcome == LockOutcome.Lost);
                 break;
+            case LockOutcome.Unconfirmed:
+                // The member has denied the read of the holder's key. Its owner releases it without the stream.
+                Stage = LockStage.Releasing;
+                ContinueDirectly();
+                break;
             default:
                 Assert.Equal(LockOutcome.Refused, outcome);
                 ContinueDirectly();

@@ -21,7 +21,7 @@ internal sealed class ModelInstance(LockWorld world, LockStreamClient client, By
     public void Act()
     {
         _lease = Store.HasLease(_lease) ? _lease : Store.Grant();
-        client.Renew(_lease);
+        client.Beat([_lease]);
         if (_observation is not { Stage: not LockStage.Ended })
         {
             _observation = Begin(new() { Observe = new() { Key = key } }, _ => world.Count("Changed"));

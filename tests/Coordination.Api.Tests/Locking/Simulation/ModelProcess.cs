@@ -11,7 +11,7 @@ internal sealed class ModelProcess(LockWorld world)
 
     private readonly List<(LockTicket Ticket, LockOutcome Outcome)> _outcomes = [];
 
-    public LockStreamClient Client { get; } = new(OverdueTicks, pings: true);
+    public LockStreamClient Client { get; } = new(OverdueTicks);
 
     public ModelInstance Instance => field ??= new(world, Client, ByteString.CopyFromUtf8($"instances/{world.Count("instances")}"));
 
@@ -25,7 +25,7 @@ internal sealed class ModelProcess(LockWorld world)
         if (Stream is null)
         {
             world.Streams.Add(Stream = new ModelStream(world));
-            Client.Connect();
+            Client.Connect(pings: true);
         }
         else if (move == 0 && Client.TakeRequest() is { } request)
         {

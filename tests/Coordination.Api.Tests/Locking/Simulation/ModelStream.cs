@@ -132,6 +132,7 @@ internal sealed class ModelStream(LockWorld world)
         var response = world.Store.Run(batch.CreateRequest(), revision);
         _applied = isStale ? _applied : world.Store.Revision;
         world.Count(batch.Steps.Count > 1 ? "merged writes" : "single steps");
+        world.Count(batch.IsConfirmation ? "confirmations" : "other steps");
         _results.Add(response is null
             ? () => Server.OnFailure(batch, new Status(StatusCode.NotFound, "etcdserver: requested lease not found"))
             : () => Server.OnResult(batch, response));

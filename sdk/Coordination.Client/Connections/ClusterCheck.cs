@@ -1,0 +1,30 @@
+namespace Coordination.Client;
+
+/// <summary>Applies a <see cref="ClusterPin"/> to the headers of one endpoint's requests and responses. Thread-safe.</summary>
+/// <param name="pin">The choice of the cluster.</param>
+/// <param name="address">The endpoint.</param>
+/// <param name="onPinned">Called when a response of the endpoint has changed that choice.</param>
+internal sealed class ClusterCheck(ClusterPin pin, Uri address, Action<Uri>? onPinned)
+{
+    /// <summary>Gets the value of <see cref="ClusterGuard.Header"/> for the next request.</summary>
+    public string Expected => pin.Id ?? ClusterGuard.Any;
+
+    /// <summary>Records the result of a request. Returns the error if another cluster has responded.</summary>
+    /// <param name="expected">The value in the request.</param>
+    /// <param name="named">The value in the response; null if the request failed, or the server names no cluster.</param>
+    /// <param name="restored">The value of <see cref="ClusterGuard.RestoredHeader"/>, or null.</param>
+    public string? Observe(string expected, string? named, string? restored)
+    {
+        var cluster = named?.Replace(ClusterGuard.NoLeader, "", StringComparison.Ordinal);
+        var hasLeader = cluster is not null && cluster == named;
+        if (pin.Observe(address, cluster, hasLeader, ulong.TryParse(restored, out var time) ? time : 0))
+        {
+            onPinned?.Invoke(address);
+        }
+
+        return cluster is null || (expected == ClusterGuard.Any ? pin.Id : expected) is not { } own || own == cluster
+            ? null
+            : $"The server belongs to cluster {cluster}, but this client uses cluster {own}. List the endpoints of one cluster only. "
+                + "After a restore, stop all old members. After undoing one, restart this client.";
+    }
+}
