@@ -39,6 +39,8 @@ part mutants-2 '' 'the other planted bugs' 'tests/mutants/run.sh --only "$(seq -
 part long-faults build 'random faults, membership changes and memory limits' \
     'FAULT_ROUNDS=30 MEMORY_RUNS=3 explicit Faults LongRunTests MemberChangeTests MemoryEndTests'
 part long-locks build 'locks under faults' 'explicit Recipes LockTortureTests'
+part long-sessions build '10,000 seeds of the session and of the lock protocol' \
+    'SESSION_SEEDS=10000 LOCK_SEEDS=10000 run_program Api --filter-class "*.SessionSimulationTests" "*.LockSimulationTests"'
 part long-watches build 'watches under faults' 'explicit Client WatchRunTests'
 part long-proxy build 'access rules, handovers and rollouts' 'explicit Proxy AccessPropertyTests HandoverTests RolloutJudgeTests'
 part certificates build 'renewals by ACME' 'explicit Proxy CaddyTests RenewalTrialTests UnknownNameTests'
