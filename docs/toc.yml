@@ -118,6 +118,8 @@
     href: reference/http-api.md
   - name: HTTP requests and responses
     href: reference/http-fields.md
+  - name: Session protocol
+    href: reference/sessions.md
   - name: Orleans
     href: reference/orleans.md
   - name: Proxy
