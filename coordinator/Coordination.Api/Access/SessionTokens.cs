@@ -10,7 +10,7 @@ namespace Coordination.Api.Access;
 /// </summary>
 internal sealed class SessionTokens(AccessControl access, ITokenFormat format, EtcdServiceOptions options, TimeProvider time)
 {
-    /// <summary>Returns whether a caller stays signed in for as long as its stream is open, unless the user changes.</summary>
+    /// <summary>Returns whether a caller stays signed in while its stream is open, unless the user changes.</summary>
     public bool IsRenewable(Caller caller) => format.IsExtendedByUse && caller.Since is not null;
 
     public bool IsRenewalDue(Caller caller, DateTimeOffset due) => IsRenewable(caller) && time.GetUtcNow() >= due;

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Calls;
 
-/// <summary>A method with streams in both directions, including its <see cref="CallBoundary"/>, for a transport of its own.</summary>
+/// <summary>A method with streams in both directions, including its <see cref="CallBoundary"/>, for another transport than gRPC.</summary>
 /// <param name="Counters">The counters of the method.</param>
 /// <param name="ServeAsync">Serves a call. It fails only with an <c>RpcException</c>.</param>
 internal sealed record BoundStream<TRequest, TResponse>(

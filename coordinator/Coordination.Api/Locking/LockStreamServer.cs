@@ -16,7 +16,7 @@ namespace Coordination.Api.Locking;
 /// <remarks>
 /// A lock is granted only by a result that shows, at one revision, the waiter's own key and fewer waiters ahead than permits. No key can
 /// join ahead later, so that result may be stale. Watches only decide when to read. An acquisition has either one step or watches.
-/// A confirmation can run beside them, because it never grants.
+/// A confirmation can run in parallel, because it never grants.
 /// </remarks>
 /// <param name="partitionOf">Returns the partition of a key.</param>
 /// <param name="merges">False to give each write its own transaction.</param>

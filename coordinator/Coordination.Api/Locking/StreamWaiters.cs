@@ -4,7 +4,7 @@ namespace Coordination.Api.Locking;
 
 /// <summary>
 /// The waiters of one stream, in the order of their queues. The keys that block an earlier waiter also block the later ones, even if its
-/// own key is deleted. So only the first of each queue needs watches, and the others are parked. Not thread-safe.
+/// own key is deleted. So only the first of each queue needs watches, and the rest are parked. Not thread-safe.
 /// </summary>
 internal sealed class StreamWaiters
 {

@@ -218,7 +218,7 @@ internal sealed class ClientSession : IThreadPoolWorkItem
         return true;
     }
 
-    /// <summary>Carries out what the machine wants. One thread sends at a time, and also sends what others add meanwhile.</summary>
+    /// <summary>Runs the machine's effects. One thread sends at a time, including the requests that other threads add.</summary>
     private void Flush()
     {
         var outcomes = _outcomes ??= [];

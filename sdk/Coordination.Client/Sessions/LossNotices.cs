@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Coordination.Client;
 
 /// <summary>
-/// Tells the application that it has lost a lease or a lock. Its callbacks can block, so they must not run on a thread of a session. They
+/// Notifies the application of a lost lease or lock. Its callbacks can block, so they must not run on a thread of a session. They
 /// run on the thread pool, or on a new thread if the pool has not taken them within a tick. Thread-safe.
 /// </summary>
 internal static class LossNotices
@@ -24,7 +24,7 @@ internal static class LossNotices
         ThreadPool.UnsafeQueueUserWorkItem(static _ => TryRunNext(), null);
     }
 
-    /// <summary>Called by the clock. If a callback blocks the new thread, the next call starts another one for the other notices.</summary>
+    /// <summary>Called by the clock. If a callback blocks the new thread, the next call starts a thread for the rest.</summary>
     public static void Supervise()
     {
         (var isPoolLate, _wereWaiting) = (_wereWaiting && !IsEmpty, !IsEmpty);

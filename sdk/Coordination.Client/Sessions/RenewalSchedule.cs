@@ -24,7 +24,7 @@ internal sealed class RenewalSchedule(TimeProvider time, TimeSpan answerMax)
     private const int BatchShare = 4;
     private const int PatienceDoublingsMax = 3;
 
-    /// <summary>The pause does not grow, because the lease expires meanwhile.</summary>
+    /// <summary>The pause does not grow, because the lease is expiring.</summary>
     private static readonly TimeSpan FailedPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The permission can return.</summary>

@@ -9,7 +9,7 @@ namespace Coordination.Client;
 /// and ticks in, and takes <see cref="Effects"/>, <see cref="Outcomes"/> and requests out. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// One link carries everything, so a renewal cannot succeed at one member while another one hides a loss. A link that is late stays open
+/// One link carries everything, so a renewal cannot succeed at one member while a second one hides a loss. A link that is late stays open
 /// until another member has responded, because a slow cluster looks the same as a frozen member.
 /// </remarks>
 internal sealed class SessionMachine

@@ -33,7 +33,7 @@ internal sealed class KeepAliveCarrier(ClientSession session, SessionLink link, 
             catch (RpcException denial) when (
                 denial.StatusCode == StatusCode.PermissionDenied && FindPending() is [not HelloLease and var lease, ..])
             {
-                // A denial ends the stream, but concerns only the first lease without a response. A new stream continues with the others.
+                // A denial ends the stream, but concerns only the first lease without a response. A new stream continues with the rest.
                 _pending.TryRemove(lease, out var number);
                 Deliver(new() { Events = { new V1.LockEvent { Number = number, Code = (int)denial.StatusCode } } });
             }
