@@ -30,11 +30,16 @@ internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key nam
     public Task<T> TrackAsync<T>(Task<T> acquired, bool canWait = true, bool isReader = false)
         where T : class?
     {
-        var open = Array.FindAll(Flow.Value ?? [], static earlier => !earlier.Result.IsCompleted || earlier.IsHeld);
+        var open = Array.FindAll(Flow.Value ?? [], static earlier => !earlier.TryEnd());
         if (canWait && open.Length >= permits
             && open.Count(earlier => earlier.IsHeld && !(isReader && earlier.IsReader) && IsSameLock(earlier.Check)) >= permits)
         {
             LogSelfWait(store.LoggerFactory.CreateLogger<DistributedMutex>(), store.Prefix.Append(name));
+        }
+
+        if (open.Length == AcquisitionsMax)
+        {
+            open[0].Forget();
         }
 
         Flow.Value = [.. open.AsSpan(open.Length < AcquisitionsMax ? 0 : 1), new Acquisition(this, acquired, isReader)];
@@ -50,8 +55,31 @@ internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key nam
     private bool IsSameLock(SelfWaitCheck other) =>
         other.Store.ClientIdentity == store.ClientIdentity && other.Store.Prefix.Append(other.Name) == store.Prefix.Append(name);
 
-    private sealed record Acquisition(SelfWaitCheck Check, Task Result, bool IsReader)
+    private sealed class Acquisition(SelfWaitCheck check, Task result, bool isReader)
     {
-        public bool IsHeld => Result is Task<LockHandle?> { IsCompletedSuccessfully: true, Result.IsLost: false };
+        private Task _result = result;
+
+        public SelfWaitCheck Check => check;
+
+        public bool IsReader => isReader;
+
+        public bool IsHeld => _result is Task<LockHandle?> { IsCompletedSuccessfully: true, Result.IsLost: false };
+
+        /// <summary>
+        /// Drops a result that holds no lock, and returns whether it has. A handle refers to the flow before its acquisition, so a loop
+        /// would keep all its handles in memory.
+        /// </summary>
+        public bool TryEnd()
+        {
+            var hasEnded = _result.IsCompleted && !IsHeld;
+            if (hasEnded)
+            {
+                Forget();
+            }
+
+            return hasEnded;
+        }
+
+        public void Forget() => _result = Task.CompletedTask;
     }
 }

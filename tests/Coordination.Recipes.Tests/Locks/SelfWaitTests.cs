@@ -14,6 +14,24 @@ public sealed class SelfWaitTests(SharedServers servers) : IDisposable
 
     public void Dispose() => _log.Dispose();
 
+    [Theory, InlineData(0), InlineData(20)]
+    public async Task A_loop_does_not_keep_its_released_handles_in_memory(int overlap)
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        Queue<ILockHandle> held = [];
+        List<WeakReference> all = [];
+        for (var name = 0; name < 100; name++)
+        {
+            held.Enqueue(await client.Locks.AcquireAsync($"{name}", cancellationToken: Cancelled));
+            all.Add(new WeakReference(held.Last()));
+            await (held.Count > overlap ? held.Dequeue().DisposeAsync() : default);
+        }
+
+        GC.Collect();
+
+        Assert.InRange(all.Count(static handle => handle.IsAlive), 0, overlap + 10);
+    }
+
     [Fact]
     public async Task A_flow_that_waits_for_its_own_lock_gets_a_warning_with_the_name()
     {
