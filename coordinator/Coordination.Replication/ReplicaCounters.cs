@@ -96,9 +96,9 @@ public sealed class ReplicaCounters
             Add(ref _txns, 1);
         }
 
-        foreach (var part in txn.Results)
+        for (var i = 0; i < txn.Results.Count; i++)
         {
-            switch (part)
+            switch (txn.Results[i])
             {
                 case DeleteRangeResult:
                     Add(ref _deletes, 1);

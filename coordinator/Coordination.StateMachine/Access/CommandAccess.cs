@@ -51,9 +51,9 @@ internal static class CommandAccess
 
     private static bool IsAllowed(UserPermissions user, TxnOperation txn, HashSet<long>? used)
     {
-        foreach (var comparison in txn.Comparisons)
+        for (var i = 0; i < txn.Comparisons.Count; i++)
         {
-            if (!user.CanRead(comparison.Range))
+            if (!user.CanRead(txn.Comparisons[i].Range))
             {
                 return false;
             }
@@ -64,8 +64,9 @@ internal static class CommandAccess
 
     private static bool AreAllowed(UserPermissions user, IReadOnlyList<Operation> operations, HashSet<long>? used)
     {
-        foreach (var operation in operations)
+        for (var i = 0; i < operations.Count; i++)
         {
+            var operation = operations[i];
             if (!IsAllowed(user, operation, used))
             {
                 return false;

@@ -13,9 +13,9 @@ internal readonly struct ComparisonEvaluator(StoreView view, ResultBudget? budge
     {
         allHold = true;
         var error = ApplyError.None;
-        foreach (var comparison in comparisons)
+        for (var i = 0; i < comparisons.Count; i++)
         {
-            error = Evaluate(comparison, out allHold);
+            error = Evaluate(comparisons[i], out allHold);
             if (error != ApplyError.None || !allHold || budget is { IsExceeded: true })
             {
                 break;

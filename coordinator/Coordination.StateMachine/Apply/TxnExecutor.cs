@@ -11,6 +11,9 @@ namespace Coordination.StateMachine.Apply;
 /// </summary>
 internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBudget budget)
 {
+    private static readonly PutResult PlainPut = new(Previous: null);
+    private static readonly DeleteRangeResult OneDeleted = new(1, []);
+
     /// <summary>Checks a transaction, and executes it if it is valid.</summary>
     public ApplyError Execute(TxnOperation txn, out TxnResult? result)
     {
@@ -41,12 +44,18 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
         var lease = put.IgnoreLease && existing is not null ? existing.Lease : put.Lease;
         writer.Put(put.Key, value, lease);
         var isReturned = put.ReturnPrevious && previous is not null && budget.TryTake(previous.Key.Length, previous.Value.Length);
-        return new PutResult(isReturned ? previous : null);
+        return isReturned ? new PutResult(previous) : PlainPut;
     }
 
     /// <summary>Executes a deletion.</summary>
     public DeleteRangeResult Execute(DeleteRangeOperation delete)
     {
+        if (delete is { ReturnPrevious: false, Range.IsSingleKey: true } && writer.FindExisting(delete.Range.Start) is { } only)
+        {
+            writer.Delete(only);
+            return OneDeleted;
+        }
+
         var existing = writer.Existing(delete.Range);
         var previous = new List<KeyValue>(delete.ReturnPrevious ? existing.Count : 0);
         foreach (var version in existing)
@@ -67,10 +76,13 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
         var error = new ComparisonEvaluator(before).Evaluate(txn.Comparisons, out var succeeded);
         Invariant.Check(error == ApplyError.None, $"A comparison with the present state failed with {error}.");
         var chosen = succeeded ? txn.Success : txn.Failure;
-        var nested = new PlannedTxn?[chosen.Count];
-        for (var i = 0; i < nested.Length; i++)
+        PlannedTxn[]? nested = null;
+        for (var i = 0; i < chosen.Count; i++)
         {
-            nested[i] = chosen[i] is TxnOperation inner ? Plan(inner, before) : null;
+            if (chosen[i] is TxnOperation inner)
+            {
+                (nested ??= new PlannedTxn[chosen.Count])[i] = Plan(inner, before);
+            }
         }
 
         return new PlannedTxn(succeeded, chosen, nested);
@@ -86,7 +98,7 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
                 PutOperation put when LacksKey(put) => ApplyError.KeyNotFound,
                 PutOperation put when LacksLease(put) => ApplyError.LeaseNotFound,
                 RangeOperation range => Check(range),
-                TxnOperation => Check(plan.Nested[i]!),
+                TxnOperation => Check(plan.Nested![i]),
                 _ => ApplyError.None,
             };
             if (error != ApplyError.None)
@@ -123,7 +135,7 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
                 PutOperation put => Execute(put),
                 DeleteRangeOperation delete => Execute(delete),
                 RangeOperation range => Execute(range),
-                _ => Execute(plan.Nested[i]!),
+                _ => Execute(plan.Nested![i]),
             };
             revisions[i] = writer.RevisionInWrite;
         }
@@ -138,5 +150,5 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
         return result;
     }
 
-    private sealed record PlannedTxn(bool Succeeded, IReadOnlyList<Operation> Operations, PlannedTxn?[] Nested);
+    private readonly record struct PlannedTxn(bool Succeeded, IReadOnlyList<Operation> Operations, PlannedTxn[]? Nested);
 }

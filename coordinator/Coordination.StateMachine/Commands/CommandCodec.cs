@@ -4,6 +4,7 @@ using Coordination.Serialization;
 using Coordination.StateMachine.Access;
 using Coordination.StateMachine.Leases;
 using Coordination.StateMachine.Metadata;
+using Coordination.StateMachine.Mvcc.Index;
 using Coordination.StateMachine.Partitions;
 
 namespace Coordination.StateMachine.Commands;
@@ -179,8 +180,9 @@ public static class CommandCodec
     {
         writer.WriteByte((byte)kind);
         writer.WriteCount(txn.Comparisons.Count);
-        foreach (var comparison in txn.Comparisons)
+        for (var i = 0; i < txn.Comparisons.Count; i++)
         {
+            var comparison = txn.Comparisons[i];
             writer.WriteRange(comparison.Range);
             writer.WriteInt64((long)comparison.Target);
             writer.WriteInt64((long)comparison.Result);
@@ -195,9 +197,9 @@ public static class CommandCodec
     private static void Write(ref FieldWriter writer, IReadOnlyList<Operation> operations)
     {
         writer.WriteCount(operations.Count);
-        foreach (var operation in operations)
+        for (var i = 0; i < operations.Count; i++)
         {
-            Write(ref writer, operation);
+            Write(ref writer, operations[i]);
         }
     }
 
@@ -224,9 +226,9 @@ public static class CommandCodec
         }
     }
 
-    private static PutOperation ReadPut(ref FieldReader reader)
+    private static PutOperation ReadPut(ref FieldReader reader, KeyRange compared = default)
     {
-        var key = reader.ReadBytes().ToArray();
+        var key = reader.ReadKey(compared.Start);
         var value = reader.ReadBytes();
         var lease = (long)reader.ReadFixed64();
         var flags = reader.ReadByte();
@@ -235,7 +237,8 @@ public static class CommandCodec
             : throw new FormatException($"A put has no flags {flags}.");
     }
 
-    private static DeleteRangeOperation ReadDelete(ref FieldReader reader) => new(reader.ReadRange(), reader.ReadBool());
+    private static DeleteRangeOperation ReadDelete(ref FieldReader reader, KeyRange compared = default) =>
+        new(reader.ReadRange(compared), reader.ReadBool());
 
     private static RangeOperation ReadRange(ref FieldReader reader) => new(reader.ReadRange())
     {
@@ -266,19 +269,21 @@ public static class CommandCodec
                 reader.ReadBytes());
         }
 
-        return new TxnOperation(comparisons, ReadOperations(ref reader, depth), ReadOperations(ref reader, depth));
+        // Most transactions write the key that they compare, and can share its array.
+        var compared = comparisons.Length > 0 ? comparisons[0].Range : default;
+        return new TxnOperation(comparisons, ReadOperations(ref reader, depth, compared), ReadOperations(ref reader, depth, compared));
     }
 
-    private static Operation[] ReadOperations(ref FieldReader reader, int depth)
+    private static Operation[] ReadOperations(ref FieldReader reader, int depth, KeyRange compared)
     {
-        var operations = new Operation[reader.ReadCount()];
+        var operations = reader.ReadCount() is > 0 and var count ? new Operation[count] : [];
         for (var i = 0; i < operations.Length; i++)
         {
             var kind = (CommandKind)reader.ReadByte();
             operations[i] = kind switch
             {
-                CommandKind.Put => ReadPut(ref reader),
-                CommandKind.DeleteRange => ReadDelete(ref reader),
+                CommandKind.Put => ReadPut(ref reader, compared),
+                CommandKind.DeleteRange => ReadDelete(ref reader, compared),
                 CommandKind.Range => ReadRange(ref reader),
                 CommandKind.Txn => ReadTxn(ref reader, depth + 1),
                 _ => throw new FormatException($"There is no operation of kind {(byte)kind}."),

@@ -16,9 +16,11 @@ internal static class KeyRangeFields
         }
     }
 
-    public static KeyRange ReadRange(this ref FieldReader reader)
-    {
-        var start = reader.ReadBytes();
-        return KeyRange.Between(start.ToArray(), reader.ReadBool() ? reader.ReadBytes().ToArray() : null);
-    }
+    /// <summary>Reads a range. It shares the arrays of a known one where they are equal.</summary>
+    public static KeyRange ReadRange(this ref FieldReader reader, KeyRange known = default) =>
+        KeyRange.Between(reader.ReadKey(known.Start), reader.ReadBool() ? reader.ReadKey(known.End) : null);
+
+    /// <summary>Reads a key. Returns the known one if that is equal.</summary>
+    public static byte[] ReadKey(this ref FieldReader reader, byte[]? known) =>
+        reader.ReadBytes() is var key && known is not null && key.Span.SequenceEqual(known) ? known : key.ToArray();
 }

@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Requests;
+using Coordination.Partitioning.Routing;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
@@ -13,7 +14,31 @@ namespace Coordination.Api.Requests.Checks;
 internal static class DuplicateKeys
 {
     /// <summary>Refuses a branch that breaks the rule.</summary>
-    public static void Check(RepeatedField<RequestOp> branch) => Collect(branch);
+    public static void Check(RepeatedField<RequestOp> branch)
+    {
+        if (branch.Count > 0 && !WritesDistinctKeys(branch, new HashSet<ByteString>(branch.Count, ByteStringComparer.Instance)))
+        {
+            Collect(branch);
+        }
+    }
+
+    /// <summary>Returns whether all writes are to single keys, and no two to the same. Such a branch needs no intervals.</summary>
+    private static bool WritesDistinctKeys(RepeatedField<RequestOp> branch, HashSet<ByteString> keys)
+    {
+        var areDistinct = true;
+        for (var i = 0; i < branch.Count && areDistinct; i++)
+        {
+            areDistinct = branch[i] switch
+            {
+                { RequestPut: { } put } => keys.Add(put.Key),
+                { RequestDeleteRange: { } deletion } => deletion.RangeEnd.IsEmpty && keys.Add(deletion.Key),
+                { RequestTxn: { } nested } => WritesDistinctKeys(nested.Success, keys) && WritesDistinctKeys(nested.Failure, keys),
+                _ => true,
+            };
+        }
+
+        return areDistinct;
+    }
 
     /// <summary>Returns the keys that a branch puts, and those that it deletes.</summary>
     private static (KeyIntervals Put, KeyIntervals Deleted) Collect(RepeatedField<RequestOp> branch)

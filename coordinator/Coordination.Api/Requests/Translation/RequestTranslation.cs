@@ -49,7 +49,7 @@ internal static class RequestTranslation
 
     private static Operation[] ToOperations(RepeatedField<Proto.RequestOp> requests, bool isRead)
     {
-        var operations = new Operation[requests.Count];
+        var operations = requests.Count > 0 ? new Operation[requests.Count] : [];
         for (var i = 0; i < operations.Length; i++)
         {
             var request = requests[i];

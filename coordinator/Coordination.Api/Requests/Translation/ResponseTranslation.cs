@@ -40,6 +40,7 @@ internal static class ResponseTranslation
     public static Proto.TxnResponse ToResponse(TxnResult result, Proto.ResponseHeader header)
     {
         var response = new Proto.TxnResponse { Header = header, Succeeded = result.Succeeded };
+        response.Responses.Capacity = result.Results.Count;
         for (var i = 0; i < result.Results.Count; i++)
         {
             response.Responses.Add(ToResponse(result.Results[i], result.Revisions[i]));
