@@ -5,6 +5,7 @@ using Coordination.Replication.Metadata;
 using Coordination.Replication.Network;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Repairs;
+using Coordination.Replication.Waiting;
 using Coordination.Replication.Watching;
 using Coordination.StateMachine;
 using Coordination.StateMachine.Apply;
@@ -49,6 +50,8 @@ internal sealed class Applier(
     public LeaseTimers Leases => leases;
 
     public WatchHub Watches => watches;
+
+    public WaiterTable Waiters { get; } = new(initial.View);
 
     public MetadataSignal MetadataChanges { get; } = new(initial.View.Metadata.Version);
 
@@ -134,6 +137,7 @@ internal sealed class Applier(
     {
         _state.Unload();
         _state = unloaded;
+        Waiters.Publish(View, writes: null);
     }
 
     /// <summary>Replaces the state with that of a snapshot.</summary>
@@ -146,6 +150,7 @@ internal sealed class Applier(
         Volatile.Write(ref _publishedIndex, state.AppliedIndex);
         MetadataChanges.Publish(state.View.Metadata.Version);
         watches.Missed();
+        Waiters.Publish(View, writes: null);
         leases.Replaced();
     }
 
@@ -154,6 +159,7 @@ internal sealed class Applier(
     {
         _state.Compact(changesMax);
         CommitState();
+        Waiters.Publish(View, _writes);
     }
 
     /// <summary>
@@ -184,6 +190,7 @@ internal sealed class Applier(
         options.StateCommitted?.Invoke(Stopwatch.GetElapsedTime(committing));
         Volatile.Write(ref _publishedIndex, _state.AppliedIndex);
         MetadataChanges.Publish(View.Metadata.Version);
+        var writes = _writes;
         if (_writes.Count > 0)
         {
             watches.Publish(_writes);
@@ -202,6 +209,9 @@ internal sealed class Applier(
         }
 
         _answers.Clear();
+
+        // After the proposals, so that a lock stream sends a release and the next grant in one response.
+        Waiters.Publish(View, writes);
     }
 
     private void CommitState()

@@ -6,6 +6,12 @@ namespace Coordination.Replication;
 /// </summary>
 internal interface IReplicaScheduler
 {
+    /// <summary>Gets the options of the tasks that renewals await. A simulation has no thread pool for their continuations.</summary>
+    TaskCreationOptions Continuations => TaskCreationOptions.RunContinuationsAsynchronously;
+
+    /// <summary>Returns the task for one of several callers to await. .NET would continue all but the first on the thread pool.</summary>
+    Task<T> ShareAsync<T>(Task<T> shared) => shared;
+
     /// <summary>Queues an item, which runs once for each call. Allocates nothing.</summary>
     /// <param name="item">The item.</param>
     /// <param name="canRunHere">Whether the calling thread can run the item before this method returns. It must not hold a lock.</param>

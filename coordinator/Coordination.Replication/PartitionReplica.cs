@@ -7,6 +7,7 @@ using Coordination.Replication.Network;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Reads;
 using Coordination.Replication.Space;
+using Coordination.Replication.Waiting;
 using Coordination.Replication.Watching;
 using Coordination.StateMachine;
 using Coordination.StateMachine.Applications;
@@ -86,6 +87,9 @@ public sealed class PartitionReplica
 
     /// <summary>Gets the watches on the partition.</summary>
     public WatchHub Watches => _loop.Watches;
+
+    /// <summary>Gets the lock waiters and holders that this member serves in the partition.</summary>
+    public WaiterTable Waiters => _loop.Applier.Waiters;
 
     /// <summary>Gets the cluster's metadata. Only that of partition 0 is used.</summary>
     public ClusterMetadata Metadata { get; }

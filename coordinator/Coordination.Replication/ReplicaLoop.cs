@@ -481,6 +481,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _applier.Watches.Stop();
         _maintenance.Stop();
         RejectNew();
+        _applier.Waiters.Publish(view: null, writes: null);
     }
 
     /// <summary>Completes calls that arrive after the replica has stopped.</summary>

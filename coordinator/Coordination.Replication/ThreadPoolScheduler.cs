@@ -11,8 +11,8 @@ internal sealed class ThreadPoolScheduler : IReplicaScheduler
     /// <summary>The only instance.</summary>
     public static readonly ThreadPoolScheduler Instance = new();
 
-    /// <summary>The number of items that a delivering thread runs, for example a replica's pass and its watch events.</summary>
-    private const int ItemsHereMax = 3;
+    /// <summary>The number of items that a delivering thread runs, such as a replica's pass, its watches and its lock streams.</summary>
+    private const int ItemsHereMax = 8;
 
     /// <summary>The number of threads for blocking work. Further work waits.</summary>
     private const int BlockingThreadsMax = 32;
@@ -39,6 +39,24 @@ internal sealed class ThreadPoolScheduler : IReplicaScheduler
     {
         _here ??= new Queue<IThreadPoolWorkItem>();
         _isDelivering = true;
+    }
+
+    /// <summary>Runs code between <see cref="BeginInput"/> and <see cref="EndInput"/>, unless this thread is already there.</summary>
+    public static void RunAsInput<T>(Action<T> run, T state)
+    {
+        var isOutermost = !_isDelivering;
+        BeginInput();
+        try
+        {
+            run(state);
+        }
+        finally
+        {
+            if (isOutermost)
+            {
+                EndInput();
+            }
+        }
     }
 
     /// <summary>

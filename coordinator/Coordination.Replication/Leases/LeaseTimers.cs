@@ -42,6 +42,9 @@ public sealed class LeaseTimers
     /// <inheritdoc cref="Hosting.PartitionHostOptions.Listening"/>
     internal Task Listening { get; init; } = Task.CompletedTask;
 
+    /// <inheritdoc cref="IReplicaScheduler.Continuations"/>
+    internal TaskCreationOptions Continuations { get; init; } = TaskCreationOptions.RunContinuationsAsynchronously;
+
     /// <summary>Gets the length of the expiry queue, which can include revoked leases.</summary>
     internal int Queued => _byExpiry.Count;
 
@@ -379,7 +382,7 @@ public sealed class LeaseTimers
         }
     }
 
-    private static TaskCompletionSource<LeaseRenewal> NewDecision() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource<LeaseRenewal> NewDecision() => new(Continuations);
 
     private void CollectExpired()
     {

@@ -48,7 +48,7 @@ public sealed class PartitionLeases
         // The only voter needs no messages for a renewal, so a batch would save nothing.
         if (!_loop.CanReadLocally)
         {
-            var results = await _batches.AddAsync([id], canWait, out var position).ConfigureAwait(false);
+            var results = await _options.Scheduler.ShareAsync(_batches.AddAsync([id], canWait, out var position)).ConfigureAwait(false);
             if (results.Length > 0 && results[position] is >= 0 and var seconds)
             {
                 return new LeaseAnswer(ReadEnd.Confirmed, seconds, seconds);
@@ -94,7 +94,8 @@ public sealed class PartitionLeases
                 : new LeaseAnswer(ReadEnd.TimedOut, 0, 0);
         }
 
-        var renewal = await _loop.Leases.RenewAsync(question.Id).ConfigureAwait(false);
+        var renewing = _loop.Leases.RenewAsync(question.Id);
+        var renewal = await (renewing.IsCompleted ? renewing : new(_options.Scheduler.ShareAsync(renewing.AsTask()))).ConfigureAwait(false);
         return new LeaseAnswer(renewal.IsLeader ? ReadEnd.Confirmed : ReadEnd.TimedOut, renewal.TtlSeconds, renewal.TtlSeconds);
     }
 
@@ -109,7 +110,7 @@ public sealed class PartitionLeases
             return [];
         }
 
-        var results = await _batches.AddAsync(ids, canWait, out var position).ConfigureAwait(false);
+        var results = await _options.Scheduler.ShareAsync(_batches.AddAsync(ids, canWait, out var position)).ConfigureAwait(false);
         return results.Length > 0 ? results[position..(position + ids.Length)] : [];
     }
 

@@ -7,14 +7,6 @@ public static class ProposalBatch
     public static void Run(Action propose)
     {
         ArgumentNullException.ThrowIfNull(propose);
-        ThreadPoolScheduler.BeginInput();
-        try
-        {
-            propose();
-        }
-        finally
-        {
-            ThreadPoolScheduler.EndInput();
-        }
+        ThreadPoolScheduler.RunAsInput(static run => run(), propose);
     }
 }

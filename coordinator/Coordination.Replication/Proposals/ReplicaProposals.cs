@@ -54,7 +54,9 @@ internal sealed class ReplicaProposals(
     /// <summary>Adds a client's command. Thread-safe. The caller must wake the loop.</summary>
     public Task<ProposalOutcome> AddAsync(EncodedCommand command)
     {
-        var proposal = new PendingProposal(command, applier.Counters);
+        var proposal = LoopSignal.IsInLoop
+            ? new ScheduledProposal(command, applier.Counters)
+            : new PendingProposal(command, applier.Counters);
         Interlocked.Increment(ref _waiting);
         _new.Enqueue(proposal);
         return proposal.Task;
@@ -333,7 +335,7 @@ internal sealed class ReplicaProposals(
         {
             End(proposal, ProposalEnd.Stopped);
         }
-        else if (answer.End == ForwardEnd.NotTaken && !proposal.Task.IsCompleted)
+        else if (answer.End == ForwardEnd.NotTaken && !proposal.HasEnded)
         {
             // The leader did not accept it, so it waits for a leader again.
             _waitingForLeader.Enqueue(proposal);

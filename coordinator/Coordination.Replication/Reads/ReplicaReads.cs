@@ -30,7 +30,7 @@ internal sealed class ReplicaReads(RaftNode node, PartitionReplicaOptions option
             return ValueTask.FromResult(new LinearizableRead(ReadEnd.TooManyRequests, null));
         }
 
-        var read = new PendingRead();
+        var read = new PendingRead(options.Scheduler.Continuations);
         Interlocked.Increment(ref _waiting);
         _new.Enqueue(read);
         return new ValueTask<LinearizableRead>(read.Task);

@@ -63,6 +63,14 @@ public sealed class AccessRules
     /// <summary>Returns whether a user may write all keys of a range. Does not check whether access control is enabled.</summary>
     public bool CanWrite(string user, KeyRange range) => FindPermissions(user)?.CanWrite(range) == true;
 
+    /// <summary>Returns whether a user may read a range. Everyone may while access control is disabled.</summary>
+    public bool CanRead(string? user, KeyRange range) =>
+        !Status.IsEnabled || (user is not null && FindPermissions(user)?.CanRead(range) == true);
+
+    /// <summary>Returns the same for one key.</summary>
+    public bool CanRead(string? user, ReadOnlySpan<byte> key) =>
+        !Status.IsEnabled || (user is not null && FindPermissions(user)?.CanRead(key) == true);
+
     /// <summary>Returns the name of a user's application, without reading the roles of all applications.</summary>
     internal string? FindApplicationName(string? user) =>
         user is not null && Status.IsEnabled && ApplicationRoles.Length > 0 ? FindPermissions(user)?.Application : null;

@@ -8,5 +8,8 @@ public readonly struct KeyVersionRef
     /// <summary>Gets a value that indicates whether the reference is not empty.</summary>
     public bool Exists => Version is not null;
 
+    /// <summary>Gets the revisions and the lease of the version.</summary>
+    public KeyState State => KeyState.Of(Version);
+
     internal KeyVersion? Version { get; }
 }

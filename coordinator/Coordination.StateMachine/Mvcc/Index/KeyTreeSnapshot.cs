@@ -61,6 +61,36 @@ internal readonly struct KeyTreeSnapshot(KeyTreeNode root)
     /// <summary>Creates a cursor before the first key of the range.</summary>
     public KeyTreeCursor Scan(KeyRange range) => new(_root, range);
 
+    /// <summary>Returns the newest versions of the existing keys in a range. It skips the subtrees that have only tombstones.</summary>
+    public List<KeyVersion> ListLive(KeyRange range)
+    {
+        List<KeyVersion> live = new((int)CountLive(range));
+        AddLive(_root, range, live);
+        return live;
+    }
+
+    private static void AddLive(KeyTreeNode node, KeyRange range, List<KeyVersion> live)
+    {
+        if (node is KeyTreeBranch { Live: > 0 } branch)
+        {
+            var last = range.End is null ? branch.Count - 1 : branch.ChildOf(range.End);
+            for (var i = branch.ChildOf(range.Start); i <= last; i++)
+            {
+                AddLive(branch.Children[i], range, live);
+            }
+        }
+        else if (node is KeyTreeLeaf { Live: > 0 } leaf)
+        {
+            foreach (var version in leaf.Versions)
+            {
+                if (!version.IsTombstone && range.Contains(version.Key))
+                {
+                    live.Add(version);
+                }
+            }
+        }
+    }
+
     /// <summary>Counts the keys of a subtree. An end of the range that is outside of the subtree is null.</summary>
     private static long CountLive(KeyTreeNode node, byte[]? start, byte[]? end, long revision, ref long visited)
     {
