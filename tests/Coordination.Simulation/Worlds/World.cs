@@ -38,8 +38,23 @@ internal sealed class World
         _faults = new FaultInjector(_services, _population, _power);
     }
 
+    public WorldServices Services => _services;
+
+    public MachinePower Power => _power;
+
+    public IPopulation Population => _population;
+
     /// <summary>Runs the world to its end, or to the first violated rule.</summary>
-    public WorldResult Run()
+    public WorldResult Run() => Run(() =>
+    {
+        RunFaults();
+        RunLiveness();
+        RunFailovers();
+        RunPartialFailures();
+    });
+
+    /// <summary>Starts the machines, and runs a scenario instead of the usual phases. It lets time pass with <see cref="Pass"/>.</summary>
+    public WorldResult Run(Action scenario)
     {
         Violation? violation = null;
         var caller = SynchronizationContext.Current;
@@ -49,10 +64,7 @@ internal sealed class World
             SynchronizationContext.SetSynchronizationContext(null);
             AllocationFaults.Use(_services.Allocations);
             Begin();
-            RunFaults();
-            RunLiveness();
-            RunFailovers();
-            RunPartialFailures();
+            scenario();
         }
         catch (ViolationException exception)
         {
@@ -73,6 +85,14 @@ internal sealed class World
         _services.Statistics.Add(_services.Allocations);
         _services.Statistics.Commits = _services.Checks.Sum(checks => (long)checks.Canonical.LastIndex.Value);
         return new WorldResult(_options, _services.Statistics, violation);
+    }
+
+    public void Pass(TimeSpan time)
+    {
+        _services.Schedule((long)time.TotalMicroseconds, EventKind.LivenessCheck, -1, -1, null);
+        while (Step() != EventKind.LivenessCheck)
+        {
+        }
     }
 
     private void Begin()

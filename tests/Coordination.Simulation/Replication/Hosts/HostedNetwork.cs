@@ -107,16 +107,42 @@ internal sealed class HostedNetwork(WorldServices world, HostedMachine machine, 
         return forward.Answer;
     }
 
-    /// <summary>
-    /// Never called: members' requests for leases wait outside the world's thread, so clients contact the leader directly.
-    /// </summary>
     public Task<LeaseAnswer> AskAsync(ReplicaId leader, PartitionId partition, LeaseQuestion question) =>
-        Task.FromResult(new LeaseAnswer(ReadEnd.TimedOut, 0, 0));
+        CallAsync(leader, partition, leases => leases.AnswerAsync(question).AsTask(), new LeaseAnswer(ReadEnd.TimedOut, 0, 0));
 
-    /// <inheritdoc cref="AskAsync"/>
-    public Task<long[]> RenewAsync(ReplicaId leader, PartitionId partition, long[] leases, bool canWait) => Task.FromResult<long[]>([]);
+    public Task<long[]> RenewAsync(ReplicaId leader, PartitionId partition, long[] leases, bool canWait) =>
+        CallAsync(leader, partition, theirs => theirs.AnswerAsync(leases, canWait), []);
 
     private static int NodeOf(ReplicaId id) => (int)id.Value - 1;
+
+    private void After(long delay, Action action) => scheduler.After(delay, action);
+
+    /// <summary>Calls the leases of another member. A stopped one refuses, and a lost request or response never completes.</summary>
+    private Task<T> CallAsync<T>(ReplicaId leader, PartitionId partition, Func<PartitionLeases, Task<T>> call, T refusal)
+    {
+        var (target, answer) = (machine.Peers[NodeOf(leader)], new TaskCompletionSource<T>());
+        if (target.Find((int)partition.Value) is not { } replica)
+        {
+            return Task.FromResult(refusal);
+        }
+
+        if (world.Network.TryPass(machine.Index, target.Index, out var delay))
+        {
+            target.Network!.After(delay, () => _ = AnswerAsync());
+        }
+
+        return answer.Task;
+
+        async Task AnswerAsync()
+        {
+            var result = await call(replica.Replica.Leases);
+            world.CheckThread();
+            if (world.Network.TryPass(target.Index, machine.Index, out var back))
+            {
+                After(back, () => answer.SetResult(result));
+            }
+        }
+    }
 
     private sealed class Arrival(HostedMachine target, Forward forward) : IThreadPoolWorkItem
     {

@@ -79,7 +79,10 @@ internal sealed class HostedReplica : ILogClient, IStoreState
         Applier? applier = null;
         var watching = world.Options.Watches with { Scheduler = scheduler };
         Watches = new WatchHub(() => (applier?.State ?? state).View, WatchEventText.Instance, watching, clock, NullLogger.Instance);
-        var leases = new LeaseTimers(clock, options.TickInterval * options.ElectionTimeoutTicks);
+        var leases = new LeaseTimers(clock, options.TickInterval * options.ElectionTimeoutTicks)
+        {
+            Continuations = scheduler.Continuations,
+        };
         _applier = applier = new Applier(state, leases, Watches, options, NullLogger.Instance);
         Loop = new ReplicaLoop(Node, applier, _storage, machine.Network, options, NullLogger.Instance);
         Replica = new PartitionReplica(Loop, applier.MetadataChanges, machine.Network, options, clock);

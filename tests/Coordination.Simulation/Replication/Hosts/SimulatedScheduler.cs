@@ -13,6 +13,11 @@ internal sealed class SimulatedScheduler(WorldServices world, Machine machine) :
 {
     private readonly int _incarnation = machine.Incarnation;
 
+    public TaskCreationOptions Continuations => TaskCreationOptions.None;
+
+    public Task<T> ShareAsync<T>(Task<T> shared) =>
+        shared.ContinueWith(static ended => ended, default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default).Unwrap();
+
     /// <inheritdoc/>
     public void Schedule(IThreadPoolWorkItem item, bool canRunHere = false)
     {
