@@ -35,13 +35,14 @@ internal static class RecipeTelemetry
     private static readonly Counter<long> Messages =
         Meter.CreateCounter<long>("coordination.queue.messages.sent", "{message}", "Messages that were enqueued.");
 
-    public static void LockAcquired(Key name, TimeSpan wait) => LockWaits.Record(Seconds(wait), LockTag(name));
+    public static void LockAcquired(Key name, TimeSpan wait) =>
+        LockWaits.Record(Seconds(wait), LockWaits.Enabled ? LockTag(name) : default);
 
     /// <param name="name">The name of the lock.</param>
     /// <param name="held">The time since it was acquired.</param>
     /// <param name="isLost">Whether it was lost before it was released.</param>
     public static void LockReleased(Key name, TimeSpan held, bool isLost) =>
-        LockHolds.Record(Seconds(held), LockTag(name), new("coordination.lock.lost", isLost));
+        LockHolds.Record(Seconds(held), LockHolds.Enabled ? LockTag(name) : default, new("coordination.lock.lost", isLost));
 
     public static void LeadershipChanged(Key election, int change) =>
         Leaderships.Add(change, new KeyValuePair<string, object?>("coordination.election.name", election.ToString()));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 
 namespace Coordination.Formats;
@@ -21,12 +22,28 @@ internal sealed record HolderDocument(string? Host, string? Process, int? Pid, s
     /// <summary>Reading the name is a system call, and each acquisition needs it.</summary>
     private static readonly string MachineName = Environment.MachineName;
 
+    /// <summary>The last description with an empty attempt, and its second.</summary>
+    private static Tuple<long, byte[]>? _template;
+
     /// <summary>Returns whether a waiter's value is that of a lock, rather than the proposal of a candidate.</summary>
     public static bool IsOfLock(ReadOnlySpan<byte> value) =>
         value.IsEmpty || (value[0] == '{' && StoredJson.Find(value.ToArray(), StoredJson.Default.HolderDocument) is { Since: not null });
 
     /// <summary>Returns the description of this process, which joins the queue now.</summary>
     public static byte[] Describe(TimeProvider time, string? attempt = null) => Describe(time.GetUtcNow(), attempt: attempt);
+
+    /// <summary>Returns the description of a numbered attempt. It serializes only once per second, because busy locks need many.</summary>
+    public static byte[] Describe(DateTimeOffset joined, long attempt)
+    {
+        var second = joined.ToUnixTimeSeconds();
+        var (_, template) = _template is { } known && known.Item1 == second ? known : _template = new(second, Describe(joined, null, ""));
+        Span<byte> digits = stackalloc byte[16];
+        attempt.TryFormat(digits, out var length, "x", CultureInfo.InvariantCulture);
+
+        // The attempt is the last property.
+        var end = template.AsSpan().LastIndexOf((byte)'"');
+        return [.. template.AsSpan(0, end), .. digits[..length], .. template.AsSpan(end)];
+    }
 
     /// <summary>Returns the description of this process.</summary>
     public static byte[] Describe(DateTimeOffset joined, DateTimeOffset? acquired = null, string? attempt = null) =>

@@ -41,7 +41,7 @@ public sealed class Election
             store,
             _prefix,
             new WaiterQueue(store, KeyRange.Prefix(_prefix)) { CountsAllKeys = _countsAllKeys },
-            new LockOptions { TimeToLive = options.TimeToLive }.Check(),
+            new LockOptions { TimeToLive = options.TimeToLive, Table = options.Table }.Check(),
             holders: name.Append($"{Waiter.Holders}/"));
     }
 

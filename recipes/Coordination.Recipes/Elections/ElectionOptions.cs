@@ -23,4 +23,7 @@ public sealed record ElectionOptions
 
     /// <summary>Gets a value that indicates whether each key below the name is a candidate, as for etcd's services and tools.</summary>
     internal bool CountsAllKeys { get; init; }
+
+    /// <inheritdoc cref="LockOptions.Table"/>
+    internal ILocalQueues? Table { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Coordination.Recipes;
 
 /// <summary>
@@ -112,17 +114,22 @@ internal sealed class LeaseLock(
     /// <summary>Acquires the lock for a lease that another process renews; see <see cref="ForeignLeaseWaiter"/>.</summary>
     public Task<(OwnedKey Holder, KeyValue? Existing, long Revision)> AcquireForLeaseAsync(
         LeaseId lease, Value value, CancellationToken cancellationToken) =>
-        new ForeignLeaseWaiter(store, queue.WithoutDelay(), options.TimeProvider)
+        new ForeignLeaseWaiter(store, queue.WithoutDelay(), options.TimeProvider, options.Table)
             .AcquireAsync(KeyOf(lease), lease, value, cancellationToken);
 
     /// <summary>Like <see cref="AcquireForLeaseAsync"/>, with a limited wait.</summary>
     public Task<(OwnedKey Holder, KeyValue? Existing, long Revision)?> TryAcquireForLeaseAsync(
         LeaseId lease, Value value, ForeignWait wait, CancellationToken cancellationToken) =>
-        new ForeignLeaseWaiter(store, queue.WithoutDelay(), options.TimeProvider)
+        new ForeignLeaseWaiter(store, queue.WithoutDelay(), options.TimeProvider, options.Table)
             .TryAcquireAsync(KeyOf(lease), lease, value, wait, cancellationToken);
 
     /// <summary>Returns the key of the waiter with a lease.</summary>
-    public Key KeyOf(LeaseId lease) => prefix.Append(lease.ToString());
+    public Key KeyOf(LeaseId lease)
+    {
+        Span<byte> digits = stackalloc byte[16];
+        lease.Value.TryFormat(digits, out var length, "x", CultureInfo.InvariantCulture);
+        return (byte[])[.. prefix.Bytes.Span, .. digits[..length]];
+    }
 
     /// <summary>Returns the same lock without the delay marker; null if it has none, or needs it for its own delay.</summary>
     public LeaseLock? TryWithoutDelay() => delay is { IsEnabled: false } ? new(store, prefix, queue.WithoutDelay(), options) : null;
@@ -133,16 +140,17 @@ internal sealed class LeaseLock(
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
     private async Task<LockAttempt> AttemptAsync(Deadline? wait, bool isRestart, CancellationToken cancellationToken)
     {
-        var session = await store.Leases.BorrowSessionAsync(options.TimeToLive, isRestart, cancellationToken).ConfigureAwait(false);
+        var session = await store.Leases.BorrowSessionAsync(options.TimeToLive, prefix.GetHashCode(), isRestart, cancellationToken)
+            .ConfigureAwait(false);
         var entry = new QueueEntry(store, queue, KeyOf(session.Id), session);
         LockHandle? handle = null;
         var mayHaveMarker = false;
         var joined = options.TimeProvider.GetUtcNow();
         try
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, session.LostToken);
+            using var limit = new LinkedToken(cancellationToken, session.LostToken);
             var canWait = wait is not { HasPassed: true };
-            var value = HolderDocument.Describe(joined, attempt: $"{Interlocked.Increment(ref _attempts):x}");
+            var value = HolderDocument.Describe(joined, Interlocked.Increment(ref _attempts));
             if (await entry.TryEnterAsync(value, canWait, limit.Token).ConfigureAwait(false) is { } status
                 && await IsAvailableAsync(entry, status, wait, limit.Token).ConfigureAwait(false))
             {
@@ -187,7 +195,7 @@ internal sealed class LeaseLock(
 
         if (wait is not { HasPassed: true })
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, wait?.Token ?? CancellationToken.None);
+            using var limit = new LinkedToken(cancellationToken, wait?.Token ?? CancellationToken.None);
             try
             {
                 await AwaitAvailableAsync(entry, status, limit.Token).ConfigureAwait(false);
@@ -241,7 +249,7 @@ internal sealed class LeaseLock(
     }
 
     /// <summary>Makes the waiter at the head the holder.</summary>
-    private async Task<LockHandle> HoldAsync(
+    private async ValueTask<LockHandle> HoldAsync(
         QueueEntry entry, bool endsSession, DateTimeOffset joined, Func<ValueTask> release, CancellationToken cancellationToken)
     {
         var (session, holder) = (entry.Session, entry.Waiter);
@@ -257,8 +265,9 @@ internal sealed class LeaseLock(
         }
 
         var ownership = new KeyOwnership(store, session, holder, endsSession, entry);
-        var handle = new LockHandle(store, ownership, holders.IsEmpty ? Measure(ownership, joined, release) : Count(ownership, release));
-        _ = _descriptions.AddHolderAsync(session, holder, handle, joined);
+        var handle = new LockHandle(
+            store, ownership, _descriptions.AddHolder(session, ownership, joined),
+            holders.IsEmpty ? Measure(ownership, joined, release) : Count(ownership, release));
         store.Scope.Add(handle);
         return handle;
     }
@@ -297,14 +306,15 @@ internal sealed class LeaseLock(
         }
     }
 
-    private async ValueTask ReleaseWithSessionAsync(QueueEntry entry)
+    private ValueTask ReleaseWithSessionAsync(QueueEntry entry)
     {
-        if (delay is { IsEnabled: true })
+        return delay is { IsEnabled: true } ? ReleaseWithMarkerAsync() : EndLoanAsync(entry);
+
+        async ValueTask ReleaseWithMarkerAsync()
         {
             await ReleaseAsync(entry).ConfigureAwait(false);
+            await EndLoanAsync(entry).ConfigureAwait(false);
         }
-
-        await EndLoanAsync(entry).ConfigureAwait(false);
     }
 
     /// <summary>

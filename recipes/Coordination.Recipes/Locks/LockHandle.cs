@@ -17,12 +17,14 @@ public sealed class LockHandle : ILockHandle
     private readonly CoordinationNamespace _store;
     private readonly KeyOwnership _ownership;
     private readonly Func<ValueTask> _release;
+    private readonly IDisposable _description;
     private int _isReleased;
 
-    internal LockHandle(CoordinationNamespace store, KeyOwnership ownership, Func<ValueTask> release)
+    internal LockHandle(CoordinationNamespace store, KeyOwnership ownership, IDisposable description, Func<ValueTask> release)
     {
         _store = store;
         _ownership = ownership;
+        _description = description;
         _release = release;
     }
 
@@ -91,6 +93,7 @@ public sealed class LockHandle : ILockHandle
     public ValueTask DisposeAsync()
     {
         _store.Scope.Remove(this);
+        _description.Dispose();
         _ownership.StopWatching();
         return Interlocked.Exchange(ref _isReleased, 1) == 0 ? _release() : ValueTask.CompletedTask;
     }

@@ -30,6 +30,9 @@ public sealed record LockOptions
     /// <summary>Gets a value that indicates whether each key below the name is a waiter, as for etcd's services and tools.</summary>
     internal bool CountsAllKeys { get; init; }
 
+    /// <summary>Gets the waiter table of the server that acquires the lock for its client; null in other processes.</summary>
+    internal ILocalQueues? Table { get; init; }
+
     internal LockOptions Check()
     {
         Durations.ThrowIfNoTimeToLive(TimeToLive, nameof(TimeToLive));

@@ -5,7 +5,7 @@ namespace Coordination.Recipes;
 /// runs, so several calls share one key. A cancelled call deletes the key only if no other call can have reported it as granted.
 /// Stateless and thread-safe.
 /// </summary>
-internal sealed class ForeignLeaseWaiter(CoordinationNamespace store, WaiterQueue queue, TimeProvider time)
+internal sealed class ForeignLeaseWaiter(CoordinationNamespace store, WaiterQueue queue, TimeProvider time, ILocalQueues? table)
 {
     /// <summary>The timeout for removing a waiter whose caller has cancelled.</summary>
     private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(10);
@@ -78,7 +78,7 @@ internal sealed class ForeignLeaseWaiter(CoordinationNamespace store, WaiterQueu
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, wait.End);
         try
         {
-            return await queue.WaitForHeadAsync(waiter, limit.Token).ConfigureAwait(false);
+            return await queue.WaitInTableAsync(waiter, table, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

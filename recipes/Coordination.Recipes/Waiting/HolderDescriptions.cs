@@ -22,26 +22,20 @@ internal sealed class HolderDescriptions(CoordinationNamespace store, Key prefix
 
     /// <summary>Adds the time at which a waiter acquired the lock, if it keeps it for a while.</summary>
     /// <param name="session">The session of the holder.</param>
-    /// <param name="holder">The key of the holder.</param>
-    /// <param name="handle">The acquired lock.</param>
+    /// <param name="ownership">The acquired lock.</param>
     /// <param name="joined">The time at which the holder joined the queue.</param>
-    public Task AddHolderAsync(LeaseSession session, OwnedKey holder, LockHandle handle, DateTimeOffset joined)
+    /// <returns>The timer of the write, which the release disposes.</returns>
+    public ITimer AddHolder(LeaseSession session, KeyOwnership ownership, DateTimeOffset joined)
     {
         var acquired = time.GetUtcNow();
-        return IgnoreFailureAsync(async () =>
-        {
-            // Most locks are released before the delay ends. Throwing an exception then would cost more than the release itself.
-            await Task.Delay(HeldMin, time, session.LostToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!handle.IsLost)
-            {
-                await store.KeyValues.When(holder.HeldCondition)
-                    .Then(Operation.Put(
-                        prefix.IsEmpty ? holder.Key : KeyOf(session),
-                        HolderDocument.Describe(joined, acquired: acquired),
-                        new PutOptions { Lease = session.Id }))
-                    .CommitAsync(session.LostToken).ConfigureAwait(false);
-            }
-        });
+        return time.CreateTimer(_ => _ = ownership.IsLost ? null : IgnoreFailureAsync(WriteAsync), null, HeldMin, Timeout.InfiniteTimeSpan);
+
+        Task WriteAsync() => store.KeyValues.When(ownership.Holder.HeldCondition)
+            .Then(Operation.Put(
+                prefix.IsEmpty ? ownership.Holder.Key : KeyOf(session),
+                HolderDocument.Describe(joined, acquired: acquired),
+                new PutOptions { Lease = session.Id }))
+            .CommitAsync(session.LostToken);
     }
 
     private static async Task IgnoreFailureAsync(Func<Task> write)

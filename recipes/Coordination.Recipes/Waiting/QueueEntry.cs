@@ -109,7 +109,7 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
         if (_streamed is null || !store.LockStream.TryRelease(_streamed)
-            || await store.LockStream.WaitForReleaseAsync(_streamed, cancellationToken).ConfigureAwait(false) != LockOutcome.Released)
+            || await store.LockStream.WaitForReleaseAsync(_streamed).ConfigureAwait(false) != LockOutcome.Released)
         {
             await queue.LeaveAsync(Waiter, cancellationToken).ConfigureAwait(false);
         }

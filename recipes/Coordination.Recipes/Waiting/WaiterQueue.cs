@@ -130,6 +130,32 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
         }
     }
 
+    /// <summary>Like <see cref="WaitForHeadAsync"/> without a lock delay, but uses a server's waiter table if it can.</summary>
+    public async Task<WaiterStatus> WaitInTableAsync(OwnedKey waiter, ILocalQueues? table, CancellationToken cancellationToken)
+    {
+        if (table is not null && await table.WaitForTurnAsync(waiter, ahead.Start, CountsAllKeys, cancellationToken).ConfigureAwait(false))
+        {
+            // The table can lag, and this caller has no heartbeat that would confirm the key.
+            var own = await Retry.UntilAnsweredAsync(
+                token => store.KeyValues.GetAsync(waiter.Key, cancellationToken: token), cancellationToken).ConfigureAwait(false);
+            if (own.KeyValue is { } found && IsQueued(waiter, found))
+            {
+                return new WaiterStatus(true, null, own.Revision);
+            }
+        }
+
+        return await WaitForHeadAsync(waiter, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns whether a new waiter would be at the head.</summary>
+    public async Task<bool> HasRoomAsync(CancellationToken cancellationToken)
+    {
+        var options = new RangeOptions { Read = WithoutValues with { LeasedOnly = !CountsAllKeys }, Limit = permits };
+        var first = (await store.KeyValues.GetRangeAsync(ahead, options, cancellationToken).ConfigureAwait(false)).KeyValues;
+        return first.Count < permits || (!first.All(IsWaiter)
+            && (await WaiterKeys.ReadAsync(store, ahead.Start, cancellationToken).ConfigureAwait(false)).Waiters.Count < permits);
+    }
+
     /// <summary>Returns a waiter's predecessor. Returns null if the waiter is first in the queue or its key was deleted.</summary>
     public async Task<OwnedKey?> FindPredecessorAsync(OwnedKey waiter, CancellationToken cancellationToken)
     {

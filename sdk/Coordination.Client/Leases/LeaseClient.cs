@@ -132,14 +132,17 @@ public sealed class LeaseClient
 
     /// <summary>Opens a session whose lease can be used again after <see cref="LeaseSession.ReturnAsync"/>.</summary>
     /// <param name="timeToLive">The time to live of the lease.</param>
+    /// <param name="user">The hash code of the lock.</param>
     /// <param name="needsNewLease">True to grant a lease even if there is a spare one, which the servers may have lost.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    internal async ValueTask<LeaseSession> BorrowSessionAsync(TimeSpan timeToLive, bool needsNewLease, CancellationToken cancellationToken)
+    internal async ValueTask<LeaseSession> BorrowSessionAsync(
+        TimeSpan timeToLive, int user, bool needsNewLease, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         _scope.ThrowIfEnded();
-        var lender = (needsNewLease ? null : Spares.TryTake(timeToLive))
+        var lender = (needsNewLease ? null : Spares.TryTake(timeToLive, user))
             ?? await OpenObservedAsync(timeToLive, ClientScope.Process, cancellationToken).ConfigureAwait(false);
+        lender.LastUser = user;
         var session = new LeaseSession(lender, _scope);
         _scope.Add(session);
         return session;

@@ -104,6 +104,9 @@ public sealed class LeaseSession : IAsyncDisposable
     /// <summary>Gets the time to live that was requested. Servers can raise it.</summary>
     internal TimeSpan RequestedTimeToLive { get; init; }
 
+    /// <summary>Gets or sets the hash code of the lock that has last borrowed the lease.</summary>
+    internal int LastUser { get; set; }
+
     /// <summary>
     /// Gets or sets a value that indicates whether the owner deletes or rewrites keys of this lease. If so, the session ends when the
     /// store is restored. Otherwise, renewals would keep the outdated keys from the backup alive.

@@ -8,6 +8,7 @@ namespace Coordination.Client;
 internal sealed class SpareLeases(TimeProvider time) : IAsyncDisposable
 {
     private const int CountMax = 1024;
+    private const int SearchedMax = 64;
 
     /// <summary>The time between two checks. A lease is revoked when it was not used between them.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(15);
@@ -26,12 +27,14 @@ internal sealed class SpareLeases(TimeProvider time) : IAsyncDisposable
     private bool _isDisposed;
 
     /// <summary>Removes and returns a lease with a time to live; null if there is none.</summary>
-    public LeaseSession? TryTake(TimeSpan timeToLive)
+    /// <param name="timeToLive">The requested time to live.</param>
+    /// <param name="user">The <see cref="LeaseSession.LastUser"/> to prefer.</param>
+    public LeaseSession? TryTake(TimeSpan timeToLive, int user)
     {
         LeaseSession session;
         lock (_lock)
         {
-            var index = _sessions.FindLastIndex(spare => spare.RequestedTimeToLive == timeToLive);
+            var index = FindLocked(timeToLive, user);
             if (index < 0)
             {
                 return null;
@@ -87,6 +90,28 @@ internal sealed class SpareLeases(TimeProvider time) : IAsyncDisposable
 
     private static Task RevokeAsync(IEnumerable<LeaseSession> sessions) =>
         Task.WhenAll(sessions.Select(static session => session.DisposeAsync().AsTask()));
+
+    /// <summary>A lock with its last lease writes the same key again. Every new key stays in the index until a compaction.</summary>
+    private int FindLocked(TimeSpan timeToLive, int user)
+    {
+        var newest = -1;
+        for (var index = _sessions.Count - 1; index >= 0 && index > newest - SearchedMax; index--)
+        {
+            if (_sessions[index].RequestedTimeToLive != timeToLive)
+            {
+                continue;
+            }
+
+            if (_sessions[index].LastUser == user)
+            {
+                return index;
+            }
+
+            newest = Math.Max(newest, index);
+        }
+
+        return newest;
+    }
 
     private void RevokeUnused()
     {

@@ -30,9 +30,9 @@ internal sealed class LockStream(Connections connections)
     public Task<LockOutcome> WaitForEntryWithoutTimeoutAsync(StreamedLock ticket, CancellationToken cancellationToken) =>
         TraceAsync(Rpc.Acquire, ticket, ticket.Entered, Timeout.InfiniteTimeSpan, cancellationToken);
 
-    /// <summary>Waits for the outcome of a release that <see cref="TryRelease"/> has begun.</summary>
-    public Task<LockOutcome> WaitForReleaseAsync(StreamedLock ticket, CancellationToken cancellationToken) =>
-        TraceAsync(Rpc.Release, ticket, ticket.Ended, Timeout.InfiniteTimeSpan, cancellationToken);
+    /// <summary>Waits for the outcome of a release that <see cref="TryRelease"/> has begun, or for the client's disposal.</summary>
+    public Task<LockOutcome> WaitForReleaseAsync(StreamedLock ticket) =>
+        TraceAsync(Rpc.Release, ticket, ticket.Ended, Timeout.InfiniteTimeSpan, CancellationToken.None);
 
     /// <summary>Waits for the outcome of a registration's write, at most for the client's request timeout.</summary>
     /// <exception cref="UnavailableException">No server responded in time. The key may still be written.</exception>

@@ -29,7 +29,12 @@ internal sealed class SocketCarrier(
 
     public void Start() => TryRun(() => new Thread(() => TryRun(Run)) { IsBackground = true, Name = "session" }.UnsafeStart());
 
-    public void Send(V1.LockStreamRequest request) => _ = SendAsync(request.ToByteArray());
+    public void Send(V1.LockStreamRequest request)
+    {
+        var message = new byte[request.CalculateSize()];
+        request.WriteTo(message.AsSpan());
+        _ = SendAsync(message);
+    }
 
     public void Close() => _connection.Abort();
 
