@@ -98,6 +98,12 @@ internal sealed class Caller(AccessControl access, string? user) : ICaller
         return user is null || !rules.Status.IsEnabled || rules.CanWrite(user, range);
     }
 
+    /// <summary>Returns whether the caller may read a range now. Does not check the token either.</summary>
+    public bool CanRead(KeyRange range) => access.Rules.CanRead(user, range);
+
+    /// <summary>Returns the same for one key.</summary>
+    public bool CanRead(ReadOnlySpan<byte> key) => access.Rules.CanRead(user, key);
+
     /// <summary>
     /// Returns the check for a stream that begins now; null without a user. As in etcd, a stream that began before access control was
     /// enabled continues.

@@ -16,6 +16,10 @@ namespace Coordination.Api.Calls;
 internal sealed class MethodBinder(string service, ServiceMethodProviderContext<ApiService> context, CallSetup calls)
 {
     private readonly CallBoundary _boundary = calls.Boundary;
+    private readonly Dictionary<string, MethodBinding> _bindings = [];
+
+    /// <summary>Returns the binding of a method that was bound before.</summary>
+    public MethodBinding GetBinding(string name) => _bindings[name];
 
     /// <summary>Binds a unary method that does not check its caller.</summary>
     public void Unary<TRequest, TResponse>(
@@ -235,6 +239,6 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         var counters = calls.Metrics.Add(service, name, type);
         var definition = new Method<TRequest, TResponse>(
             type, service, name, EtcdMarshaller.Of(request, counters), EtcdMarshaller.Of(response, counters));
-        return (definition, new MethodBinding(definition.FullName, counters, signsIn));
+        return (definition, _bindings[name] = new MethodBinding(definition.FullName, counters, signsIn));
     }
 }

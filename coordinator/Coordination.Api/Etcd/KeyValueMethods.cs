@@ -23,7 +23,8 @@ internal sealed class KeyValueMethods(
         methods.Unary("Compact", CompactionRequest.Parser, CompactionResponse.Parser, service.CompactAsync);
         new MethodBinder(ServiceNames.Batches, context, calls)
             .Carrier("Write", WriteBatchRequest.Parser, WriteBatchResponse.Parser, new BatchService(maps, put, txn).WriteAsync);
+        var steps = methods.GetBinding("Txn");
         sockets.Attach = new MethodBinder(ServiceNames.LockStreams, context, calls)
-            .DuplexCarrier("Attach", LockStreamRequest.Parser, LockStreamResponse.Parser, features => locks.Open(txn, features));
+            .DuplexCarrier("Attach", LockStreamRequest.Parser, LockStreamResponse.Parser, features => locks.Open(steps, features));
     }
 }

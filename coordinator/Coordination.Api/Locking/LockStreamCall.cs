@@ -1,148 +1,110 @@
 using System.Runtime.ExceptionServices;
-using System.Threading.Channels;
-using Coordination.Api.Local;
+using Coordination.Api.Locking.Waiters;
+using Coordination.Client;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
-using Coordination.Replication.Proposals;
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace Coordination.Api.Locking;
 
 /// <summary>
-/// One lock stream. Requests, results, watch responses and ticks are inputs in one queue. One loop passes them to the
-/// <see cref="LockStreamServer"/>, and carries out what it returns.
+/// One lock stream. Requests, results and wake-ups are inputs in one queue. One loop passes them to the <see cref="LockStreamServer"/>,
+/// and carries out what it returns. Under a light load, the thread that has read a request proposes its writes, and the thread that has
+/// applied them sends the response.
 /// </summary>
 /// <remarks>
-/// The queue has at most one request, one watch response, one tick, one state of the session, and the results of running batches and
-/// renewals. While the client does not read, the loop takes no input.
+/// The queue has at most one request, one state of the session, the results of running steps and renewals, and a few wake-ups for each
+/// operation. While the client does not read, the loop takes no input.
 /// </remarks>
-internal sealed class LockStreamCall : IDisposable
+internal sealed class LockStreamCall(
+    StreamStore store, StreamWaiters waiters, StreamInputs inputs, ServedSession session, ClientMemory memory) : IDisposable
 {
-    private const int InputsPerPassMax = 256;
-    private const int ReservationStep = 16 << 10;
+    private const int ReservationStep = 4 << 10;
 
-    /// <summary>Measured with the system clock, because tests can stop the injected one.</summary>
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
+    private readonly LockStreamServer _server = new(store.PartitionOf, waiters);
+    private readonly Reservation _reserved = new(memory, MemoryUse.Watch, CallMemory.Current);
+    private readonly SemaphoreSlim _readerTurn = new(0);
 
-    private readonly Channel<object> _inputs = Channel.CreateUnbounded<object>(new UnboundedChannelOptions { SingleReader = true });
-
-    /// <summary>The loop must not wait for the Watch service, which can wait for the loop. The server ends a stream that stalls.</summary>
-    private readonly Channel<WatchRequest> _watchRequests =
-        Channel.CreateUnbounded<WatchRequest>(new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
-
-    private readonly List<StepBatch> _batches = [];
-    private readonly CallMemory? _call = CallMemory.Current;
-    private readonly LockStreamServer _server;
-    private readonly IAsyncStreamReader<LockStreamRequest> _requests;
-    private readonly LocalWatch _watch;
-    private readonly ServedSession _session;
-    private readonly Func<StepBatch, ValueTask<TxnResponse>> _txn;
-    private readonly Func<long, ValueTask<LeaseKeepAliveResponse>> _renew;
-    private readonly ClientMemory _memory;
-    private readonly CancellationTokenSource _ending;
-    private readonly ITimer _timer;
-    private Task _reading = Task.CompletedTask;
-    private Task _watching = Task.CompletedTask;
-    private int _running;
+    /// <summary>The running steps and renewals, and the loop. The last of them returns the memory.</summary>
+    private int _running = 1;
     private SessionState? _unsentState;
     private bool? _isSession;
     private bool _isDescribing;
-    private bool _needsRequest = true;
+    private bool _needsRequest;
     private bool _hasAllRequests;
-    private bool _isTickDue;
-
-    public LockStreamCall(
-        LockStreamServer server, ServedSession session, IAsyncStreamReader<LockStreamRequest> requests, LocalWatch watch,
-        Func<StepBatch, ValueTask<TxnResponse>> txn, Func<long, ValueTask<LeaseKeepAliveResponse>> renew, ClientMemory memory,
-        CancellationToken ended)
-    {
-        (_server, _session, _requests, _watch, _txn, _renew, _memory) = (server, session, requests, watch, txn, renew, memory);
-        _ending = CancellationTokenSource.CreateLinkedTokenSource(ended);
-        _timer = TimeProvider.System.CreateTimer(_ => Add(Signal.Tick), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-    }
-
-    private enum Signal
-    {
-        Tick,
-        StreamEnded,
-    }
 
     /// <summary>Serves the stream. It ends without an exception when the client has sent everything, and no operation is left.</summary>
-    public async Task RunAsync(IServerStreamWriter<LockStreamResponse> responses)
+    public async Task RunAsync(
+        IAsyncStreamReader<LockStreamRequest> requests, IServerStreamWriter<LockStreamResponse> responses, CancellationTokenSource ending)
     {
-        var reserved = new Reservation(_memory, MemoryUse.Watch, _call);
-        var sending = SendWatchRequestsAsync();
-        _watching = ReadAsync(_watch);
+        var ended = ending.Token;
+        using var waking = ended.UnsafeRegister(_ => inputs.Signal.Set(), null);
+        var reading = ReadAsync(requests, ended);
         try
         {
             while (!_hasAllRequests || !_server.IsEmpty || _isDescribing)
             {
-                if (_needsRequest && _server.CanReceive)
-                {
-                    _needsRequest = false;
-                    _reading = ReadAsync(_requests);
-                }
-
-                await _inputs.Reader.WaitToReadAsync(_ending.Token).ConfigureAwait(false);
-                Pass(reserved);
+                await inputs.Signal.WaitAsync().ConfigureAwait(false);
+                ended.ThrowIfCancellationRequested();
+                Pass();
                 while (TakeResponse() is { } response)
                 {
-                    await responses.WriteAsync(response, _ending.Token).ConfigureAwait(false);
+                    await responses.WriteAsync(response, ended).ConfigureAwait(false);
                 }
             }
         }
         finally
         {
-            await _ending.CancelAsync().ConfigureAwait(false);
-            await Task.WhenAll(_reading, _watching, sending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-            // The client gets its status now, and continues at another member. A stalled transaction keeps its memory until it ends.
-            _ = DrainAsync(reserved);
+            // The rest of the call must not run on a replica's thread. A stalled transaction keeps the memory until it ends.
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await ending.CancelAsync().ConfigureAwait(false);
+            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        _timer.Dispose();
-        _ending.Dispose();
+        OnEnded();
+        _server.OnEnded();
+        _readerTurn.Dispose();
     }
 
-    /// <summary>Handles the inputs. Reads from the member's own state end immediately, so their events share the response.</summary>
-    private void Pass(Reservation reserved)
+    private static Status? FindStatus(Exception failure) =>
+        failure is RefusedException refused ? EtcdErrors.Of(refused.Refusal) : (failure as RpcException)?.Status;
+
+    private void Pass()
     {
-        for (var handled = 0; handled < InputsPerPassMax && _inputs.Reader.TryPeek(out _);)
+        var taken = inputs.Take();
+        foreach (var input in taken)
         {
-            for (; handled < InputsPerPassMax && _inputs.Reader.TryRead(out var input); handled++)
-            {
-                Handle(input);
-            }
-
-            if (!reserved.TryResize((_server.Bytes + ReservationStep - 1) / ReservationStep * ReservationStep))
-            {
-                throw EtcdErrors.Refuse(MemoryRefusals.TooManyWatches);
-            }
-
-            while (_server.TakeRenewal() is { } renewal)
-            {
-                _running++;
-                _ = RenewAsync(renewal);
-            }
-
-            StartBatches();
+            Handle(input);
         }
 
-        while (_server.TakeWatchRequest() is { } request)
+        taken.Clear();
+        var bytes = _server.Bytes + waiters.Bytes;
+        if (inputs.HasLostInput || !_reserved.TryResize((bytes + ReservationStep - 1) / ReservationStep * ReservationStep))
         {
-            _watchRequests.Writer.TryWrite(request);
+            throw EtcdErrors.Refuse(MemoryRefusals.TooManyWatches);
         }
 
-        if (!_isTickDue && _server.NeedsTick)
+        while (_server.TakeRenewal() is { } renewal)
         {
-            _isTickDue = true;
-            _timer.Change(Tick, Timeout.InfiniteTimeSpan);
+            _ = RenewAsync(new Result { Number = renewal.Number }, renewal.Renew.LeaseId);
+        }
+
+        while (_server.TakeStep() is { } step)
+        {
+            _ = RunAsync(new Result { Step = step });
+        }
+
+        if (_needsRequest && _server.CanReceive)
+        {
+            _needsRequest = false;
+            _readerTurn.Release();
         }
     }
 
@@ -150,9 +112,15 @@ internal sealed class LockStreamCall : IDisposable
     {
         switch (input)
         {
+            case Result result:
+                result.ReportTo(_server);
+                break;
+            case WaitingOperation woken:
+                _server.OnWoken(woken);
+                break;
             case LockStreamRequest { Hello: not null, Operations.Count: 0 } when _isSession is null:
                 (_isSession, _isDescribing, _needsRequest) = (true, true, true);
-                _ = DescribeAsync(_session.OpenAsync());
+                _ = DescribeAsync(session.OpenAsync);
                 break;
             case LockStreamRequest request:
                 Receive(request);
@@ -160,37 +128,11 @@ internal sealed class LockStreamCall : IDisposable
             case SessionState state:
                 (_unsentState, _isDescribing) = (state, false);
                 break;
-            case BatchResult result:
-                _running--;
-                result.Dispose();
-                result.ReportTo(_server);
+            case ExceptionDispatchInfo failure:
+                failure.Throw();
                 break;
-            case RenewalResult { Response: { } renewed } result:
-                _running--;
-                _server.OnRenewed(result.Number, renewed);
-                break;
-            case RenewalResult result:
-                _running--;
-                _server.OnRenewalFailure(result.Number, result.Failure);
-                break;
-            case WatchResponse response:
-                _server.OnWatch(response);
-                _watching = ReadAsync(_watch);
-                break;
-            case Signal.Tick:
-                _isTickDue = false;
-                if (!_server.Tick())
-                {
-                    throw EtcdErrors.Refuse(Refusals.TimedOut);
-                }
-
-                break;
-            case Signal.StreamEnded:
-                // Always that of the requests: the Watch service ends with an exception.
+            case EndOfRequests:
                 _hasAllRequests = true;
-                break;
-            default:
-                ((ExceptionDispatchInfo)input).Throw();
                 break;
         }
     }
@@ -204,10 +146,10 @@ internal sealed class LockStreamCall : IDisposable
             throw EtcdErrors.Refuse(new Status(StatusCode.InvalidArgument, $"coordination: {violation}"));
         }
 
-        if (_isSession == true && !_isDescribing && _unsentState is null && _session.IsOutdated)
+        if (_isSession == true && !_isDescribing && _unsentState is null && session.IsOutdated)
         {
             _isDescribing = true;
-            _ = DescribeAsync(_session.UpdateAsync());
+            _ = DescribeAsync(session.UpdateAsync);
         }
     }
 
@@ -218,149 +160,132 @@ internal sealed class LockStreamCall : IDisposable
         return response;
     }
 
-    private async Task DescribeAsync(ValueTask<SessionState> state)
+    private async Task ReadAsync(IAsyncStreamReader<LockStreamRequest> requests, CancellationToken ended)
     {
         try
         {
-            Add(await state.ConfigureAwait(false));
-        }
-        catch (Exception failure)
-        {
-            // The loop throws it, and so ends the stream.
-            Add(ExceptionDispatchInfo.Capture(failure));
-        }
-    }
-
-    private void StartBatches()
-    {
-        _server.TakeBatches(_batches);
-        if (_batches.Count == 0)
-        {
-            return;
-        }
-
-        _running += _batches.Count;
-        ProposalBatch.Run(() => Start(isWrite: true));
-        Start(isWrite: false);
-        _batches.Clear();
-
-        void Start(bool isWrite)
-        {
-            foreach (var batch in _batches)
+            while (await requests.MoveNext(ended).ConfigureAwait(false))
             {
-                _ = batch.IsWrite == isWrite ? RunAsync(batch) : null;
+                inputs.Add(requests.Current, canRunHere: true);
+                await _readerTurn.WaitAsync(ended).ConfigureAwait(false);
             }
-        }
-    }
 
-    private async Task RunAsync(StepBatch batch)
-    {
-        var result = new BatchResult(batch, _memory, _call);
-        result.Enter();
-        try
-        {
-            result.Response = await _txn(batch).ConfigureAwait(false);
-        }
-        catch (RpcException refusal)
-        {
-            result.Failure = refusal.Status;
-        }
-        catch (RefusedException refused)
-        {
-            result.Failure = EtcdErrors.Of(refused.Refusal);
-        }
-        finally
-        {
-            result.OnWaiting();
-            Add(result);
-        }
-    }
-
-    private async Task RenewAsync(LockOperation renewal)
-    {
-        var result = new RenewalResult(renewal.Number);
-        try
-        {
-            result.Response = await _renew(renewal.Renew.LeaseId).ConfigureAwait(false);
-        }
-        catch (RpcException refusal)
-        {
-            result.Failure = refusal.Status;
-        }
-        catch (RefusedException refused)
-        {
-            result.Failure = EtcdErrors.Of(refused.Refusal);
-        }
-        finally
-        {
-            Add(result);
-        }
-    }
-
-    private async Task ReadAsync<T>(IAsyncStreamReader<T> reader)
-        where T : class
-    {
-        try
-        {
-            Add(await reader.MoveNext(_ending.Token).ConfigureAwait(false) ? reader.Current : Signal.StreamEnded);
+            inputs.Add(new EndOfRequests());
         }
         catch (Exception failure)
         {
             // The loop throws it, and so ends the stream.
-            Add(ExceptionDispatchInfo.Capture(failure));
+            inputs.Add(ExceptionDispatchInfo.Capture(failure));
         }
     }
 
-    private async Task SendWatchRequestsAsync()
+    private async Task DescribeAsync(Func<ValueTask<SessionState>> describe)
     {
-        await foreach (var request in _watchRequests.Reader.ReadAllAsync(_ending.Token).ConfigureAwait(false))
+        try
         {
-            await _watch.WriteAsync(request, _ending.Token).ConfigureAwait(false);
+            // Signing a token takes too long for a replica's thread.
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            inputs.Add(await describe().ConfigureAwait(false));
         }
-    }
-
-    private async Task DrainAsync(Reservation reserved)
-    {
-        while (_running > 0)
+        catch (Exception failure)
         {
-            var input = await _inputs.Reader.ReadAsync().ConfigureAwait(false);
-            _running -= input is BatchResult or RenewalResult ? 1 : 0;
-            (input as BatchResult)?.Dispose();
+            // The loop throws it, and so ends the stream.
+            inputs.Add(ExceptionDispatchInfo.Capture(failure));
+        }
+    }
+
+    private async Task RunAsync(Result result)
+    {
+        Interlocked.Increment(ref _running);
+        try
+        {
+            var step = result.Step!;
+            result.Response = await (step.CanMerge ? store.RunAsync(step) : ReadAsync(step)).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (FindStatus(failure) is { } status)
+        {
+            result.Response = status;
+        }
+        finally
+        {
+            inputs.Add(result);
+            OnEnded();
+        }
+    }
+
+    /// <summary>Runs a step that can return a value, which needs memory and can come from the disk.</summary>
+    private async ValueTask<TxnResponse> ReadAsync(LockStep step)
+    {
+        var yields = step.Kind == StepKind.Confirmation ? ConfigureAwaitOptions.None : ConfigureAwaitOptions.ForceYielding;
+        await Task.CompletedTask.ConfigureAwait(yields);
+        using var call = new CallMemory(memory, CallMemory.BufferedCopies);
+        call.Enter();
+        var response = await store.RunAsync(step).ConfigureAwait(false);
+
+        // The result can wait for a client that does not read. A value is only compared with that of an operation, which is shorter.
+        if (response.Responses is [{ ResponseRange.Kvs: [{ Value.Length: > LockStreamClient.OperationBytesMax } found] }])
+        {
+            found.Value = ByteString.CopyFrom(found.Value.Span[..LockStreamClient.OperationBytesMax]);
         }
 
-        reserved.Dispose();
+        return response;
     }
 
-    private void Add(object input) => _inputs.Writer.TryWrite(input);
-
-    private sealed class RenewalResult(long number)
+    private async Task RenewAsync(Result result, long lease)
     {
-        public long Number => number;
-
-        public LeaseKeepAliveResponse? Response { get; set; }
-
-        public Status Failure { get; set; } = EtcdErrors.Unexpected;
+        Interlocked.Increment(ref _running);
+        try
+        {
+            result.Response = await store.RenewAsync(lease).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (FindStatus(failure) is { } status)
+        {
+            result.Response = status;
+        }
+        finally
+        {
+            inputs.Add(result);
+            OnEnded();
+        }
     }
 
-    /// <summary>The result of a batch, with its memory. If the client does not read while others need that, its stream ends.</summary>
-    private sealed class BatchResult(StepBatch batch, ClientMemory memory, CallMemory? stream) : CallMemory(memory, BufferedCopies)
+    private void OnEnded()
     {
-        public TxnResponse? Response { get; set; }
+        if (Interlocked.Decrement(ref _running) == 0)
+        {
+            _reserved.Dispose();
+        }
+    }
 
-        public Status Failure { get; set; } = EtcdErrors.Unexpected;
+    private sealed class EndOfRequests;
+
+    /// <summary>The result of a step, or of the renewal with a number.</summary>
+    private sealed class Result
+    {
+        public LockStep? Step { get; init; }
+
+        public long Number { get; init; }
+
+        /// <summary>Gets or sets the response, or the <see cref="Status"/> of a failure.</summary>
+        public object? Response { get; set; }
 
         public void ReportTo(LockStreamServer server)
         {
-            if (Response is null)
+            switch (Response)
             {
-                server.OnFailure(batch, Failure);
-            }
-            else
-            {
-                server.OnResult(batch, Response);
+                case TxnResponse response:
+                    server.OnResult(Step!, response);
+                    break;
+                case LeaseKeepAliveResponse renewed:
+                    server.OnRenewed(Number, renewed);
+                    break;
+                case var _ when Step is null:
+                    server.OnRenewalFailure(Number, Response as Status? ?? EtcdErrors.Unexpected);
+                    break;
+                default:
+                    server.OnFailure(Step, Response as Status? ?? EtcdErrors.Unexpected);
+                    break;
             }
         }
-
-        public override void Abort() => stream?.Abort();
     }
 }

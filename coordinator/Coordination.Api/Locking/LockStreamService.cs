@@ -1,14 +1,14 @@
 using Coordination.Api.Access;
-using Coordination.Api.Applications;
-using Coordination.Api.Audit;
+using Coordination.Api.Administration.Conflicts;
 using Coordination.Api.Calls;
 using Coordination.Api.Etcd;
 using Coordination.Api.Local;
+using Coordination.Api.Locking.Waiters;
+using Coordination.Api.Locking.Writes;
 using Coordination.Api.Requests;
-using Coordination.Api.Watching;
 using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
-using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
@@ -23,14 +23,14 @@ namespace Coordination.Api.Locking;
 /// heartbeat, so like renewals they count for no limit on requests. Thread-safe.
 /// </summary>
 internal sealed class LockStreamService(
-    PartitionMaps maps, WatchService watches, LeaseService leases, UserLimits limits, AuditLog audit, ClientMemory memory,
-    ApplicationAccounts accounts, PartitionRouter router, LocalPartition home, ClusterMembers members, SessionTokens tokens)
+    PartitionMaps maps, LeaseService leases, CallBoundary boundary, MergedWrites writes, WaiterTables tables, LocalClients clients,
+    PartitionRouter router, RecentRequests recent, LocalPartition home, ClusterMembers members, SessionTokens tokens, LeaderMonitor leaders)
 {
     /// <summary>Returns the method that serves one call.</summary>
     /// <param name="txn">The method for transactions.</param>
     /// <param name="features">The features of the call.</param>
     public LocalStreamMethod<LockStreamRequest, LockStreamResponse> Open(
-        BoundMethod<TxnRequest, TxnResponse> txn, IFeatureCollection features) => async (requests, responses, caller, ended) =>
+        MethodBinding txn, IFeatureCollection features) => async (requests, responses, caller, ended) =>
     {
         // grpc-proxy adds its namespace only to the keys of the methods that it knows.
         if (features.GetRequiredFeature<IHttpRequestFeature>().Headers.ContainsKey("X-Forwarded-Host"))
@@ -39,8 +39,6 @@ internal sealed class LockStreamService(
                 new Status(StatusCode.FailedPrecondition, "coordination: a lock stream cannot pass a proxy; use transactions and watches"));
         }
 
-        // User limits and the audit log count requests, so writes are not merged while either is on.
-        var server = new LockStreamServer(key => maps.Current.OwnerOf(key.Span).Id, merges: !limits.IsOn && !audit.IsOn);
         var session = new ServedSession(home, members, tokens, caller, features.Get<SessionSignIn>()?.Token);
         var origin = CopyOrigin(features);
         if (tokens.IsRenewable(caller))
@@ -49,20 +47,40 @@ internal sealed class LockStreamService(
             origin.Set(new BasicUser(caller.User!, caller));
         }
 
-        var owner = new WatchOwner(NeedsLeader: true)
+        var store = new StreamStore(
+            key => maps.Current.OwnerOf(key.Span).Id,
+            step => step.Kind == StepKind.Confirmation
+                ? router.TxnAsync(step.Request, caller)
+                : boundary.UnaryAsync(txn, (_, user) => RunAsync(step, user), step.Request, origin),
+            lease => leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = lease }, caller, canWait: true));
+        var inputs = new StreamInputs();
+        var waiters = new StreamWaiters(tables, clients, caller, woken => inputs.Add(woken));
+
+        // A member without a leader, or with a stalled or full disk, applies nothing. The client resumes at another one.
+        var (lost, bypassed) = (leaders.Lost, home.Replica.Bypassed);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(ended, lost, bypassed);
+        using var call = new LockStreamCall(store, waiters, inputs, session, boundary.Memory);
+        try
         {
-            FindRefusal = caller.FindReadRefusal,
-            Access = caller.OpenStream(),
-            Limits = limits.FindWatches(caller),
-            Budget = ApplicationWatches.Find(accounts, caller.User),
-        };
-        using var watch = new LocalWatch(watches, owner, ended);
-        using var call = new LockStreamCall(
-            server, session, requests, watch,
-            batch => batch.IsConfirmation ? router.TxnAsync(batch.CreateRequest(), caller) : txn(batch.CreateRequest(), origin),
-            lease => leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = lease }, caller, canWait: true), memory, ended);
-        await call.RunAsync(responses).ConfigureAwait(false);
+            await call.RunAsync(requests, responses, ending).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (lost.IsCancellationRequested || bypassed.IsCancellationRequested)
+        {
+            throw lost.IsCancellationRequested
+                ? EtcdErrors.Refuse(EtcdErrors.NoLeader)
+                : EtcdErrors.Refuse(home.Replica.IsBypassedForStall ? Refusals.DiskStalled : Refusals.LeftBehind);
+        }
     };
+
+    private ValueTask<TxnResponse> RunAsync(LockStep step, Caller caller)
+    {
+        if (step is { Kind: StepKind.Entry or StepKind.Read, Operation: Acquisition acquisition })
+        {
+            recent.Add(acquisition);
+        }
+
+        return step.CanMerge ? new(writes.WriteAsync(step, caller)) : router.TxnAsync(step.Request, caller);
+    }
 
     /// <summary>Copies what identifies the caller. A transaction can outlive the stream, whose features Kestrel then reuses.</summary>
     private static FeatureCollection CopyOrigin(IFeatureCollection features)

@@ -3,22 +3,17 @@ using Google.Protobuf;
 namespace Coordination.Api.Locking;
 
 /// <summary>
-/// The steps of a stream until they have ended. Writes wait while earlier ones run, and then share a transaction, and so a log entry. Each
-/// partition is limited separately, so a leaderless partition delays only its own writes. Not thread-safe.
+/// The steps of a stream until they have ended. Each partition has its own limit of running steps, so a leaderless partition delays only
+/// its own. Not thread-safe.
 /// </summary>
 /// <param name="partitionOf">Returns the partition of a key.</param>
-/// <param name="merges">False to give each write its own transaction.</param>
-internal sealed class StepQueue(Func<ByteString, uint> partitionOf, bool merges)
+internal sealed class StepQueue(Func<ByteString, uint> partitionOf)
 {
-    /// <summary>With two, the member proposes one while it syncs the other.</summary>
-    private const int RunningWritesMax = 2;
-    private const int RunningReadsMax = 32;
-    private const int StartedWritesMax = 128;
+    private const int RunningMax = 256;
 
-    /// <summary>Leaves room for the nested operations within the default of <c>--max-txn-ops</c>.</summary>
-    private const int MergedMax = 32;
-
-    private readonly Dictionary<uint, PartitionSteps> _partitions = [];
+    private readonly Dictionary<uint, int> _running = [];
+    private readonly Dictionary<uint, Queue<LockStep>> _blocked = [];
+    private readonly Queue<LockStep> _ready = new();
 
     /// <summary>Gets the number of steps that wait or run.</summary>
     public int Count { get; private set; }
@@ -27,102 +22,51 @@ internal sealed class StepQueue(Func<ByteString, uint> partitionOf, bool merges)
 
     public void Add(LockStep step)
     {
-        var partition = partitionOf(step.Key);
-        if (!_partitions.TryGetValue(partition, out var steps))
-        {
-            _partitions[partition] = steps = new PartitionSteps();
-        }
-
-        (step.IsWrite ? steps.Writes : step.Kind == StepKind.Confirmation ? steps.Confirmations : steps.Reads).Enqueue(step);
+        step.Partition = partitionOf(step.Key);
         Count++;
         Bytes += step.Bytes;
-    }
 
-    /// <summary>Adds the batches that can begin now to a list.</summary>
-    public void Take(List<StepBatch> batches)
-    {
-        foreach (var (partition, steps) in _partitions)
+        // Confirmations are small, and a heartbeat must not wait for writes.
+        if (step.Kind == StepKind.Confirmation || _running.GetValueOrDefault(step.Partition) < RunningMax)
         {
-            if (steps.RunningWrites < RunningWritesMax)
-            {
-                TakeWrites(partition, steps, batches);
-            }
-
-            // Confirmations are small, and a heartbeat of many holders must not need a round to the leader for each few of them.
-            while (((steps.RunningReads < RunningReadsMax ? TakeNext(steps.Reads) : null) ?? TakeNext(steps.Confirmations)) is { } read)
-            {
-                steps.RunningReads++;
-                batches.Add(new StepBatch(partition, read));
-            }
+            Start(step);
+        }
+        else
+        {
+            (_blocked.TryGetValue(step.Partition, out var blocked) ? blocked : _blocked[step.Partition] = new()).Enqueue(step);
         }
     }
 
-    public void OnEnded(StepBatch batch)
+    /// <summary>Returns a step that can begin now; null if there is none.</summary>
+    public LockStep? Take()
     {
-        var steps = _partitions[batch.Partition];
-        _ = batch.IsWrite ? steps.RunningWrites-- : steps.RunningReads--;
-        foreach (var step in batch.Steps)
+        while (_ready.TryDequeue(out var step))
         {
-            Remove(step);
-        }
-
-        // An idle stream must not keep the queues of its largest burst.
-        if (steps is { RunningWrites: 0, RunningReads: 0, Writes.Count: 0, Reads.Count: 0, Confirmations.Count: 0 })
-        {
-            _partitions.Remove(batch.Partition);
-        }
-    }
-
-    private void TakeWrites(uint partition, PartitionSteps steps, List<StepBatch> batches)
-    {
-        StepBatch? open = null;
-        for (var taken = 0; taken < StartedWritesMax && TakeNext(steps.Writes) is { } write; taken++)
-        {
-            var canMerge = merges && !write.IsAlone;
-            if (canMerge && open is not null && !open.Steps.Exists(write.ConflictsWith))
-            {
-                open.Steps.Add(write);
-                open = open.Steps.Count < MergedMax ? open : null;
-                continue;
-            }
-
-            steps.RunningWrites++;
-            batches.Add(new StepBatch(partition, write));
-            open ??= canMerge ? batches[^1] : null;
-        }
-    }
-
-    private LockStep? TakeNext(Queue<LockStep> steps)
-    {
-        while (steps.TryDequeue(out var step))
-        {
-            if (step.Acquisition is not { HasEnded: true })
+            if (step.Operation is not { HasEnded: true })
             {
                 return step;
             }
 
-            Remove(step);
+            OnEnded(step);
         }
 
         return null;
     }
 
-    private void Remove(LockStep step)
+    public void OnEnded(LockStep step)
     {
         Count--;
         Bytes -= step.Bytes;
+        if (--_running[step.Partition] < RunningMax && _blocked.TryGetValue(step.Partition, out var blocked))
+        {
+            Start(blocked.Dequeue());
+            _ = blocked.Count == 0 && _blocked.Remove(step.Partition);
+        }
     }
 
-    private sealed class PartitionSteps
+    private void Start(LockStep step)
     {
-        public Queue<LockStep> Writes { get; } = new();
-
-        public Queue<LockStep> Reads { get; } = new();
-
-        public Queue<LockStep> Confirmations { get; } = new();
-
-        public int RunningWrites { get; set; }
-
-        public int RunningReads { get; set; }
+        _running[step.Partition] = _running.GetValueOrDefault(step.Partition) + 1;
+        _ready.Enqueue(step);
     }
 }

@@ -1,3 +1,4 @@
+using Coordination.Api.Locking.Waiters;
 using Coordination.Api.Requests;
 using Coordination.Api.Requests.Translation;
 using Coordination.Client;
@@ -11,7 +12,7 @@ using Proto = Coordination.Protocol.Etcd;
 namespace Coordination.Api.Recipes;
 
 /// <summary>etcd's Election service: <see cref="Election"/> for clients without the library. From any thread.</summary>
-internal sealed class ElectionService(CoordinationClient client, LocalPartition partition)
+internal sealed class ElectionService(CoordinationClient client, LocalPartition partition, WaiterTables tables)
 {
     /// <summary>Waits until the lease leads. A wait that is given up withdraws the candidature.</summary>
     public Task<Proto.Elections.CampaignResponse> CampaignAsync(
@@ -108,7 +109,7 @@ internal sealed class ElectionService(CoordinationClient client, LocalPartition 
         new() { Header = partition.Header(revision), Kv = ToMessage(leader) };
 
     private Election ElectionOf(ByteString name) =>
-        new(client.Root, RecipeCall.CheckName(name.Memory), new ElectionOptions { CountsAllKeys = true });
+        new(client.Root, RecipeCall.CheckName(name.Memory), new ElectionOptions { CountsAllKeys = true, Table = tables });
 
     private (Election Election, Leader Leader) Find(Proto.Elections.LeaderKey? leader) => leader is null
         ? throw EtcdErrors.Refuse(EtcdErrors.LeaderNotProvided)

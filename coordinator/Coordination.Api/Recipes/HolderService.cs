@@ -1,4 +1,5 @@
 using System.Text;
+using Coordination.Api.Locking.Waiters;
 using Coordination.Api.Requests;
 using Coordination.Client;
 using Coordination.Partitioning.Requests;
@@ -13,7 +14,8 @@ namespace Coordination.Api.Recipes;
 /// The services <c>coordination.v1.Locks</c> and <c>Elections</c>. Both have the same keys below different prefixes, so
 /// <see cref="Election"/> serves both. Keeps nothing between two calls, which can therefore go to different members. Thread-safe.
 /// </summary>
-internal sealed class HolderService(CoordinationClient client, LocalPartition home, EtcdServiceOptions options, TimeProvider time)
+internal sealed class HolderService(
+    CoordinationClient client, LocalPartition home, WaiterTables tables, EtcdServiceOptions options, TimeProvider time)
 {
     private const int ValueBytesMax = 4096;
 
@@ -97,7 +99,7 @@ internal sealed class HolderService(CoordinationClient client, LocalPartition ho
         var shortName = RequestField.NestedName(name, "name");
         return shortName.StartsWith(prefix, StringComparison.Ordinal)
             ? throw RequestField.Refuse("name", $"begins with {prefix}, which the server adds; leave it out")
-            : new Election(client.Root, prefix + shortName);
+            : new Election(client.Root, prefix + shortName, new ElectionOptions { Table = tables });
     }
 
     /// <summary>Runs a call with its wait, and with a limit for its requests, which recipes would retry throughout an outage.</summary>
@@ -143,6 +145,9 @@ internal sealed class HolderService(CoordinationClient client, LocalPartition ho
         }
 
         var owned = new OwnedKey(holder.Candidate, holder.FencingToken.Value);
+        await tables.WaitForRemovalAsync(owned, cancellationToken).ConfigureAwait(false);
+
+        // This is a single read, unless no table serves the key.
         var left = await KeyWait.UntilAsync(client.Root, owned.Key, key => !owned.IsHeldIn(key), cancellationToken).ConfigureAwait(false);
         if (left?.CreateRevision == owned.Revision)
         {

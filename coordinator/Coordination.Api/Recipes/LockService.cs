@@ -1,3 +1,4 @@
+using Coordination.Api.Locking.Waiters;
 using Coordination.Api.Requests;
 using Coordination.Api.Requests.Translation;
 using Coordination.Client;
@@ -9,12 +10,13 @@ using Coordination.Recipes;
 namespace Coordination.Api.Recipes;
 
 /// <summary>etcd's Lock service: <see cref="DistributedMutex"/> for clients without the library. From any thread.</summary>
-internal sealed class LockService(CoordinationClient client, LocalPartition partition)
+internal sealed class LockService(CoordinationClient client, LocalPartition partition, WaiterTables tables)
 {
     /// <summary>Waits until the lock is the lease's. A wait that is given up leaves the line.</summary>
     public Task<LockResponse> LockAsync(LockRequest request, CancellationToken cancellationToken)
     {
-        var mutex = new DistributedMutex(client.Root, RecipeCall.CheckName(request.Name.Memory), new LockOptions { CountsAllKeys = true });
+        var options = new LockOptions { CountsAllKeys = true, Table = tables };
+        var mutex = new DistributedMutex(client.Root, RecipeCall.CheckName(request.Name.Memory), options);
         return RecipeCall.RunAsync(
             async () =>
             {

@@ -11,6 +11,8 @@ using Coordination.Api.Grains;
 using Coordination.Api.Json;
 using Coordination.Api.Local;
 using Coordination.Api.Locking;
+using Coordination.Api.Locking.Waiters;
+using Coordination.Api.Locking.Writes;
 using Coordination.Api.Recipes;
 using Coordination.Api.Requests;
 using Coordination.Api.Unary;
@@ -244,6 +246,8 @@ internal static class NodeServices
         services.AddSingleton<DowngradeService>();
         services.AddSingleton<WatchService>();
         services.AddSingleton<LockStreamService>();
+        services.AddSingleton<WaiterTables>();
+        services.AddSingleton<MergedWrites>();
         services.AddSingleton<SessionTokens>();
         services.AddSingleton<SessionSocketEndpoint>();
         AddService<CompactionService, KeyValueMethods>(services);

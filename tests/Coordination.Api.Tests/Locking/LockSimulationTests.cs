@@ -8,7 +8,7 @@ public sealed class LockSimulationTests
     private static readonly string[] Situations =
     [
         "Queued", "Granted", "Busy", "Lost", "Released", "Refused", "merged writes", "late writes", "repeated requests", "silent streams",
-        "compacted watches", "Registered", "outdated registrations", "Changed", "Renewed", "failed renewals", "confirmations",
+        "snapshots", "waiting entries", "Registered", "outdated registrations", "Changed", "Renewed", "failed renewals", "confirmations",
     ];
 
     /// <summary>The variable LOCK_SEEDS sets another number of seeds.</summary>

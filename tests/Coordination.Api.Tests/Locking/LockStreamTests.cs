@@ -2,7 +2,7 @@ using Coordination.EmbeddedNodes;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
 using Grpc.Core;
-using Grpc.Net.Client;
+using static Coordination.Api.Tests.Locking.Attached;
 using static Coordination.Api.Tests.Requests.ShortRequests;
 using Kind = Coordination.Protocol.V1.LockEvent.Types.Kind;
 
@@ -11,8 +11,6 @@ namespace Coordination.Api.Tests.Locking;
 /// <summary>The lock stream of a real member, without the .NET client.</summary>
 public sealed class LockStreamTests
 {
-    private const long LeaseId = 7;
-
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -30,6 +28,47 @@ public sealed class LockStreamTests
         Assert.Equal((Kind.Granted, Kind.Failed, (int)StatusCode.NotFound), (split[0].Kind, split[1].Kind, split[1].Code));
         var check = new CheckPartitionRequest { Prefix = Key("b/") };
         Assert.Empty((await new Partitions.PartitionsClient(channel).CheckPartitionAsync(check, cancellationToken: Cancelled)).Conflicts);
+    }
+
+    [Fact]
+    public async Task Merged_writes_are_logged_and_limited_one_by_one()
+    {
+        var log = Path.GetTempFileName();
+        await using (var node = await SingleNode.StartAsync(given => given with { AuditLogOutputs = [log], UserLimits = new(20) }))
+        {
+            using var channel = await ConnectAsync(node);
+            var token = await new Users(await Users.EnableAsync(channel)).AddAsync("user", "own/", "own0");
+            using var stream = new Attached(Users.With(channel, token));
+
+            var merged = await stream.SendAsync(Acquire(1, "own/first/1"), Acquire(2, "own/second/1"));
+            var many = await stream.SendAsync([.. Enumerable.Range(3, 128).Select(static number => Acquire(number, $"own/{number}/1"))]);
+
+            Assert.Equal((Kind.Granted, merged[0].FencingToken), (merged[1].Kind, merged[1].FencingToken));
+            Assert.Contains(many, static one => one.Message.Contains("user-requests-per-second", StringComparison.Ordinal));
+        }
+
+        var lines = await File.ReadAllLinesAsync(log, Cancelled);
+        File.Delete(log);
+        Assert.NotEqual(FindLine("own/first/1"), FindLine("own/second/1"));
+
+        string FindLine(string key) => Assert.Single(lines, line => line.Contains(key, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_lock_whose_marker_is_in_another_partition_writes_nothing_and_the_check_warns_of_it()
+    {
+        await using var node = await SingleNode.StartAsync();
+        using var channel = await ConnectAsync(node);
+        using var stream = new Attached(channel.CreateCallInvoker());
+        var (partitions, before, after) = (new Partitions.PartitionsClient(channel), Acquire(1, "a/1"), Acquire(2, "a/2"));
+        before.Acquire.DelayMarker = after.Acquire.DelayMarker = Key("a.delay");
+
+        await stream.SendAsync(before);
+        Assert.NotEmpty((await partitions.CheckPartitionAsync(new() { Prefix = Key("a/") }, cancellationToken: Cancelled)).Conflicts);
+        await partitions.CreatePartitionAsync(new() { Prefix = Key("a/") }, cancellationToken: Cancelled);
+
+        Assert.Contains("partitions", (await stream.SendAsync(after))[0].Message, StringComparison.Ordinal);
+        Assert.Empty((await new KV.KVClient(channel).RangeAsync(new() { Key = Key("a/2") }, cancellationToken: Cancelled)).Kvs);
     }
 
     [Fact]
@@ -123,45 +162,5 @@ public sealed class LockStreamTests
         Assert.Equal(StatusCode.FailedPrecondition, (await Assert.ThrowsAsync<RpcException>(() => proxied.ReadAsync(1))).StatusCode);
         var all = new RangeRequest { Key = Key("a"), RangeEnd = Key("z") };
         Assert.Empty((await new KV.KVClient(channel).RangeAsync(all, cancellationToken: Cancelled)).Kvs);
-    }
-
-    private static async Task<GrpcChannel> ConnectAsync(SingleNode node)
-    {
-        var channel = GrpcChannel.ForAddress(node.Node.ClientUrl);
-        await new Lease.LeaseClient(channel).LeaseGrantAsync(new() { ID = LeaseId, TTL = 3600 }, cancellationToken: Cancelled);
-        return channel;
-    }
-
-    private static LockOperation Acquire(long number, string key, long lease = LeaseId) => new()
-    {
-        Number = number,
-        Acquire = new() { Key = Key(key), LeaseId = lease, Queue = Key(key[..(key.LastIndexOf('/') + 1)]), Permits = 1 },
-    };
-
-    private sealed class Attached(CallInvoker calls, Metadata? headers = null) : IDisposable
-    {
-        private readonly AsyncDuplexStreamingCall<LockStreamRequest, LockStreamResponse> _call =
-            new LockStreams.LockStreamsClient(calls).Attach(headers, cancellationToken: Cancelled);
-
-        /// <summary>Sends one request, and returns the first event of each operation.</summary>
-        public async Task<LockEvent[]> SendAsync(params LockOperation[] operations)
-        {
-            await _call.RequestStream.WriteAsync(new LockStreamRequest { Operations = { operations } }, Cancelled);
-            return await ReadAsync(operations.Length);
-        }
-
-        /// <summary>Returns the next events in the order of their numbers.</summary>
-        public async Task<LockEvent[]> ReadAsync(int count)
-        {
-            List<LockEvent> events = [];
-            while (events.Count < count && await _call.ResponseStream.MoveNext(Cancelled))
-            {
-                events.AddRange(_call.ResponseStream.Current.Events);
-            }
-
-            return [.. events.OrderBy(static one => one.Number)];
-        }
-
-        public void Dispose() => _call.Dispose();
     }
 }

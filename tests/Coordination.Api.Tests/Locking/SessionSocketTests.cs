@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.WebSockets;
 using Coordination.Api.Locking;
+using Coordination.Api.Tests.Locking.Simulation;
 using Coordination.Client;
 using Coordination.EmbeddedNodes;
 using Coordination.Protocol.V1;
@@ -152,7 +153,7 @@ public sealed class SessionSocketTests
         HashSet<StatusCode> ends = [];
         for (var seed = 0; seed < 5000; seed++)
         {
-            var (random, bytes, server) = (new Random(seed), valid.ToArray(), new LockStreamServer(static _ => 0, merges: true));
+            var (random, bytes, server) = (new Random(seed), valid.ToArray(), CreateServer());
             for (var damages = random.Next(1, 4); damages > 0; damages--)
             {
                 bytes[random.Next(bytes.Length)] ^= (byte)(random.Next(2) == 0 ? 1 << random.Next(8) : random.Next(256));
@@ -166,7 +167,7 @@ public sealed class SessionSocketTests
                 while (await session.MoveNext(Cancelled))
                 {
                     server.Receive(session.Current);
-                    server.TakeBatches([]);
+                    server.TakeStep();
                 }
             });
             Assert.True(end is RpcException, $"Seed {seed}: {end}");
@@ -178,6 +179,8 @@ public sealed class SessionSocketTests
         static byte[] Frame(LockStreamRequest request) =>
             [0x82, (byte)(0x80 | request.CalculateSize()), 0, 0, 0, 0, .. request.ToByteArray()];
     }
+
+    private static LockStreamServer CreateServer() => new ServedStream(new(new AppliedHistory(new ModelStore()).ViewAt(1))).Server;
 
     private static async Task<ClientWebSocket> ConnectAsync(GuardedNode node)
     {

@@ -52,17 +52,21 @@ internal sealed class RecentRequests(TimeProvider time)
 
     public void Add(TxnRequest request)
     {
-        if (!StepBatch.IsMerged(request))
-        {
-            ByteString? first = null;
-            Add(request, ref first);
-            return;
-        }
+        ByteString? first = null;
+        Add(request, ref first);
+    }
 
-        // A new partition would not break these, because lock streams merge only within a partition.
-        foreach (var part in request.Success)
+    /// <summary>Adds a lock. Its transactions do not name the queue and the delay marker, but these need the same partition.</summary>
+    public void Add(Acquisition acquisition)
+    {
+        var (request, queue) = (acquisition.Request, acquisition.Queue!.Keys);
+        Add(SeenKind.TxnRange, queue.Start, queue.End);
+        foreach (var other in (ReadOnlySpan<ByteString>)[request.Key, request.DelayMarker, request.Fence])
         {
-            Add(part.RequestTxn);
+            if (!other.IsEmpty && !queue.Contains(other.Span))
+            {
+                Add(SeenKind.TxnKeys, queue.Start, other.Span);
+            }
         }
     }
 

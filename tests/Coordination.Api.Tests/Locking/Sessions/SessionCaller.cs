@@ -1,5 +1,6 @@
 using Coordination.Client;
 using Coordination.Protocol.V1;
+using Coordination.StateMachine.Commands;
 using Google.Protobuf;
 
 namespace Coordination.Api.Tests.Locking.Sessions;
@@ -14,6 +15,7 @@ internal sealed class SessionCaller : ISessionContext
     private readonly Dictionary<SessionLink, SessionConnection> _connections = [];
     private readonly Uri[] _seeds;
     private Uri[] _endpoints;
+    private KeptLease? _granted;
     private KeptLease? _lease;
     private LockTicket? _ticket;
     private int _balanced;
@@ -77,7 +79,15 @@ internal sealed class SessionCaller : ISessionContext
 
     private void Acquire()
     {
-        _lease = new KeptLease(new LeaseId(_world.Grant()), _world.TimeToLive, _world.Time.GetTimestamp(), _world.Time);
+        if (_granted is null || !_world.Cluster.HasLease(_granted.Id.Value) || _granted.Remaining < _world.TimeToLive * 0.8)
+        {
+            // A grant is a unary call, which needs no session.
+            _granted = _world.Now % 10 != 0 ? null
+                : new KeptLease(new LeaseId(_world.Grant()), _world.TimeToLive, _world.Time.GetTimestamp(), _world.Time);
+            return;
+        }
+
+        (_lease, _granted) = (_granted, null);
         var entry = new AcquireOperation
         {
             Key = ByteString.CopyFromUtf8($"lock/{_lease.Id}"),
@@ -98,9 +108,9 @@ internal sealed class SessionCaller : ISessionContext
             return;
         }
 
-        Assert.True(_world.Store.HasLease(_lease.Id.Value), "A lease has expired before its owner knew.");
+        Assert.True(_world.Cluster.HasLease(_lease.Id.Value), "A lease has expired before its owner knew.");
         var isHolding = _ticket.Stage == LockStage.Holding;
-        var isWrong = _world.Store.Find(key) is null || (isHolding != (_world.Store.Keys[0].Key == key));
+        var isWrong = !_world.Cluster.Keys.Contains(key) || (isHolding != (_world.Cluster.Keys[0] == key));
         Assert.False(isWrong && isHolding && !_isRemoved, "A lock has two holders.");
         _wrongSince = isWrong && (isHolding || !WasCutOff) ? _wrongSince ?? _world.Now : null;
 
@@ -138,7 +148,8 @@ internal sealed class SessionCaller : ISessionContext
                 _connections[link] = new SessionConnection(_world, link, member, _machine);
                 break;
             case CloseLink(var link, _):
-                _connections.Remove(link);
+                _connections.Remove(link, out var closed);
+                closed?.Close();
                 break;
             case LearnMembers(_, var state) when !_world.IsBalanced:
                 _endpoints = [.. _seeds.Union(state.Members.Select(static listed => new Uri(listed.ClientUrls[0])))];
@@ -172,7 +183,7 @@ internal sealed class SessionCaller : ISessionContext
         _machine.Drop(_lease!);
         if (revokes)
         {
-            _world.Store.Revoke(_lease!.Id.Value);
+            _world.Cluster.Propose(new LeaseRevokeCommand(_lease!.Id.Value));
         }
 
         (_ticket, _lease) = (null, null);

@@ -1,8 +1,10 @@
 using System.Globalization;
 using Coordination.Api.Locking;
+using Coordination.Api.Tests.Locking.Simulation;
 using Coordination.Client;
-using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
+using Coordination.Replication.Leases;
+using Coordination.Replication.Reads;
 using Grpc.Core;
 
 namespace Coordination.Api.Tests.Locking.Sessions;
@@ -12,21 +14,19 @@ internal sealed class SessionConnection(SessionWorld world, SessionLink link, Ur
 {
     private const int TokenTicks = 20 * SessionMachine.TicksPerSecond;
 
-    private readonly LockStreamServer _server = new(static _ => 0, merges: true);
-    private readonly List<StepBatch> _running = [];
-    private readonly List<WatchCreateRequest> _watches = [];
-    private Uri[] _listed = [];
-    private long _applied = world.Store.Revision;
+    private readonly MemberProcess? _process = world.FindProcess(member);
+    private readonly List<(LockOperation Operation, Task<LeaseAnswer> Answer)> _renewals = [];
+    private IReadOnlyList<ulong> _listed = [];
     private long _tokenEnd = link.Headers is { Token: { } token } ? long.Parse(token, CultureInfo.InvariantCulture) : 0;
-    private bool _isOpen;
+    private Task<LinearizableRead>? _hello;
+    private ServedStream? _stream;
 
     public Queue<LockStreamRequest> Requests { get; } = new();
 
-    private MemberFault Fault => world.Members.GetValueOrDefault(member, MemberFault.Crashed);
-
     public void Tick()
     {
-        if (Fault == MemberFault.Frozen || world.Random.Next(8) == 0)
+        var fault = world.Members.GetValueOrDefault(member);
+        if (fault == MemberFault.Frozen || world.Random.Next(8) == 0)
         {
             return;
         }
@@ -35,104 +35,93 @@ internal sealed class SessionConnection(SessionWorld world, SessionLink link, Ur
         {
             client.OnFailure(link, new Status(StatusCode.Unimplemented, "no WebSocket"));
         }
-        else if (Fault == MemberFault.Crashed)
+        else if (_process is null || _process != world.FindProcess(member))
         {
             client.OnFailure(link, new Status(StatusCode.Unavailable, "Connection refused"));
         }
-        else if (_isOpen)
+        else if (_stream is not null)
         {
-            Serve();
+            Receive(_stream.Server);
+            Serve(_stream, losesWakeUps: fault == MemberFault.Mute);
         }
         else if (link.Headers is not null && _tokenEnd <= world.Now)
         {
             client.OnFailure(link, EtcdErrors.InvalidAuthToken);
         }
-        else if (Fault != MemberFault.Lagging)
+        else if ((_hello ??= _process.Replica.ReadAsync().AsTask()) is { IsCompleted: true, Result.IsConfirmed: true })
         {
-            _isOpen = true;
+            _stream = new ServedStream(_process.Replica.Waiters);
             world.Count(link.Headers is null ? "sign-ins" : "resumed sessions");
             SendState(hasToken: link.Headers is null);
         }
     }
 
+    public void Close() => _stream?.Server.OnEnded();
+
     private void SendState(bool hasToken)
     {
-        (_listed, _tokenEnd) = ([.. world.Members.Keys], hasToken ? world.Now + TokenTicks : _tokenEnd);
-        var members = _listed.Select(static address => new SessionMember { ClientUrls = { $"{address}" } });
+        (_listed, _tokenEnd) = (_process!.Replica.GetMembers().Voters, hasToken ? world.Now + TokenTicks : _tokenEnd);
+        var members = _listed.Select(static id => new SessionMember { ClientUrls = { $"{SessionWorld.AddressOf(id)}" } });
         client.Receive(link, new() { Session = new() { Token = hasToken ? $"{_tokenEnd}" : "", Members = { members } } });
     }
 
-    private void Serve()
+    private void Receive(LockStreamServer server)
     {
         while (Requests.TryDequeue(out var request))
         {
-            Assert.Null(_server.Receive(request));
+            if (!world.RenewsTokens && _tokenEnd <= world.Now && request.Operations.FirstOrDefault(NeedsToken) is { } refused)
+            {
+                world.Count("expired tokens");
+                var (code, message) = ((int)EtcdErrors.InvalidAuthToken.StatusCode, EtcdErrors.InvalidAuthToken.Detail);
+                request.Operations.Remove(refused);
+                client.Receive(link, new() { Events = { new LockEvent { Number = refused.Number, Code = code, Message = message } } });
+            }
+
+            Assert.Null(server.Receive(request));
             var isTokenDue = world.RenewsTokens && world.Now >= _tokenEnd - (TokenTicks / 2);
-            if (isTokenDue || !_listed.SequenceEqual(world.Members.Keys))
+            if (isTokenDue || !_listed.SequenceEqual(_process!.Replica.GetMembers().Voters))
             {
                 SendState(isTokenDue);
             }
         }
 
-        while (_server.TakeRenewal() is { Renew.LeaseId: var lease } renewal)
+        static bool NeedsToken(LockOperation operation) => operation is { Acquire: not null } or { Release.FencingToken: > 0 };
+    }
+
+    private void Serve(ServedStream stream, bool losesWakeUps)
+    {
+        Renew(stream.Server);
+        while (stream.DeliverResult(world.Random))
         {
-            _server.OnRenewed(renewal.Number, new() { Header = new(), ID = lease, TTL = world.Renew(lease) });
+            world.Count("steps");
         }
 
-        _server.TakeBatches(_running);
-        if (Fault != MemberFault.Lagging)
-        {
-            _running.ForEach(Run);
-            _running.Clear();
-            _applied = Fault == MemberFault.Mute ? _applied : world.Store.Revision;
-        }
-
-        ServeWatches();
-        _ = _server.NeedsTick && _server.Tick();
-        while (_server.TakeResponse() is { } response)
+        (losesWakeUps ? [] : stream.Waiters.Woken).ForEach(stream.Server.OnWoken);
+        stream.Waiters.Woken.Clear();
+        stream.TakeSteps(_process!.Writes, due: world.Now + 1).ForEach(read => _process.Start(read));
+        while (stream.Server.TakeResponse() is { } response)
         {
             client.Receive(link, response);
         }
     }
 
-    private void Run(StepBatch batch)
+    private void Renew(LockStreamServer server)
     {
-        if (!world.RenewsTokens && !batch.IsConfirmation && _tokenEnd <= world.Now)
+        while (server.TakeRenewal() is { } renewal)
         {
-            world.Count("expired tokens");
-            _server.OnFailure(batch, EtcdErrors.InvalidAuthToken);
+            _renewals.Add((renewal, _process!.Replica.Leases.RenewAsync(renewal.Renew.LeaseId, canWait: true).AsTask()));
         }
-        else if (world.Store.Run(batch.CreateRequest(), world.Store.Revision) is { } response)
-        {
-            _server.OnResult(batch, response);
-        }
-        else
-        {
-            _server.OnFailure(batch, new Status(StatusCode.NotFound, "etcdserver: requested lease not found"));
-        }
-    }
 
-    private void ServeWatches()
-    {
-        while (_server.TakeWatchRequest() is { } request)
+        foreach (var (operation, answer) in _renewals.FindAll(static each => each.Answer.IsCompleted))
         {
-            _watches.RemoveAll(watch => watch.WatchId == request.CancelRequest?.WatchId);
-            if (request.CreateRequest is { } created)
+            _renewals.Remove((operation, answer));
+            if (answer is { Result: { IsConfirmed: true, RemainingSeconds: var seconds } })
             {
-                _watches.Add(created);
-                _server.OnWatch(new WatchResponse { WatchId = created.WatchId, Created = true });
+                server.OnRenewed(operation.Number, new() { Header = new(), ID = operation.Renew.LeaseId, TTL = seconds });
             }
-        }
-
-        foreach (var watch in _watches)
-        {
-            for (; watch.StartRevision <= _applied; watch.StartRevision++)
+            else
             {
-                foreach (var key in world.Store.DeletedAt(watch.StartRevision, watch.Key, watch.RangeEnd))
-                {
-                    var deletion = new Event { Kv = new() { Key = key.Key, ModRevision = watch.StartRevision } };
-                    _server.OnWatch(new WatchResponse { WatchId = watch.WatchId, Events = { deletion } });
-                }
+                server.OnRenewalFailure(operation.Number, EtcdErrors.TimedOut);
             }
         }
     }

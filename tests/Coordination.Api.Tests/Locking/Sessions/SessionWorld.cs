@@ -1,49 +1,39 @@
-using Coordination.Api.Tests.Locking.Simulation;
 using Coordination.Client;
+using Coordination.Simulation.Replication.Hosts;
+using Coordination.Simulation.Worlds;
+using Coordination.StateMachine.Commands;
 using Microsoft.Extensions.Time.Testing;
+using KeyRange = Coordination.StateMachine.Mvcc.Index.KeyRange;
 
 namespace Coordination.Api.Tests.Locking.Sessions;
 
-/// <summary>What is wrong with a member.</summary>
-internal enum MemberFault
-{
-    None,
-    Frozen,
-    Crashed,
-
-    /// <summary>It forwards renewals, but applies nothing. So its watches are silent, and its linearizable reads wait.</summary>
-    Lagging,
-
-    /// <summary>Only its watches are silent.</summary>
-    Mute,
-}
-
 /// <summary>
-/// One run of sessions in virtual time: the real <see cref="SessionMachine"/> of some clients, and the real state machine of the member's
-/// side, around a model of the store, of tokens and of the network. A seed chooses the cluster, the way to reach it, and the faults. A
-/// majority stays healthy, so a client may lose something only while it is cut off.
+/// One run of sessions in the simulator. The clients' <see cref="SessionMachine"/>, the members' streams, waiter tables and renewals, and
+/// the replicas are the product's code. Tokens and connections are models. A seed chooses the cluster, the way to reach it, and the faults.
+/// A majority stays healthy, so a client may lose something only while it is cut off.
 /// </summary>
 internal sealed class SessionWorld
 {
-    private const int Faults = 6;
+    private const int Faults = 2;
+    private const int DefaultSeconds = 15;
 
     private readonly Dictionary<string, int> _counts;
-    private readonly Dictionary<long, long> _expiries = [];
+    private readonly Dictionary<Uri, MemberProcess> _processes = [];
+    private readonly World _world;
     private readonly SessionCaller[] _callers;
-    private int _addresses;
+    private long _lastLease;
 
     /// <param name="seed">The seed.</param>
     /// <param name="counts">Receives how often each situation has occurred.</param>
     public SessionWorld(int seed, Dictionary<string, int> counts)
     {
         (_counts, Random) = (counts, new Random(seed));
-        TimeToLive = TimeSpan.FromSeconds(Pick<int>([4, 8, 15]));
+        TimeToLive = TimeSpan.FromSeconds(Pick<int>([4, 8, DefaultSeconds]));
         (IsBalanced, HasWebSockets, RenewsTokens) = (Random.Next(2) == 0, Random.Next(4) > 0, Random.Next(3) > 0);
-        for (var size = Pick<int>([3, 5]); size > 0; size--)
-        {
-            AddMember();
-        }
-
+        var size = Pick<int>([3, 5]);
+        _world = new World(SessionCluster.Describe(seed, size), trace: null);
+        Cluster = new SessionCluster(_world);
+        Members = Enumerable.Range(1, size).ToDictionary(static id => AddressOf((ulong)id), static _ => MemberFault.None);
         _callers = [.. Enumerable.Range(0, 3).Select(_ => new SessionCaller(this))];
     }
 
@@ -53,9 +43,10 @@ internal sealed class SessionWorld
 
     public FakeTimeProvider Time { get; } = new();
 
-    public ModelStore Store { get; } = new();
+    public SessionCluster Cluster { get; }
 
-    public Dictionary<Uri, MemberFault> Members { get; } = [];
+    /// <summary>Gets the members that clients can reach. The port of an address is the member's id.</summary>
+    public Dictionary<Uri, MemberFault> Members { get; }
 
     public long Now { get; private set; }
 
@@ -71,74 +62,108 @@ internal sealed class SessionWorld
     /// <summary>Gets a value that indicates whether members replace tokens before they expire. They do not for JWTs.</summary>
     public bool RenewsTokens { get; }
 
-    public void Run()
+    public static Uri AddressOf(ulong member) => new($"http://member:{member}");
+
+    /// <summary>Returns the violated rule; null for none.</summary>
+    public Violation? Run() => _world.Run(() =>
     {
+        PassUntil(() => Cluster.Leader is not null);
         Pass(TimeToLiveTicks);
         for (var fault = 0; fault < Faults; fault++)
         {
-            InjectFault();
-            Pass(Random.Next(TimeToLiveTicks / 2));
+            var (before, after) = (Random.Next(TimeToLiveTicks / 2), TimeToLiveTicks + Random.Next(TimeToLiveTicks));
+            InjectFault((before + after) * SessionMachine.TickTime);
+            Pass(before);
             RemoveHolder();
-            Pass(TimeToLiveTicks + Random.Next(TimeToLiveTicks));
+            Pass(after);
             Array.ForEach(_callers, static caller => caller.IsCutOff = false);
             Members.Keys.ToList().ForEach(member => Members[member] = MemberFault.None);
+            Cluster.Heal([.. Members.Keys.Select(MachineOf)]);
             Pass(TimeToLiveTicks);
         }
-    }
+
+        Count(_world.Services.Statistics.SnapshotsInstalled > 0 ? "snapshots" : "no snapshots");
+    }).Violation;
 
     public void Count(string situation) => _counts[situation] = _counts.GetValueOrDefault(situation) + 1;
 
+    /// <summary>Returns the process at an address; null if it refuses connections.</summary>
+    public MemberProcess? FindProcess(Uri member) => Members.GetValueOrDefault(member, MemberFault.Crashed) == MemberFault.Crashed
+        ? null
+        : _processes.GetValueOrDefault(member) ?? (_processes[member] = new MemberProcess(this, MachineOf(member).Find(0)!.Replica));
+
+    /// <summary>Proposes a lease, and returns its id.</summary>
     public long Grant()
     {
-        var lease = Store.Grant();
-        Renew(lease);
-        return lease;
-    }
-
-    /// <summary>Returns the seconds that a lease now lasts.</summary>
-    public long Renew(long lease)
-    {
-        _expiries[lease] = Now + TimeToLiveTicks;
-        return Store.HasLease(lease) ? (long)TimeToLive.TotalSeconds : 0;
+        Cluster.Propose(new LeaseGrantCommand(++_lastLease, (long)TimeToLive.TotalSeconds));
+        return _lastLease;
     }
 
     private T Pick<T>(T[] items) => items[Random.Next(items.Length)];
 
-    private void AddMember() => Members[new Uri($"http://member-{_addresses++}")] = MemberFault.None;
+    private HostedMachine MachineOf(Uri member) => Cluster.Machines[member.Port - 1];
 
-    private void InjectFault()
+    private void InjectFault(TimeSpan length)
     {
-        var kind = Random.Next(7);
+        var kind = Random.Next(8);
         if (kind == 0)
         {
             Count("isolations");
             Pick(_callers).IsCutOff = true;
         }
-        else if (kind == 1)
+        else if (kind <= 2 && Cluster.Machines[^1].Find(0) is null)
         {
             Count("replacements");
-            foreach (var old in Members.Keys.ToList())
-            {
-                AddMember();
-                Pass(7 * SessionMachine.TicksPerSecond);
-                Members.Remove(old);
-                Pass(TimeToLiveTicks);
-            }
+            Members.Keys.ToList().ForEach(Replace);
         }
         else
         {
-            var fault = Pick([MemberFault.Frozen, MemberFault.Frozen, MemberFault.Crashed, MemberFault.Lagging, MemberFault.Mute]);
-            Count($"{fault}");
-            Members.Keys.OrderBy(_ => Random.Next()).Take(Members.Count / 2).ToList().ForEach(member => Members[member] = fault);
+            // Shorter leases than the default do not always outlast an election.
+            var fault = (MemberFault)Math.Max(1, Random.Next((int)MemberFault.Mute + 1));
+            var leader = Cluster.Leader!.Machine;
+            var victims = Members.Keys.Where(member => TimeToLive.TotalSeconds == DefaultSeconds || MachineOf(member) != leader);
+            foreach (var victim in victims.OrderBy(_ => Random.Next()).Take(Members.Count / 2).ToList())
+            {
+                Count(MachineOf(victim) == leader ? "failed leaders" : $"{fault}");
+                Begin(fault, victim, length);
+            }
         }
+    }
+
+    private void Begin(MemberFault fault, Uri member, TimeSpan length)
+    {
+        Members[member] = fault;
+        _ = fault == MemberFault.Crashed && _processes.Remove(member);
+        Cluster.Begin(fault, MachineOf(member), length);
+    }
+
+    private void Replace(Uri old)
+    {
+        var added = AddressOf((ulong)(old.Port + Members.Count));
+        MachineOf(added).Join(0, default);
+        PassUntil(() => Cluster.TryReach([.. Members.Keys.Append(added).Select(static member => (ulong)member.Port)]));
+        Members[added] = MemberFault.None;
+        Pass(7 * SessionMachine.TicksPerSecond);
+        PassUntil(() => Cluster.TryReach([.. Members.Keys.Except([old]).Select(static member => (ulong)member.Port)]));
+        Begin(MemberFault.Crashed, old, default);
+        Members.Remove(old);
+        Pass(TimeToLiveTicks / 2);
     }
 
     private void RemoveHolder()
     {
-        if (Random.Next(2) == 0 && Store.Keys is [var first, ..])
+        if (Random.Next(2) == 0 && Cluster.Keys is [var first, ..])
         {
-            Array.ForEach(_callers, caller => caller.OnRemoved(first.Key));
-            Store.Delete(key => key == first);
+            Array.ForEach(_callers, caller => caller.OnRemoved(first));
+            Cluster.Propose(new DeleteRangeCommand(new DeleteRangeOperation(KeyRange.OfKey(first.Span))));
+        }
+    }
+
+    private void PassUntil(Func<bool> isReached)
+    {
+        for (var began = Now; !isReached(); Pass(4))
+        {
+            Assert.InRange(Now - began, 0, 60 * SessionMachine.TicksPerSecond);
         }
     }
 
@@ -148,12 +173,12 @@ internal sealed class SessionWorld
         {
             Now++;
             Time.Advance(SessionMachine.TickTime);
-            foreach (var (lease, expiry) in _expiries)
+            _world.Pass(SessionMachine.TickTime);
+            foreach (var (member, process) in _processes)
             {
-                if (expiry <= Now)
+                if (Members[member] != MemberFault.Frozen)
                 {
-                    _expiries.Remove(lease);
-                    Store.Revoke(lease);
+                    process.Tick();
                 }
             }
 

@@ -50,6 +50,8 @@ internal sealed class LockWorld
 
     public ModelStore Store { get; } = new();
 
+    public AppliedHistory History => field ??= new(Store);
+
     public (string Prefix, string Queue, int Permits)[] Locks { get; }
 
     public ModelCaller[] Callers { get; }
@@ -90,6 +92,7 @@ internal sealed class LockWorld
         Assert.DoesNotContain(Store.Keys, key => key.Lease != 0 && key.Lease != _permanentLease && !key.Key.Span.StartsWith("fence/"u8));
         Assert.All(_processes, static process => Assert.True(process.Client.IsEmpty));
         Assert.All(_processes, static process => Assert.True(process.Stream!.Server is { IsEmpty: true, Bytes: 0 }));
+        Streams.ForEach(static stream => stream.End());
     }
 
     public int Count(string situation) => _counts[situation] = _counts.GetValueOrDefault(situation) + 1;
@@ -162,7 +165,7 @@ internal sealed class LockWorld
                 RemoveKey();
                 break;
             case < 16:
-                Store.Compacted = Store.Revision;
+                stream?.Apply(isSnapshot: true);
                 break;
             case < 17:
                 stream?.RefuseBatch();

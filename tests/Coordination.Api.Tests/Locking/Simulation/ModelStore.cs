@@ -13,8 +13,6 @@ internal sealed class ModelStore
 
     public long Revision => _history.Count - 1;
 
-    public long Compacted { get; set; }
-
     public KeyValue[] Keys => _history[^1];
 
     public KeyValue[] At(long revision) => _history[(int)revision];
@@ -47,9 +45,9 @@ internal sealed class ModelStore
         Run(new TxnRequest { Success = { new RequestOp { RequestPut = new() { Key = key, Value = value, Lease = lease } } } }, Revision)!
             .Header.Revision;
 
-    /// <summary>Returns the keys in a range that a revision has deleted.</summary>
-    public IEnumerable<KeyValue> DeletedAt(long revision, ByteString start, ByteString end) =>
-        At(revision - 1).Where(key => Contains(start, end, key.Key) && !Array.Exists(At(revision), later => later.Key == key.Key));
+    /// <summary>Returns the keys that a revision has deleted.</summary>
+    public IEnumerable<KeyValue> DeletedAt(long revision) =>
+        At(revision - 1).Where(key => !Array.Exists(At(revision), later => later.Key == key.Key));
 
     /// <summary>Returns what was ever written to a key, in order.</summary>
     public IEnumerable<KeyValue> VersionsOf(ByteString key) =>
@@ -123,19 +121,6 @@ internal sealed class ModelStore
         }
     }
 
-    /// <summary>Returns the newest keys first. The filter for leases is ignored, as in earlier releases.</summary>
-    private static RangeResponse Read(RangeRequest range, List<KeyValue> keys)
-    {
-        var response = new RangeResponse();
-        for (var i = keys.Count - 1; i >= 0 && (range.Limit == 0 || response.Kvs.Count < range.Limit); i--)
-        {
-            if (Contains(range.Key, range.RangeEnd, keys[i].Key)
-                && (range.MaxCreateRevision == 0 || keys[i].CreateRevision <= range.MaxCreateRevision))
-            {
-                response.Kvs.Add(keys[i]);
-            }
-        }
-
-        return response;
-    }
+    private static RangeResponse Read(RangeRequest range, List<KeyValue> keys) =>
+        new() { Kvs = { keys.Where(key => Contains(range.Key, range.RangeEnd, key.Key)) } };
 }

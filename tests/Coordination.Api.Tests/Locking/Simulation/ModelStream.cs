@@ -1,28 +1,30 @@
 using Coordination.Api.Locking;
-using Coordination.Protocol.Etcd;
+using Coordination.Api.Locking.Writes;
 using Coordination.Protocol.V1;
+using Coordination.Replication.Waiting;
 using Grpc.Core;
 
 namespace Coordination.Api.Tests.Locking.Simulation;
 
 /// <summary>
-/// One stream with the member's state machine, and everything that is in transit: messages, transactions, results and watch responses. Each
-/// move delivers one of them. The member continues after its client has left, until it is stopped.
+/// One stream with the member's state machine, waiter table and write queue, and everything that is in transit: messages, transactions,
+/// results, commits and wake-ups. Each move delivers one of them. The member continues after its client has left, until it is stopped.
 /// </summary>
 internal sealed class ModelStream(LockWorld world)
 {
     public const int Moves = 7;
 
-    private readonly List<StepBatch> _running = [];
-    private readonly List<Action> _results = [];
-    private readonly List<WatchCreateRequest> _watches = [];
-    private readonly Queue<WatchResponse> _watchResponses = new();
+    private readonly WaiterTable _table = new(world.History.ViewAt(1));
+    private readonly WriteQueue _writes = new(mergedMax: world.Random.Next(1, 9));
+    private readonly List<WriteBatch> _running = [];
+    private readonly HashSet<WriteBatch> _queued = [];
+    private readonly List<LockOperation> _renewals = [];
 
-    /// <summary>The last revision that the member has applied.</summary>
+    /// <summary>The last revision that the member has applied. Results can come from other replicas, and so be newer.</summary>
     private long _applied = 1;
+    private long _now;
 
-    /// <summary>The semaphores are in a partition of their own.</summary>
-    public LockStreamServer Server { get; } = new(static key => key[0] == 's' ? 1u : 0u, merges: world.Random.Next(4) > 0);
+    public LockStreamServer Server => Served.Server;
 
     public Queue<LockStreamRequest> Requests { get; } = new();
 
@@ -31,6 +33,8 @@ internal sealed class ModelStream(LockWorld world)
     public bool IsFrozen { get; set; }
 
     public bool HasEnded { get; private set; }
+
+    private ServedStream Served => field ??= new(_table);
 
     /// <summary>Makes one of the moves. Returns false if it has nothing to deliver.</summary>
     public bool Move(int move)
@@ -44,16 +48,17 @@ internal sealed class ModelStream(LockWorld world)
         {
             0 => ReceiveRequest(),
             1 => RunBatch(),
-            2 => DeliverResult(),
-            3 => ApplyRevision(),
-            4 => ServeWatches(),
-            5 => DeliverWatchResponse(),
-            _ => Tick(),
+            2 => Served.DeliverResult(world.Random),
+            3 => Apply(isSnapshot: false),
+            4 => Renew(),
+            5 => DeliverWakeUp(),
+            _ => _writes.Due >= ++_now,
         };
-        Server.TakeBatches(_running);
+        _running.AddRange(Served.TakeSteps(_writes, due: _now + 2));
+        _running.AddRange(_writes.Take(_now)?.Where(_queued.Add) ?? []);
         while (Server.TakeRenewal() is { } renewal)
         {
-            _results.Add(() => Renew(renewal));
+            _renewals.Add(renewal);
         }
 
         while (Server.TakeResponse() is { } response)
@@ -67,29 +72,27 @@ internal sealed class ModelStream(LockWorld world)
     /// <summary>Fails the running transactions. A write may have been applied, or may be applied later.</summary>
     public void ChangeLeader()
     {
-        foreach (var batch in _running)
+        while (world.TakeAny(_running) is { } batch)
         {
             var fate = world.Random.Next(4);
-            if (fate == 0 && batch.IsWrite)
+            if (fate == 0)
             {
                 world.Store.Run(batch.CreateRequest(), world.Store.Revision);
             }
-            else if (fate == 1 && batch.IsWrite)
+            else if (fate == 1 && IsWrite(batch))
             {
                 world.LateWrites.Add(batch.CreateRequest());
             }
 
-            _results.Add(() => Server.OnFailure(batch, fate == 2 ? EtcdErrors.NoLeader : EtcdErrors.TimedOut));
+            Fail(batch, fate == 2 ? EtcdErrors.NoLeader : EtcdErrors.TimedOut);
         }
-
-        _running.Clear();
     }
 
     public void RefuseBatch()
     {
         if (world.TakeAny(_running) is { } batch)
         {
-            _results.Add(() => Server.OnFailure(batch, EtcdErrors.PermissionDenied));
+            Fail(batch, EtcdErrors.PermissionDenied);
         }
     }
 
@@ -97,9 +100,24 @@ internal sealed class ModelStream(LockWorld world)
     public void End()
     {
         HasEnded = true;
-        world.LateWrites.AddRange(_running.Where(static batch => batch.IsWrite).Select(static batch => batch.CreateRequest()));
+        Server.OnEnded();
+        Assert.True(_table.IsEmpty);
+        _running.AddRange(_writes.Take(long.MaxValue) ?? []);
+        world.LateWrites.AddRange(_running.Where(IsWrite).Select(static batch => batch.CreateRequest()));
         _running.Clear();
     }
+
+    /// <summary>Applies some of the revisions that the member lacks. Returns false if it has all.</summary>
+    public bool Apply(bool isSnapshot)
+    {
+        var (before, lag) = (_applied, world.Store.Revision - _applied);
+        _applied += lag == 0 ? 0 : world.Random.NextInt64(lag) + 1;
+        world.Count(isSnapshot ? "snapshots" : "commits");
+        world.History.Feed(_table, before, _applied, isSnapshot);
+        return lag > 0;
+    }
+
+    private static bool IsWrite(WriteBatch batch) => batch.Writes[0].Step.Kind is not (StepKind.Read or StepKind.Confirmation);
 
     private bool ReceiveRequest()
     {
@@ -126,116 +144,63 @@ internal sealed class ModelStream(LockWorld world)
             return false;
         }
 
-        // A stale read can come from another replica than the watches, and so be older than their events.
-        var isStale = batch.Steps[0].Kind == StepKind.StaleRead;
-        var revision = isStale ? Math.Max(1, _applied - (world.HasFault(oneIn: 4) ? world.Random.Next(8) : 0)) : world.Store.Revision;
-        var response = world.Store.Run(batch.CreateRequest(), revision);
-        _applied = isStale ? _applied : world.Store.Revision;
-        world.Count(batch.Steps.Count > 1 ? "merged writes" : "single steps");
-        world.Count(batch.IsConfirmation ? "confirmations" : "other steps");
-        _results.Add(response is null
-            ? () => Server.OnFailure(batch, new Status(StatusCode.NotFound, "etcdserver: requested lease not found"))
-            : () => Server.OnResult(batch, response));
-        return true;
-    }
-
-    private void Renew(LockOperation renewal)
-    {
-        var lease = renewal.Renew.LeaseId;
-        if (world.HasFault(oneIn: 10))
+        var first = batch.Writes[0].Step;
+        world.Count(batch.Writes.Count > 1 ? "merged writes" : "single steps");
+        world.Count(first.Kind == StepKind.Confirmation ? "confirmations" : first.CanWait ? "waiting entries" : "other steps");
+        if (world.Store.Run(batch.CreateRequest(), world.Store.Revision) is { } response)
         {
-            Server.OnRenewalFailure(renewal.Number, EtcdErrors.NoLeader);
+            OnEnded(batch);
+            batch.Complete(response);
         }
         else
         {
-            Server.OnRenewed(renewal.Number, new() { Header = new(), ID = lease, TTL = world.Store.HasLease(lease) ? 60 : 0 });
-        }
-    }
-
-    private bool DeliverResult()
-    {
-        var deliver = world.TakeAny(_results);
-        deliver?.Invoke();
-        return deliver is not null;
-    }
-
-    private bool ApplyRevision()
-    {
-        var lag = world.Store.Revision - _applied;
-        _applied += lag == 0 ? 0 : world.Random.NextInt64(lag) + 1;
-        return lag > 0;
-    }
-
-    private bool ServeWatches()
-    {
-        var before = _watchResponses.Count;
-        while (Server.TakeWatchRequest() is { } request)
-        {
-            if (request.CreateRequest is not { } created)
-            {
-                _watches.RemoveAll(watch => watch.WatchId == request.CancelRequest.WatchId);
-                _watchResponses.Enqueue(new WatchResponse { WatchId = request.CancelRequest.WatchId, Canceled = true });
-            }
-            else if (world.HasFault(oneIn: 100))
-            {
-                _watchResponses.Enqueue(new WatchResponse { WatchId = -1, Created = true, Canceled = true });
-            }
-            else
-            {
-                _watches.Add(created);
-                _watchResponses.Enqueue(new WatchResponse { WatchId = created.WatchId, Created = true });
-            }
-        }
-
-        _watches.RemoveAll(watch => !TrySendEvents(watch));
-        return _watchResponses.Count > before;
-    }
-
-    private bool TrySendEvents(WatchCreateRequest watch)
-    {
-        if (watch.StartRevision < world.Store.Compacted)
-        {
-            world.Count("compacted watches");
-            _watchResponses.Enqueue(new() { WatchId = watch.WatchId, Canceled = true, CompactRevision = world.Store.Compacted });
-            return false;
-        }
-
-        for (; watch.StartRevision <= _applied; watch.StartRevision++)
-        {
-            var changes = world.Store.DeletedAt(watch.StartRevision, watch.Key, watch.RangeEnd)
-                .Select(key => new Event { Kv = new KeyValue { Key = key.Key, ModRevision = watch.StartRevision } })
-                .Concat(world.Store.At(watch.StartRevision)
-                    .Where(key => key.Key == watch.Key && key.ModRevision == watch.StartRevision)
-                    .Select(static key => new Event { Kv = key }))
-                .ToList();
-            if (changes.Count > 0)
-            {
-                _watchResponses.Enqueue(new WatchResponse { WatchId = watch.WatchId, Events = { changes } });
-            }
+            Fail(batch, new Status(StatusCode.NotFound, "etcdserver: requested lease not found"));
         }
 
         return true;
     }
 
-    private bool DeliverWatchResponse()
+    private void Fail(WriteBatch batch, Status status)
     {
-        if (!_watchResponses.TryDequeue(out var response))
+        OnEnded(batch);
+        _running.AddRange(batch.FailOrSplit(new RpcException(status)));
+    }
+
+    private void OnEnded(WriteBatch batch)
+    {
+        if (_queued.Remove(batch))
+        {
+            _writes.OnEnded();
+        }
+    }
+
+    private bool Renew()
+    {
+        if (world.TakeAny(_renewals) is not { Renew.LeaseId: var lease, Number: var number })
         {
             return false;
         }
 
-        Server.OnWatch(response);
+        if (world.HasFault(oneIn: 10))
+        {
+            Server.OnRenewalFailure(number, EtcdErrors.NoLeader);
+        }
+        else
+        {
+            Server.OnRenewed(number, new() { Header = new(), ID = lease, TTL = world.Store.HasLease(lease) ? 60 : 0 });
+        }
+
         return true;
     }
 
-    private bool Tick()
+    private bool DeliverWakeUp()
     {
-        var isNeeded = Server.NeedsTick;
-        if (isNeeded && !Server.Tick())
+        if (world.TakeAny(Served.Waiters.Woken) is not { } woken)
         {
-            End();
+            return false;
         }
 
-        return isNeeded;
+        Server.OnWoken(woken);
+        return true;
     }
 }
