@@ -40,7 +40,7 @@ internal sealed class SessionCluster(World world)
     {
         get
         {
-            while (_revision < Model.MomentAt(world.Services.Checks[0].Canonical.LastIndex).Revision)
+            while (_revision < Model.GetLastMoment().Revision)
             {
                 foreach (var change in Model.ChangesAt(++_revision))
                 {
@@ -71,7 +71,7 @@ internal sealed class SessionCluster(World world)
         Replica = new() { FlushEntries = 4, CatchUpEntries = 1 },
     };
 
-    public bool HasLease(long id) => Model.MomentAt(world.Services.Checks[0].Canonical.LastIndex).Leases.ContainsKey(id);
+    public bool HasLease(long id) => Model.GetLastMoment().Leases.ContainsKey(id);
 
     /// <summary>Proposes a command, which is lost without a working leader.</summary>
     public void Propose(Command command) => Leader?.Calls.Propose(command);

@@ -140,7 +140,7 @@ internal sealed class SessionWorld
     private void Replace(Uri old)
     {
         var added = AddressOf((ulong)(old.Port + Members.Count));
-        MachineOf(added).Join(0, default);
+        MachineOf(added).JoinAsNew(0);
         PassUntil(() => Cluster.TryReach([.. Members.Keys.Append(added).Select(static member => (ulong)member.Port)]));
         Members[added] = MemberFault.None;
         Pass(7 * SessionMachine.TicksPerSecond);

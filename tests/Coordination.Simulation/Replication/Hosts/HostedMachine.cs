@@ -154,6 +154,9 @@ internal sealed class HostedMachine : Machine
         _replicas[partition].Loop.Start();
     }
 
+    /// <summary>Creates the replica of a member that never had one of the partition.</summary>
+    public void JoinAsNew(int partition) => Join(partition, floor: default);
+
     /// <summary>Drops a stopped replica.</summary>
     public void Drop(HostedReplica replica)
     {

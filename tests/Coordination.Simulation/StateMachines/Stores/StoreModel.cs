@@ -105,6 +105,9 @@ internal sealed class StoreModel : IStateModel
     /// <summary>Returns the expected state at an index.</summary>
     public NaiveMoment MomentAt(LogIndex index) => At(index).Moment;
 
+    /// <summary>Returns the state after the last committed entry.</summary>
+    public NaiveMoment GetLastMoment() => _naive.Moment;
+
     /// <summary>Returns the changes of a revision in the history, in the order of the keys.</summary>
     public IEnumerable<KeyValue> ChangesAt(long revision) => _naive.ChangesFrom(revision, _naive.Moment with { Revision = revision });
 
