@@ -21,6 +21,9 @@ public sealed class WaiterTable(StoreView initial)
     /// <summary>The length of a queue's prefix up to which it is loaded. It limits the lookups for each applied key.</summary>
     public const int PrefixBytesMax = 512;
 
+    /// <summary>A queue with this many keys stays loaded without waiters, so that each try does not scan it again.</summary>
+    private const int CostlyKeysMin = 256;
+
     private readonly Lock _lock = new();
     private readonly KeyWaiters _keys = new();
     private readonly QueueCopies _queues = new();
@@ -32,7 +35,7 @@ public sealed class WaiterTable(StoreView initial)
     private readonly Queue<TableWaiter> _woken = new();
     private StoreView? _view = initial;
 
-    /// <summary>Gets a value that indicates whether the table keeps nothing for any waiter.</summary>
+    /// <summary>Gets a value that indicates whether the table has no waiter and no loaded queue.</summary>
     public bool IsEmpty
     {
         get
@@ -144,6 +147,10 @@ public sealed class WaiterTable(StoreView initial)
             }
 
             copy = others < queue.Permits ? null : new QueueCopy(queue, keys);
+            if (copy is not null && others >= CostlyKeysMin)
+            {
+                _queues.Keep(copy);
+            }
         }
 
         var hasTurn = queue is not null && copy?.HasTurn(waiter.Token, queue.Permits) != false;

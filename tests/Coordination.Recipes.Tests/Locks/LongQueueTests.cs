@@ -102,6 +102,24 @@ public sealed class LongQueueTests(SharedServers servers)
         Assert.Null(await mutex.TryAcquireAsync(cancellationToken: Cancelled));
     }
 
+    [Fact, Trait("Tier", "System")]
+    public async Task A_burst_of_tries_on_a_name_with_much_data_is_answered()
+    {
+        await using var client = servers.Connect(ServerKind.Coordinator);
+        foreach (var numbers in Enumerable.Range(0, 16_000).Chunk(100))
+        {
+            await client.KeyValues.When().Then([.. numbers.Select(static n => Operation.Put($"orders/{n}", ""))]).CommitAsync(Cancelled);
+        }
+
+        var mutex = new DistributedMutex(client.Root, "orders");
+        await using var held = await mutex.AcquireAsync(Cancelled);
+
+        var tries = await Task.WhenAll(Enumerable.Range(0, 2000).Select(_ => mutex.TryAcquireAsync(cancellationToken: Cancelled)));
+
+        Assert.All(tries, Assert.Null);
+        Assert.False(held.IsLost);
+    }
+
     private static Task<LockHandle> Acquire(CoordinationClient client) =>
         new DistributedSemaphore(client.Root, "seats", Permits, new LockOptions { TimeToLive = TimeSpan.FromMinutes(2) })
             .AcquireAsync(Cancelled);

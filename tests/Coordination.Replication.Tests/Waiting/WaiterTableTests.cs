@@ -93,6 +93,24 @@ public sealed class WaiterTableTests
     }
 
     [Fact]
+    public void Tries_scan_a_name_with_many_keys_only_once()
+    {
+        var visited = 0;
+        var queue = Rules("a/") with { IsWaiterName = name => ++visited > 0 && IsFlat(name) };
+        Commit([.. Enumerable.Range(0, 1000).Select(static i => new PutOperation(Bytes($"a/nested/{i}"), default, Lease: 1))]);
+
+        for (var attempt = 0; attempt < 10; attempt++)
+        {
+            var (isFree, probe) = (attempt % 2 == 0, new Waiter(Bytes("a/2")) { Queue = queue });
+            Commit([isFree ? Delete(Bytes("a/1")) : new PutOperation(Bytes("a/1"), default, Lease: 1)]);
+            Assert.Equal(isFree, probe.Update(_table)!.Value.HasTurn);
+            _table.Remove(probe);
+        }
+
+        Assert.InRange(visited, 1000, 1010);
+    }
+
+    [Fact]
     public void A_replica_that_stops_wakes_its_waiters_and_serves_none()
     {
         Waiter[] waiters = [Enter(0), Enter(1)];
