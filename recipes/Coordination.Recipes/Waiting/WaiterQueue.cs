@@ -144,7 +144,8 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
             }
         }
 
-        return await WaitForHeadAsync(waiter, cancellationToken).ConfigureAwait(false);
+        return await (table is null ? WaitForHeadAsync(waiter, cancellationToken) : WaitForHeadOrRemovalAsync(waiter, cancellationToken))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Returns whether a new waiter would be at the head.</summary>
@@ -178,6 +179,20 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     {
         var leave = store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key));
         return Retry.UntilAnsweredAsync(token => leave.CommitRepeatablyAsync(onRetry: null, token), cancellationToken);
+    }
+
+    /// <summary>Also watches the waiter's own key, so that a member without a table reports its removal as early as one with.</summary>
+    private async Task<WaiterStatus> WaitForHeadOrRemovalAsync(OwnedKey waiter, CancellationToken cancellationToken)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var head = WaitForHeadAsync(waiter, ended.Token);
+        Task removal = KeyWait.UntilAsync(store, waiter.Key, own => own is null || !IsQueued(waiter, own), ended.Token);
+        var first = await Task.WhenAny(head, removal).ConfigureAwait(false);
+        await ended.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(head, removal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // After a removal, the first read of a new wait reports it.
+        return await (first == head ? head : WaitForHeadAsync(waiter, cancellationToken)).ConfigureAwait(false);
     }
 
     /// <summary>Returns the transaction that creates a waiter's key or reads it, and then reads the first keys and the marker.</summary>

@@ -2,6 +2,7 @@ using Coordination.EmbeddedNodes;
 using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
 using Coordination.Replication.Waiting;
+using Grpc.Core;
 using Grpc.Net.Client;
 using static Coordination.Api.Tests.Locking.Attached;
 using static Coordination.Api.Tests.Requests.ShortRequests;
@@ -21,6 +22,7 @@ public sealed class WaiterSourceTests
         using var channel = await ConnectAsync(node);
 
         await CheckEventsAsync(channel, new string('x', length));
+        await CheckRemovedCallAsync(channel, new string('x', length));
 
         await Eventually.Holds(() => node.Node.Foundation.Store.Default.Waiters.IsEmpty);
     }
@@ -36,6 +38,7 @@ public sealed class WaiterSourceTests
 
         var without = cluster.Names.Single(name => cluster[name].Foundation.Store.Find(created.Partition.Id) is null);
         await CheckEventsAsync(cluster.Channel(without), "far/lock");
+        await CheckRemovedCallAsync(cluster.Channel(without), "far/lock");
     }
 
     [Theory, InlineData("lock"), InlineData("election"), InlineData("v1"), InlineData("holder")]
@@ -99,6 +102,19 @@ public sealed class WaiterSourceTests
         }
 
         static LockOperation Confirm(long number) => new() { Number = 10 + number, Confirm = new() { Operation = number } };
+    }
+
+    /// <summary>Checks that a call behind a holder fails when its key is deleted, and not only at its turn.</summary>
+    private static async Task CheckRemovedCallAsync(GrpcChannel channel, string name)
+    {
+        var (keys, own) = (new KV.KVClient(channel), new DeleteRangeRequest { Key = Key($"{name}/{LeaseId}") });
+        using var waiting = new Protocol.Etcd.Locks.Lock.LockClient(channel)
+            .LockAsync(new() { Name = Key(name), Lease = LeaseId }, cancellationToken: Cancelled);
+
+        await Eventually.Holds(async () => (await keys.DeleteRangeAsync(own, cancellationToken: Cancelled)).Deleted == 1);
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => waiting.ResponseAsync.WaitAsync(TimeSpan.FromMinutes(1), Cancelled));
+        Assert.Equal(EtcdErrors.SessionExpired.Detail, refusal.Status.Detail);
     }
 
     private static async Task<LockEvent[]> Expect(Task<LockEvent[]> reading, params (long Number, Kind Kind)[] expected)
