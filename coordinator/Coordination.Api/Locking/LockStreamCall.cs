@@ -200,7 +200,9 @@ internal sealed class LockStreamCall(
         try
         {
             var step = result.Step!;
-            result.Response = await (step.CanMerge ? store.RunAsync(step) : ReadAsync(step)).ConfigureAwait(false);
+            result.Response = step.CanMerge
+                ? await store.RunAsync(step).ConfigureAwait(false)
+                : await ReadAsync(step).ConfigureAwait(false);
         }
         catch (Exception failure) when (FindStatus(failure) is { } status)
         {

@@ -36,7 +36,9 @@ internal sealed class MergedWrites : IDisposable
         using (ExecutionContext.SuppressFlow())
         {
             _timer = new Timer(_ => OnTimer());
-            _ = RunAsync();
+
+            // The loop gets an empty context. Without any, it would keep that of the first stream that wakes it.
+            _ = Task.Run(RunAsync);
         }
     }
 
