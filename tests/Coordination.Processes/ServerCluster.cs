@@ -20,6 +20,7 @@ public sealed class ServerCluster : IAsyncDisposable
     private readonly TestCertificate? _client;
     private readonly string[] _security = [];
     private readonly HashSet<int> _steady = [];
+    private readonly Dictionary<int, ServerCommand> _upgraded = [];
 
     /// <summary>A cluster none of whose servers runs yet.</summary>
     /// <param name="command">The server.</param>
@@ -128,8 +129,9 @@ public sealed class ServerCluster : IAsyncDisposable
     {
         var members = string.Join(',', _ports.Select(static (ports, number) => $"{NameOf(number)}={Text(ports.PeerUrl)}"));
         string[] timeout = _steady.Contains(member) ? ["--election-timeout=10000"] : [];
+        var command = _upgraded.GetValueOrDefault(member, _command);
         _processes[member] = ServerProcess.Start(
-            _command with { Runner = RunnerOf(member) ?? _command.Runner }, _ports[member], _folder.CreateSubdirectory(NameOf(member)),
+            command with { Runner = RunnerOf(member) ?? command.Runner }, _ports[member], _folder.CreateSubdirectory(NameOf(member)),
             [$"--initial-cluster={members}", .. _security, .. timeout, .. FlagsOf(member)], NameOf(member));
     }
 
@@ -138,6 +140,14 @@ public sealed class ServerCluster : IAsyncDisposable
     {
         Start(member);
         return Serves(member, cancellationToken);
+    }
+
+    /// <summary>Stops a member, and runs another program on its data from now on. It serves when this returns.</summary>
+    public async Task Upgrade(int member, ServerCommand command, CancellationToken cancellationToken)
+    {
+        await Stop(member, cancellationToken);
+        _upgraded[member] = command;
+        await Restart(member, cancellationToken);
     }
 
     /// <summary>Kills and restarts one member after the other, so that all clients lose their connections.</summary>

@@ -13,6 +13,7 @@ internal static class Program
     private static Task<int> Main(string[] arguments) => arguments switch
     {
         [LockWorkload.Argument, var name, .. var endpoints] => LockWorkload.RunUntilInputEndsAsync(name, endpoints),
+        [ReleasedClient.Argument, var folder, var name, .. var endpoints] => new ReleasedClient(folder).RunAsync(name, endpoints),
         [Worker.DotNetArgument, var settings] => DotNetWorker.RunAsync(settings),
         [LockHolderProgram.Argument, var endpoint, var prefix] => LockHolderProgram.RunAsync(endpoint, prefix),
         _ when arguments.Contains("--server") =>

@@ -34,6 +34,7 @@ public sealed class Balancer : IAsyncDisposable
             [
                 "global", "  maxconn 200", "defaults", "  timeout connect 1m", "  timeout client 1h", "  timeout server 1h",
                 "listen members", $"  mode {(mode == BalancerMode.Tcp ? "tcp" : "http")}", "  balance roundrobin",
+                "  option redispatch 1",
                 $"  bind 127.0.0.1:{balancer._port}{(mode == BalancerMode.Http2Only ? " proto h2" : "")}",
                 .. cluster.Ports.Select(ports => $"  server m{ports.Client} 127.0.0.1:{ports.Client}{protocol}"),
             ],

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Coordination.Recipes.Tests.Servers;
 
 namespace Coordination.Recipes.Tests.Locks.Torture;
@@ -16,6 +17,15 @@ internal sealed class LockTorture(ServerCluster cluster, int seed, int acquisiti
     private readonly FencedResource _resource = new();
     private readonly List<WorkerLine> _acknowledged = [];
     private int _stale;
+    private int _upgraded;
+
+    /// <summary>Gets the folder of the release that the members begin with. Its client and etcdctl then take part. Null for none.</summary>
+    public string? EarlierRelease { get; init; }
+
+    /// <summary>Gets the only address that the workers know; null for those of the members.</summary>
+    public string? BalancerUrl { get; init; }
+
+    private bool IsUpgrading => EarlierRelease is not null && _upgraded < Members;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -23,13 +33,12 @@ internal sealed class LockTorture(ServerCluster cluster, int seed, int acquisiti
     {
         await using var client = cluster.Connect();
         var begun = (await client.KeyValues.GetAsync("torture/resource", cancellationToken: Cancelled)).Revision;
-        LockWorker[] workers = [.. Enumerable.Range(0, Workers).Select(
-            number => LockWorker.Start(number, [cluster.Urls[number % Members], .. cluster.Urls], _lines.Writer))];
+        LockWorker[] workers = [.. Enumerable.Range(0, Workers).Select(StartWorker)];
         var (pauses, kills) = (0, 0);
         try
         {
             await NextHolder(Workers);
-            while (_resource.Holders < acquisitions)
+            while (_resource.Holders < acquisitions || IsUpgrading)
             {
                 if ((pauses + kills) % 3 != 2)
                 {
@@ -39,6 +48,7 @@ internal sealed class LockTorture(ServerCluster cluster, int seed, int acquisiti
                 else
                 {
                     await KillMember();
+                    await ContinueUpgrade();
                     kills++;
                 }
             }
@@ -62,6 +72,46 @@ internal sealed class LockTorture(ServerCluster cluster, int seed, int acquisiti
         Assert.All(_acknowledged, line => Assert.True(writes.Has(line), $"An acknowledged write of {line} is missing."));
         report($"Seed {seed}: {_resource.Holders} acquisitions, {pauses} pauses, {kills} kills; {_acknowledged.Count} guarded writes, "
             + $"{_stale} refused by the store, {_resource.Refused} by the fenced resource.");
+    }
+
+    private LockWorker StartWorker(int number)
+    {
+        var program = Path.Combine(AppContext.BaseDirectory, "Coordination.Recipes.Tests");
+        string[] command = (EarlierRelease, number) switch
+        {
+            (not null, 0) => ["bash", "-c", EtcdctlWorkload.Script, "bash"],
+            (not null, 1 or 2) => [program, ReleasedClient.Argument, EarlierRelease],
+            _ => [program, LockWorkload.Argument],
+        };
+        return LockWorker.Start(
+            number, command, BalancerUrl is null ? [cluster.Urls[number % Members], .. cluster.Urls] : [BalancerUrl], _lines.Writer);
+    }
+
+    /// <summary>Upgrades members in the first half of the run. Freezes one for longer than a lease, and waits for all workers.</summary>
+    private async Task ContinueUpgrade()
+    {
+        if (IsUpgrading && _resource.Holders >= _upgraded * acquisitions / (2 * Members))
+        {
+            await cluster.Upgrade(_upgraded++, ServerCommand.Coordinator, Cancelled);
+        }
+
+        if (EarlierRelease is not null && _random.Next(Members) is var frozen)
+        {
+            cluster.Send(frozen, Signal.Stop);
+            await Pace.Take(TimeSpan.FromSeconds(3), Cancelled);
+            cluster.Send(frozen, Signal.Continue);
+            while (_lines.Reader.TryRead(out var earlier))
+            {
+                Judge(earlier);
+            }
+
+            var (written, began) = (_acknowledged.Count, Stopwatch.StartNew());
+            while (_acknowledged.Skip(written).Select(static line => line.Worker).ToHashSet() is { Count: < Workers } served)
+            {
+                Assert.True(began.Elapsed.TotalMinutes < 2, $"Seed {seed}: only workers {string.Join(' ', served)} get the lock.");
+                await NextHolder(1);
+            }
+        }
     }
 
     /// <summary>Pauses the last known holder until other processes have held the lock.</summary>

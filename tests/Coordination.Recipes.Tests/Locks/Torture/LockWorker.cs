@@ -22,10 +22,9 @@ internal sealed class LockWorker : IAsyncDisposable
 
     public int Number { get; }
 
-    public static LockWorker Start(int number, IReadOnlyList<string> endpoints, ChannelWriter<WorkerLine> lines)
+    public static LockWorker Start(int number, string[] command, IReadOnlyList<string> endpoints, ChannelWriter<WorkerLine> lines)
     {
-        var program = Path.Combine(AppContext.BaseDirectory, "Coordination.Recipes.Tests");
-        var start = new ProcessStartInfo(program, [LockWorkload.Argument, number.ToString(CultureInfo.InvariantCulture), .. endpoints])
+        var start = new ProcessStartInfo(command[0], [.. command[1..], number.ToString(CultureInfo.InvariantCulture), .. endpoints])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -50,7 +49,7 @@ internal sealed class LockWorker : IAsyncDisposable
     /// <summary>Kills the process, and waits until its output is read completely.</summary>
     public async ValueTask DisposeAsync()
     {
-        _process.Kill();
+        _process.Kill(entireProcessTree: true);
         await _process.WaitForExitAsync();
         _process.Dispose();
     }
