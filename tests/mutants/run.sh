@@ -119,6 +119,21 @@ simulate() {
     fi
 }
 
+# run_tests LOG PROGRAM CLASS: builds a test program of the copy, runs one class, and sets result as simulate does.
+run_tests() {
+    local name=Coordination.$2.Tests status=0
+    result="does not build"
+    dotnet restore "$tree/tests/$name" --verbosity quiet >"$1" 2>&1 && build "tests/$name" -p:PublishTrimmed=false >>"$1" 2>&1 || return 0
+    timeout "$max_seconds" "$tree/artifacts/bin/$name/release/$name" -noColor -class "*.$3" >"$1" 2>&1 || status=$?
+    if grep -q '\[FAIL\]' "$1"; then
+        result="RESULT violation seeds-run=$(sed -n 's/^ *Seed \([0-9]*\):.*/\1/p' "$1" | awk '{ print $1 + 1 }') rule=$3"
+    elif [ "$status" -eq 0 ]; then
+        result="RESULT ok seeds="
+    else
+        result="crashed with exit code $status"
+    fi
+}
+
 # row NUMBER BUG CAUGHT SEEDS RULE SECONDS
 row() { echo "| $1 | $2 | $3 | $4 | $5 | $6 |" | tee -a "$table"; }
 
@@ -161,7 +176,11 @@ for patch in "${patches[@]}"; do
     fi
 
     start=$SECONDS
-    if plant "$patch" >"$work/$number-build.log" 2>&1; then
+    read -ra tests <<<"$(header "$patch" Tests)"
+    if [ ${#tests[@]} -gt 0 ]; then
+        sed -n 's#^+++ b/\([^/]*/[^/]*\)/.*#\1#p' "$patch" >>"$planted"
+        run_tests "$work/$number.log" "${tests[@]}"
+    elif plant "$patch" >"$work/$number-build.log" 2>&1; then
         start=$SECONDS
         read -ra worlds <<<"$(header "$patch" Worlds)"
         simulate "$work/$number.log" "$max_seconds" "${worlds[@]}"

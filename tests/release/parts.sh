@@ -34,11 +34,14 @@ part simulator build 'new seeds for each kind of world' '
     simulate
     simulate --replicas production
     for world in witness sites partial-failures failed-allocations; do simulate "--$world"; done'
-part mutants-1 '' 'the first half of the planted bugs' 'tests/mutants/run.sh --only "$(seq -w -s , 1 42)"'
-part mutants-2 '' 'the other planted bugs' 'tests/mutants/run.sh --only "$(seq -s , 43 99)"'
+part mutants-1 '' 'the first half of the planted bugs of the store' 'tests/mutants/run.sh --only "$(seq -w -s , 1 42)"'
+part mutants-2 '' 'the second half' 'tests/mutants/run.sh --only "$(seq -s , 43 84)"'
+part mutants-3 '' 'the planted bugs of sessions and locks' 'tests/mutants/run.sh --no-control --only "$(seq -s , 85 99)"'
 part long-faults build 'random faults, membership changes and memory limits' \
     'FAULT_ROUNDS=30 MEMORY_RUNS=3 explicit Faults LongRunTests MemberChangeTests MemoryEndTests'
 part long-locks build 'locks under faults' 'explicit Recipes LockTortureTests'
+part lock-upgrade 'build previous' 'locks of old and new clients and etcdctl, also through HAProxy, during an upgrade' \
+    'explicit Recipes UpgradeTortureTests'
 part long-sessions build '10,000 seeds of the session and of the lock protocol' \
     'SESSION_SEEDS=10000 LOCK_SEEDS=10000 run_program Api --filter-class "*.SessionSimulationTests" "*.LockSimulationTests"'
 part long-watches build 'watches under faults' 'explicit Client WatchRunTests'
