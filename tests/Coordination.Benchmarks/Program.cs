@@ -37,6 +37,7 @@ return args switch
     ["scale", .. var rest] => await ScaleCommand.RunAsync(rest),
     ["recipes", .. var rest] => await RecipesCommand.RunAsync(rest),
     ["locks", .. var rest] => await LocksCommand.RunAsync(rest),
+    ["sessions", var coordinator] => await SessionsCommand.RunAsync(coordinator),
     [LockCallers.Role, var store, var address] => await LockCallers.ServeAsync(store, address),
     ["proxies", .. var rest] => await ProxiesCommand.RunAsync(rest),
     [PlainYarp.Role, var services, .. var settings] => await PlainYarp.RunAsync(services, settings),
@@ -66,6 +67,6 @@ static int Usage()
         + "partitions COORDINATOR | recipes COORDINATOR | locks COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
         + "leaders PROXY COORDINATOR | rollouts simulated | rollouts PROXY COORDINATOR | "
         + "grains COORDINATOR | web COORDINATOR | shop | site COORDINATOR [part] | discovery COORDINATOR | console COORDINATOR | "
-        + "scale COORDINATOR [options] | allocations PID SECONDS");
+        + "sessions COORDINATOR | scale COORDINATOR [options] | allocations PID SECONDS");
     return 2;
 }

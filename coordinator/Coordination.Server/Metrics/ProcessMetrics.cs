@@ -18,6 +18,11 @@ internal sealed class ProcessMetrics
         meter.CreateObservableGauge(
             "coordination_clock_seconds", static () => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() / 1000.0, null,
             "The time of this machine, in seconds since 1970.");
+        meter.CreateObservableCounter(
+            "coordination_allocated_bytes_total", static () => GC.GetTotalAllocatedBytes(), null, "Managed memory that was allocated.");
+        meter.CreateObservableCounter(
+            "coordination_thread_pool_items_total", static () => ThreadPool.CompletedWorkItemCount, null,
+            "Work items that the thread pool has run.");
         if (ProcessFiles.CountOpen() > 0)
         {
             meter.CreateObservableGauge("process_open_fds", ProcessFiles.CountOpen, null, "Files and sockets that are open.");

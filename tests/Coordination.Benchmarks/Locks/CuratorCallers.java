@@ -13,8 +13,6 @@ import org.apache.curator.retry.ExponentialBackoffRetry;
 
 /** The callers of ZooKeeper's locks, with the input and output of LockCallers.cs. Curator's mutex blocks, so each caller is a thread. */
 public final class CuratorCallers {
-    private static final long NANOS_PER_TICK = 100;
-
     public static void main(String[] arguments) throws Exception {
         // Curator would choose a random server.
         List<CuratorFramework> clients = new ArrayList<>();
@@ -38,36 +36,29 @@ public final class CuratorCallers {
 
     private static String run(ExecutorService threads, CuratorFramework client, String[] words) throws Exception {
         long end = System.nanoTime() + Long.parseLong(words[2]) * 1_000_000;
-        List<Callable<Result>> callers = new ArrayList<>();
+        List<Callable<String>> callers = new ArrayList<>();
         for (int caller = 0; caller < Integer.parseInt(words[1]); caller++) {
             String name = words[0].equals("OneName") ? "one" : ProcessHandle.current().pid() + "-" + caller;
             callers.add(() -> repeat(new InterProcessMutex(client, "/locks/" + name), end));
         }
 
-        long count = 0;
-        long longestNanos = 0;
-        for (Future<Result> result : threads.invokeAll(callers)) {
-            count += result.get().count();
-            longestNanos = Math.max(longestNanos, result.get().longestNanos());
+        // The allocated bytes are unknown.
+        StringBuilder line = new StringBuilder("0");
+        for (Future<String> result : threads.invokeAll(callers)) {
+            line.append(result.get());
         }
 
-        return count + " " + longestNanos / NANOS_PER_TICK;
+        return line.toString();
     }
 
-    private static Result repeat(InterProcessMutex mutex, long end) throws Exception {
-        long longestNanos = 0;
-        for (long count = 0; ; count++) {
+    private static String repeat(InterProcessMutex mutex, long end) throws Exception {
+        StringBuilder microseconds = new StringBuilder();
+        do {
             long started = System.nanoTime();
             mutex.acquire();
             mutex.release();
-            long ended = System.nanoTime();
-            longestNanos = Math.max(longestNanos, ended - started);
-            if (ended - end > 0) {
-                return new Result(count, longestNanos);
-            }
-        }
-    }
-
-    private record Result(long count, long longestNanos) {
+            microseconds.append(' ').append((System.nanoTime() - started) / 1000);
+        } while (System.nanoTime() - end <= 0);
+        return microseconds.toString();
     }
 }

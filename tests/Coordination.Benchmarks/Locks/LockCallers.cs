@@ -12,7 +12,7 @@ namespace Coordination.Benchmarks.Locks;
 
 /// <summary>
 /// A process with callers of locks: this program in a different role. It reads a workload from each line of its input, runs it, and prints
-/// the result. All packages have their default options.
+/// the allocated bytes and the microseconds of each repetition. All packages have their default options.
 /// </summary>
 internal sealed class LockCallers : IDisposable
 {
@@ -38,7 +38,7 @@ internal sealed class LockCallers : IDisposable
         var servers = address.Split(',');
         CoordinationClient[] clients = store is LockServers.Redlock or LockServers.Postgres
             ? []
-            : [.. servers.Select((_, first) => Connect([.. servers[first..], .. servers[..first]]))];
+            : [.. servers.Select((_, first) => new CoordinationClient([.. servers[first..], .. servers[..first]]))];
         IDistributedLockProvider[] providers = store switch
         {
             LockServers.Redlock =>
@@ -47,42 +47,33 @@ internal sealed class LockCallers : IDisposable
                     servers.Select(static server => ConnectionMultiplexer.Connect(server).GetDatabase()).ToList()),
             ],
             LockServers.Postgres => [new PostgresDistributedSynchronizationProvider(address)],
-            _ => [.. clients.Select(static client => new CoordinationDistributedSynchronizationProvider(client.InNamespace("locks/")))],
+            _ => [.. clients.Select(static client => new CoordinationDistributedSynchronizationProvider(client.Root))],
         };
         while (await Console.In.ReadLineAsync() is { } line)
         {
             var words = line.Split(' ');
             var (workload, length) = (Enum.Parse<LockWorkload>(words[0]), TimeSpan.FromMilliseconds(Parse(words[2])));
-            var began = Stopwatch.GetTimestamp();
-            var results = await Task.WhenAll(Enumerable.Range(0, (int)Parse(words[1])).Select(caller => Task.Run(
-                () => RepeatAsync(WorkOf(workload, $"{Environment.ProcessId}-{caller}", Parse(words[3])), began, length))));
-            Console.WriteLine($"{results.Sum(static result => result.Count)} {results.Max(static result => result.Longest).Ticks}");
+            var locks = providers[Parse(words[3])];
+            var (began, allocated) = (Stopwatch.GetTimestamp(), GC.GetTotalAllocatedBytes(precise: true));
+            var results = await Task.WhenAll(Enumerable.Range(0, (int)Parse(words[1]))
+                .Select(caller => workload == LockWorkload.OneName ? "one" : $"{Environment.ProcessId}-{caller}")
+                .Select(name => Task.Run(() => RepeatAsync(locks.CreateLock($"{SecureCluster.Application}/{name}"), began, length))));
+            allocated = GC.GetTotalAllocatedBytes(precise: true) - allocated;
+            Console.WriteLine($"{allocated} {string.Join(' ', results.SelectMany(static durations => durations))}");
         }
 
         await Task.WhenAll(clients.Select(static client => client.DisposeAsync().AsTask()));
         return 0;
-
-        Func<Task> WorkOf(LockWorkload workload, string name, long server)
-        {
-            var named = providers[server].CreateLock(workload == LockWorkload.OneName ? "one" : name);
-            return workload == LockWorkload.TwoPuts ? PutTwiceAsync : async () => await (await named.AcquireAsync()).DisposeAsync();
-
-            async Task PutTwiceAsync()
-            {
-                await clients[server].KeyValues.PutAsync(name, "acquired");
-                await clients[server].KeyValues.PutAsync(name, "released");
-            }
-        }
     }
 
-    /// <summary>Runs a workload at a server. Returns the repetitions that ended in time, and the longest duration of all.</summary>
-    public async Task<(long Count, TimeSpan Longest)> RunAsync(
+    /// <summary>Runs a workload at a server. Returns the allocated memory, and the duration of each repetition.</summary>
+    public async Task<(long Bytes, long[] Microseconds)> RunAsync(
         LockWorkload workload, int callers, TimeSpan length, int server, CancellationToken cancellation)
     {
         await _process.StandardInput.WriteLineAsync($"{workload} {callers} {(long)length.TotalMilliseconds} {server}");
         return (await _process.StandardOutput.ReadLineAsync(cancellation).AsTask().WaitAsync(length + DelayMax, cancellation))
-            ?.Split(' ') is [var count, var longest]
-            ? (Parse(count), TimeSpan.FromTicks(Parse(longest)))
+            ?.Split(' ') is [var bytes, .. var durations]
+            ? (Parse(bytes), Array.ConvertAll(durations, Parse))
             : throw new LoadException("a process of callers has failed");
     }
 
@@ -92,30 +83,17 @@ internal sealed class LockCallers : IDisposable
         _process.Dispose();
     }
 
-    private static CoordinationClient Connect(string[] members)
+    private static async Task<List<int>> RepeatAsync(IDistributedLock named, long began, TimeSpan length)
     {
-        var options = new CoordinationClientOptions();
-        foreach (var member in members)
-        {
-            options.Endpoints.Add(new Uri($"http://{member}"));
-        }
-
-        return new CoordinationClient(options);
-    }
-
-    private static async Task<(long Count, TimeSpan Longest)> RepeatAsync(Func<Task> work, long began, TimeSpan length)
-    {
-        var longest = TimeSpan.Zero;
-        for (var count = 0L; ; count++)
+        List<int> microseconds = [];
+        do
         {
             var started = Stopwatch.GetTimestamp();
-            await work();
-            longest = TimeSpan.FromTicks(Math.Max(longest.Ticks, Stopwatch.GetElapsedTime(started).Ticks));
-            if (Stopwatch.GetElapsedTime(began) > length)
-            {
-                return (count, longest);
-            }
+            await (await named.AcquireAsync()).DisposeAsync();
+            microseconds.Add((int)Stopwatch.GetElapsedTime(started).TotalMicroseconds);
         }
+        while (Stopwatch.GetElapsedTime(began) <= length);
+        return microseconds;
     }
 
     private static long Parse(string number) => long.Parse(number, CultureInfo.InvariantCulture);

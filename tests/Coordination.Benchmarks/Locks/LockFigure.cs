@@ -1,21 +1,18 @@
 namespace Coordination.Benchmarks.Locks;
 
-/// <summary>The result of a workload.</summary>
-/// <param name="Count">The number of repetitions of all callers.</param>
-/// <param name="Seconds">The length of the measurement.</param>
-/// <param name="LongestMilliseconds">The duration of the slowest repetition.</param>
-/// <param name="ServerCpuSeconds">The processor time of the servers.</param>
-/// <param name="CallerCpuSeconds">The processor time of the callers' processes.</param>
-internal readonly record struct LockFigure(
-    long Count, double Seconds, double LongestMilliseconds, double ServerCpuSeconds, double CallerCpuSeconds)
+/// <summary>The result of one run of a workload.</summary>
+/// <param name="Rate">The repetitions of all callers per second.</param>
+/// <param name="P99Milliseconds">The 99th percentile of a repetition's duration.</param>
+/// <param name="Servers">What the servers needed per repetition.</param>
+/// <param name="Callers">What the callers' processes needed per repetition.</param>
+internal sealed record LockFigure(double Rate, double P99Milliseconds, LockCost Servers, LockCost Callers);
+
+/// <summary>The counters of some processes together. A counter that they lack is 0.</summary>
+internal readonly record struct LockCost(double CpuSeconds, double AllocatedBytes = 0, double PoolItems = 0, double LogEntries = 0)
 {
-    public double Rate => Count / Seconds;
+    public static LockCost operator -(LockCost a, LockCost b) =>
+        new(a.CpuSeconds - b.CpuSeconds, a.AllocatedBytes - b.AllocatedBytes, a.PoolItems - b.PoolItems, a.LogEntries - b.LogEntries);
 
-    public static LockFigure operator +(LockFigure left, LockFigure right) => new(
-        left.Count + right.Count, left.Seconds + right.Seconds, Math.Max(left.LongestMilliseconds, right.LongestMilliseconds),
-        left.ServerCpuSeconds + right.ServerCpuSeconds, left.CallerCpuSeconds + right.CallerCpuSeconds);
-
-    public string FormatRate() => FormattableString.Invariant($"{Rate:N0} ({LongestMilliseconds:N0})");
-
-    public string FormatCpu() => FormattableString.Invariant($"{ServerCpuSeconds * 1e6 / Count:N0} + {CallerCpuSeconds * 1e6 / Count:N0}");
+    public static LockCost operator /(LockCost cost, int count) =>
+        new(cost.CpuSeconds / count, cost.AllocatedBytes / count, cost.PoolItems / count, cost.LogEntries / count);
 }

@@ -12,12 +12,18 @@ namespace Coordination.Benchmarks.Locks;
 internal sealed class LockServers(string store) : IAsyncDisposable
 {
     public const string Coordinator = "coordinator";
+
+    /// <summary>The coordinator with clients that reach only a follower, as behind a balancer.</summary>
+    public const string Follower = "follower";
+
+    /// <summary>The coordinator as a <see cref="SecureCluster"/>.</summary>
+    public const string Secure = "secure";
     public const string Etcd = "etcd";
     public const string Redlock = "redlock";
     public const string ZooKeeper = "zookeeper";
     public const string Postgres = "postgres";
+    public const int Members = 3;
 
-    private const int Members = 3;
     private const string PostgresVersions = "/usr/lib/postgresql";
 
     private static readonly TimeSpan StartMax = TimeSpan.FromMinutes(1);
@@ -25,25 +31,45 @@ internal sealed class LockServers(string store) : IAsyncDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("locks-");
     private readonly List<ServerProcess> _processes = [];
     private LaunchedCluster? _cluster;
+    private List<string> _metrics = [];
     private string _address = "";
 
-    /// <summary>Gets the number of servers among which a client chooses. A client of Redlock uses all its servers.</summary>
-    public int Choices => store is Redlock or Postgres ? 1 : Members;
+    /// <summary>Waits until a server has logged a text.</summary>
+    public static async Task WaitForLineAsync(ServerProcess server, string text, CancellationToken cancellation)
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (!server.Output.Contains(text, StringComparison.OrdinalIgnoreCase))
+        {
+            if (server.Ended.IsCancellationRequested || Stopwatch.GetElapsedTime(began) > StartMax)
+            {
+                throw new LoadException($"a server has not logged '{text}': {server.Output}");
+            }
 
-    /// <summary>Gets a value that indicates whether the store has etcd's API.</summary>
-    public bool HasPuts => _cluster is not null;
+            await Interval.PassAsync(TimeSpan.FromMilliseconds(50), cancellation);
+        }
+    }
+
+    /// <summary>Returns the first server of a process in a run. Where clients do not move to the leader, each server gets a turn.</summary>
+    public int Choose(int process, int run) => store switch
+    {
+        Coordinator or Secure => process % Members,
+        Etcd or ZooKeeper => (process + run) % Members,
+        _ => 0,
+    };
 
     public async Task StartAsync(string coordinator, CancellationToken cancellation)
     {
-        if (store is Coordinator or Etcd)
+        if (store is Coordinator or Follower or Etcd)
         {
             _cluster = LaunchedCluster.Launch(store, store == Etcd ? EtcdProgram.Locate(Etcd) : coordinator, Members, cancellation);
-            _address = string.Join(',', _cluster.Endpoints);
+            _metrics = [.. _cluster.Endpoints.Select(static endpoint => $"{endpoint}")];
+            _address = store == Follower ? await FindFollowerAsync(cancellation) : string.Join(',', _cluster.Endpoints);
             return;
         }
 
         _address = await (store switch
         {
+            Secure => StartSecureAsync(coordinator, cancellation),
             Redlock => StartRedisAsync(cancellation),
             ZooKeeper => StartZooKeeperAsync(cancellation),
             _ => StartPostgresAsync(cancellation),
@@ -59,8 +85,17 @@ internal sealed class LockServers(string store) : IAsyncDisposable
             Environment = { ["DOTNET_TieredCompilation"] = isOneOfMany ? "0" : "1" },
         };
 
-    public double ReadCpuSeconds() => ProcessUsage.ReadCpuSeconds(_cluster?.Pids ?? _processes.SelectMany(
-        static server => ProcessTree.Of(server.FindId() ?? throw new LoadException($"a server has ended: {server.Output}"))));
+    public async Task<LockCost> ReadCostAsync(CancellationToken cancellation)
+    {
+        var members = await Task.WhenAll(_metrics.Select(address => MemberMetrics.ReadAsync(address, cancellation)));
+        var ids = _cluster?.Pids ?? _processes.SelectMany(
+            static server => ProcessTree.Of(server.FindId() ?? throw new LoadException($"a server has ended: {server.Output}")));
+        return new LockCost(
+            ProcessUsage.ReadCpuSeconds(ids), Sum("coordination_allocated_bytes_total"), Sum("coordination_thread_pool_items_total"),
+            Sum("etcd_server_proposals_committed_total") / Members);
+
+        double Sum(string name) => members.Sum(metrics => metrics.GetValueOrDefault(name));
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -71,6 +106,17 @@ internal sealed class LockServers(string store) : IAsyncDisposable
         }
 
         _folder.Delete(recursive: true);
+    }
+
+    /// <summary>Returns an address that no member advertises, so that clients do not discover the leader.</summary>
+    private async Task<string> FindFollowerAsync(CancellationToken cancellation) =>
+        $"localhost:{_cluster!.Endpoints[(int)(await MemberMetrics.ReadAsync(_metrics[0], cancellation))["etcd_server_is_leader"]].Port}";
+
+    private Task<string> StartSecureAsync(string coordinator, CancellationToken cancellation)
+    {
+        var cluster = new SecureCluster(coordinator, _folder, _processes);
+        _metrics = cluster.Metrics;
+        return cluster.StartAsync(Members, ["history=1GiB"], cancellation);
     }
 
     private async Task<string> StartRedisAsync(CancellationToken cancellation)
@@ -134,14 +180,6 @@ internal sealed class LockServers(string store) : IAsyncDisposable
         _processes.Add(server);
 
         // Redis and PostgreSQL log the same words.
-        while (!server.Output.Contains("ready to accept connections", StringComparison.OrdinalIgnoreCase))
-        {
-            if (server.Ended.IsCancellationRequested)
-            {
-                throw new LoadException($"{command.Executable} has ended: {server.Output}");
-            }
-
-            await Interval.PassAsync(TimeSpan.FromMilliseconds(50), cancellation);
-        }
+        await WaitForLineAsync(server, "ready to accept connections", cancellation);
     }
 }

@@ -8,7 +8,4 @@ internal enum LockWorkload
 
     /// <summary>Acquires and releases the lock that all callers use.</summary>
     OneName,
-
-    /// <summary>Puts a key twice, the least that a durable lock can cost.</summary>
-    TwoPuts,
 }
