@@ -12,6 +12,9 @@ internal interface IReplicaScheduler
     /// <summary>Returns the task for one of several callers to await. .NET would continue all but the first on the thread pool.</summary>
     Task<T> ShareAsync<T>(Task<T> shared) => shared;
 
+    /// <summary>Cancels a token, and does not wait for its callbacks.</summary>
+    void Cancel(CancellationTokenSource source) => _ = source.CancelAsync();
+
     /// <summary>Queues an item, which runs once for each call. Allocates nothing.</summary>
     /// <param name="item">The item.</param>
     /// <param name="canRunHere">Whether the calling thread can run the item before this method returns. It must not hold a lock.</param>

@@ -8,7 +8,7 @@ namespace Coordination.Replication.Health;
 /// Thread-safe.
 /// </summary>
 [SuppressMessage("Design", "CA1001:Types that own disposable fields should be disposable", Justification = "The source has no timer.")]
-internal sealed class ReplicaFilter(bool isWitness)
+internal sealed class ReplicaFilter(bool isWitness, IReplicaScheduler scheduler)
 {
     private volatile CancellationTokenSource _bypass = new();
     private volatile IReadOnlyList<ulong> _detached = [];
@@ -42,7 +42,7 @@ internal sealed class ReplicaFilter(bool isWitness)
         (_isStalled, _isSilent, _bypassCause) = (isStalled, isSilent, bypass);
         if (bypass != BypassCause.None)
         {
-            _ = _bypass.CancelAsync();
+            scheduler.Cancel(_bypass);
         }
         else if (_bypass.IsCancellationRequested)
         {

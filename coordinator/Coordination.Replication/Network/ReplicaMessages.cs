@@ -20,7 +20,7 @@ internal sealed class ReplicaMessages(
     /// <summary>Gets the callback that stops the replica with a failure.</summary>
     public required Action<Exception> Fail { get; init; }
 
-    public ReplicaFilter Filter { get; } = new(options.IsWitness);
+    public ReplicaFilter Filter { get; } = new(options.IsWitness, options.Scheduler);
 
     public CongestedLinks Links { get; } = new(node, storage.Partition, network, options);
 

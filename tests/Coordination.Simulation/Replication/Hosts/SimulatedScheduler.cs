@@ -18,6 +18,8 @@ internal sealed class SimulatedScheduler(WorldServices world, Machine machine) :
     public Task<T> ShareAsync<T>(Task<T> shared) =>
         shared.ContinueWith(static ended => ended, default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default).Unwrap();
 
+    public void Cancel(CancellationTokenSource source) => source.Cancel();
+
     /// <inheritdoc/>
     public void Schedule(IThreadPoolWorkItem item, bool canRunHere = false)
     {
