@@ -13,6 +13,9 @@ namespace Coordination.Api.Requests.Checks;
 /// </summary>
 internal static class DuplicateKeys
 {
+    /// <summary>Bounds the work that the quick check wastes when it fails. Merged lock writes have fewer keys.</summary>
+    private const int QuickKeysMax = 400;
+
     /// <summary>Refuses a branch that breaks the rule.</summary>
     public static void Check(RepeatedField<RequestOp> branch)
     {
@@ -22,13 +25,13 @@ internal static class DuplicateKeys
         }
     }
 
-    /// <summary>Returns whether all writes are to single keys, and no two to the same. Such a branch needs no intervals.</summary>
+    /// <summary>Returns whether the writes are few, to single keys, and no two to the same. Such a branch needs no intervals.</summary>
     private static bool WritesDistinctKeys(RepeatedField<RequestOp> branch, HashSet<ByteString> keys)
     {
         var areDistinct = true;
         for (var i = 0; i < branch.Count && areDistinct; i++)
         {
-            areDistinct = branch[i] switch
+            areDistinct = keys.Count < QuickKeysMax && branch[i] switch
             {
                 { RequestPut: { } put } => keys.Add(put.Key),
                 { RequestDeleteRange: { } deletion } => deletion.RangeEnd.IsEmpty && keys.Add(deletion.Key),
