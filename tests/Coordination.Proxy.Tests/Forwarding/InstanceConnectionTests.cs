@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 
 namespace Coordination.Proxy.Tests.Forwarding;
 
@@ -51,12 +52,13 @@ public sealed class InstanceConnectionTests(ScriptedProxy fixture) : IClassFixtu
         const int Connections = 20;
         const int AttemptsMax = 4;
 
-        // Each response lacks its last byte until all requests have arrived, so each request gets its own connection.
-        await using var instance = new ScriptedInstance { Respond = static _ => (ScriptedInstance.Ok[..^1], false) };
+        // The responses wait until all requests have arrived, so each request gets its own connection.
+        await using var instance = new ScriptedInstance { Respond = static _ => (string.Empty, false) };
+        var ok = Encoding.Latin1.GetBytes(ScriptedInstance.Ok);
         var url = await fixture.Add(instance);
         var reads = Enumerable.Range(0, Connections).Select(_ => RawHttp.Get(url, url.AbsolutePath)).ToArray();
-        await Eventually.Holds(() => instance.Requests.Count == Connections);
-        await Task.WhenAll(instance.Requests.Select(static request => request.Socket.SendAsync("k"u8.ToArray(), Token).AsTask()));
+        await Eventually.Holds(() => instance.Requests.Count == Connections && instance.Open == Connections);
+        await Task.WhenAll(instance.Requests.Select(request => request.Socket.SendAsync(ok, Token).AsTask()));
         await Task.WhenAll(reads);
         Assert.Equal(Connections, instance.Open);
 
