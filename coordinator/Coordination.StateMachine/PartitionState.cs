@@ -404,7 +404,7 @@ public sealed class PartitionState
             return ApplyResult.Refused(refusal);
         }
 
-        return NeedsSpace(command) && _alarms.IsOn(AlarmKind.NoSpace)
+        return _alarms.IsOn(AlarmKind.NoSpace) && NeedsSpace(command)
             ? ApplyResult.Refused(ApplyError.NoSpace)
             : ApplyChecked(index, command);
     }

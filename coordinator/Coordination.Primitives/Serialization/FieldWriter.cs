@@ -73,6 +73,12 @@ public ref struct FieldWriter(IBufferWriter<byte> output)
     public void WriteBytes(ReadOnlySpan<byte> value)
     {
         WriteCount(value.Length);
+        WriteRaw(value);
+    }
+
+    /// <summary>Writes bytes without their length.</summary>
+    public void WriteRaw(ReadOnlySpan<byte> value)
+    {
         EnsureRoom(value.Length);
         value.CopyTo(_buffer[_written..]);
         _written += value.Length;

@@ -34,6 +34,7 @@ internal static class CommandAccess
     {
         PutCommand put => IsAllowed(user, put.Put, used: null) && CanWriteKeysOf(user, put.Put.Lease, leases),
         DeleteRangeCommand delete => IsAllowed(user, delete.Delete, used: null),
+        TxnCommand { Txn: { Comparisons.Count: 0, Success: KeyWrites compact, Failure.Count: 0 } } => AreAllowed(user, compact, leases),
         TxnCommand txn => IsAllowedWithLeases(user, txn.Txn, leases),
         LeaseRevokeCommand revoke => CanWriteKeysOf(user, revoke.Id, leases),
         LeaseGrantCommand => true,
@@ -41,6 +42,20 @@ internal static class CommandAccess
         // Compaction, alarms, users and roles are for root.
         _ => false,
     };
+
+    private static bool AreAllowed(UserPermissions user, KeyWrites writes, LeaseTable leases)
+    {
+        foreach (var write in writes.Items)
+        {
+            var key = write.Key.Span;
+            if (!user.CanRead(key) || !user.CanWrite(key) || (write.IsPut && !CanWriteKeysOf(user, write.Lease, leases)))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Checks each lease once, because that takes a step for each permission, and thousands of puts can name it.</summary>
     private static bool IsAllowedWithLeases(UserPermissions user, TxnOperation txn, LeaseTable leases)

@@ -13,10 +13,16 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
 {
     private static readonly PutResult PlainPut = new(Previous: null);
     private static readonly DeleteRangeResult OneDeleted = new(1, []);
+    private static readonly TxnResult Failed = new(Succeeded: false, [], []);
 
     /// <summary>Checks a transaction, and executes it if it is valid.</summary>
     public ApplyError Execute(TxnOperation txn, out TxnResult? result)
     {
+        if (txn is { Comparisons.Count: 0, Success: KeyWrites compact })
+        {
+            return Execute(compact.Items, out result);
+        }
+
         result = null;
         var plan = Plan(txn, writer.ViewInWrite);
         var error = Check(plan);
@@ -31,7 +37,7 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
 
     /// <summary>Checks a put outside a transaction. Like etcd, it reports a missing lease before a missing key.</summary>
     public ApplyError Check(PutOperation put) =>
-        LacksLease(put) ? ApplyError.LeaseNotFound : LacksKey(put) ? ApplyError.KeyNotFound : ApplyError.None;
+        LacksLease(put.Lease) ? ApplyError.LeaseNotFound : LacksKey(put) ? ApplyError.KeyNotFound : ApplyError.None;
 
     /// <summary>Executes a put that was checked.</summary>
     public PutResult Execute(PutOperation put)
@@ -50,9 +56,8 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
     /// <summary>Executes a deletion.</summary>
     public DeleteRangeResult Execute(DeleteRangeOperation delete)
     {
-        if (delete is { ReturnPrevious: false, Range.IsSingleKey: true } && writer.FindExisting(delete.Range.Start) is { } only)
+        if (delete is { ReturnPrevious: false, Range.IsSingleKey: true } && writer.TryDelete(delete.Range.Start))
         {
-            writer.Delete(only);
             return OneDeleted;
         }
 
@@ -88,6 +93,49 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
         return new PlannedTxn(succeeded, chosen, nested);
     }
 
+    /// <summary>Runs the same three steps for the compact form. Equal results share an object.</summary>
+    private ApplyError Execute(ReadOnlySpan<KeyWrite> writes, out TxnResult? result)
+    {
+        result = null;
+        Span<bool> holds = stackalloc bool[writes.Length];
+        for (var i = 0; i < writes.Length; i++)
+        {
+            holds[i] = (writer.FindExisting(writes[i].Key.Span)?.CreateRevision ?? 0) == writes[i].CreateRevision;
+            if (holds[i] && writes[i].IsPut && LacksLease(writes[i].Lease))
+            {
+                return ApplyError.LeaseNotFound;
+            }
+        }
+
+        var (results, revisions) = (new OperationResult[writes.Length], new long[writes.Length]);
+        TxnResult? put = null, deleted = null;
+        for (var i = 0; i < writes.Length; i++)
+        {
+            var write = writes[i];
+            if (holds[i] && write.IsPut)
+            {
+                writer.Put(write.Key.Span, array: null, write.Value, write.Lease);
+                results[i] = put ??= Succeed(PlainPut);
+            }
+            else if (holds[i] && writer.TryDelete(write.Key.Span))
+            {
+                results[i] = deleted ??= Succeed(OneDeleted);
+            }
+            else
+            {
+                // If the condition holds, an earlier write of the list has deleted the key.
+                results[i] = holds[i] ? Succeed(new DeleteRangeResult(0, [])) : Failed;
+            }
+
+            revisions[i] = writer.RevisionInWrite;
+        }
+
+        result = new TxnResult(Succeeded: true, results, revisions);
+        return ApplyError.None;
+    }
+
+    private TxnResult Succeed(OperationResult only) => new(Succeeded: true, [only], [writer.RevisionInWrite]);
+
     private ApplyError Check(PlannedTxn plan)
     {
         for (var i = 0; i < plan.Operations.Count; i++)
@@ -96,7 +144,7 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
             {
                 // Like etcd, this reports a missing key before a missing lease, unlike a put outside a transaction.
                 PutOperation put when LacksKey(put) => ApplyError.KeyNotFound,
-                PutOperation put when LacksLease(put) => ApplyError.LeaseNotFound,
+                PutOperation put when LacksLease(put.Lease) => ApplyError.LeaseNotFound,
                 RangeOperation range => Check(range),
                 TxnOperation => Check(plan.Nested![i]),
                 _ => ApplyError.None,
@@ -112,7 +160,7 @@ internal sealed class TxnExecutor(MvccWriter writer, LeaseTable leases, ResultBu
 
     private bool LacksKey(PutOperation put) => (put.IgnoreValue || put.IgnoreLease) && writer.FindExisting(put.Key) is null;
 
-    private bool LacksLease(PutOperation put) => put.Lease != 0 && !leases.Exists(put.Lease);
+    private bool LacksLease(long lease) => lease != 0 && !leases.Exists(lease);
 
     private ApplyError Check(RangeOperation range)
     {

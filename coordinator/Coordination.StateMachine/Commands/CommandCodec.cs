@@ -196,6 +196,12 @@ public static class CommandCodec
 
     private static void Write(ref FieldWriter writer, IReadOnlyList<Operation> operations)
     {
+        if (operations is KeyWrites compact)
+        {
+            KeyWritesCodec.Write(ref writer, compact);
+            return;
+        }
+
         writer.WriteCount(operations.Count);
         for (var i = 0; i < operations.Count; i++)
         {
@@ -261,7 +267,7 @@ public static class CommandCodec
             throw new FormatException($"Transactions are nested more than {NestingMax} deep.");
         }
 
-        var comparisons = new Comparison[reader.ReadCount()];
+        var comparisons = reader.ReadCount() is > 0 and var count ? new Comparison[count] : [];
         for (var i = 0; i < comparisons.Length; i++)
         {
             comparisons[i] = new Comparison(
@@ -271,7 +277,9 @@ public static class CommandCodec
 
         // Most transactions write the key that they compare, and can share its array.
         var compared = comparisons.Length > 0 ? comparisons[0].Range : default;
-        return new TxnOperation(comparisons, ReadOperations(ref reader, depth, compared), ReadOperations(ref reader, depth, compared));
+        var success = (IReadOnlyList<Operation>?)(depth == 0 && comparisons.Length == 0 ? KeyWritesCodec.TryRead(ref reader) : null)
+            ?? ReadOperations(ref reader, depth, compared);
+        return new TxnOperation(comparisons, success, ReadOperations(ref reader, depth, compared));
     }
 
     private static Operation[] ReadOperations(ref FieldReader reader, int depth, KeyRange compared)

@@ -144,14 +144,17 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
         _tree.View().Find(key) is { IsTombstone: false } version ? version : null;
 
     /// <summary>Writes a key. The value is cached without a copy, so it must not change.</summary>
-    public void Put(byte[] key, ReadOnlyMemory<byte> value, long lease)
+    public void Put(byte[] key, ReadOnlyMemory<byte> value, long lease) => Put(key, key, value, lease);
+
+    /// <summary>Writes a key. If the index lacks it, it keeps <paramref name="array"/>, or else a copy.</summary>
+    public void Put(ReadOnlySpan<byte> key, byte[]? array, ReadOnlyMemory<byte> value, long lease)
     {
         var slot = _tree.Locate(key);
         var newest = slot.Newest;
         var existing = newest is { IsTombstone: false } ? newest : null;
         var revision = NextChange();
         var version = new KeyVersion(
-            newest?.Key ?? key,
+            newest?.Key ?? array ?? key.ToArray(),
             revision,
             existing?.CreateRevision ?? revision.Main,
             (existing?.Version ?? 0) + 1,
@@ -165,21 +168,22 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
     }
 
     /// <summary>Deletes an existing key.</summary>
-    public void Delete(KeyVersion existing)
+    public void Delete(KeyVersion existing) => Delete(_tree.Locate(existing.Key), existing);
+
+    /// <summary>Deletes a key. Returns false if it does not exist.</summary>
+    public bool TryDelete(ReadOnlySpan<byte> key)
     {
-        var tombstone = AddTombstone(existing);
-        if (_events.Count < EventsMax)
+        if (_tree.Locate(key) is not { Newest: { IsTombstone: false } existing } slot)
         {
-            AddEvent(tombstone, existing);
+            return false;
         }
-        else
-        {
-            LacksEvents = true;
-        }
+
+        Delete(slot, existing);
+        return true;
     }
 
     /// <summary>Deletes an existing key without an event, because it moved to another partition.</summary>
-    public void DeleteHidden(KeyVersion existing) => AddTombstone(existing);
+    public void DeleteHidden(KeyVersion existing) => AddTombstone(_tree.Locate(existing.Key), existing);
 
     /// <summary>Adds a key from another partition unchanged, in place of its history. It must not exist. Returns the key.</summary>
     public byte[] Receive(StoredVersion received)
@@ -254,11 +258,24 @@ internal sealed class MvccWriter(IStateStore store, ValueCache values, LeaseTabl
 
     private Revision NextChange() => new(Revision + 1, _changesInWrite++);
 
-    private KeyVersion AddTombstone(KeyVersion existing)
+    private void Delete(KeySlot slot, KeyVersion existing)
+    {
+        var tombstone = AddTombstone(slot, existing);
+        if (_events.Count < EventsMax)
+        {
+            AddEvent(tombstone, existing);
+        }
+        else
+        {
+            LacksEvents = true;
+        }
+    }
+
+    private KeyVersion AddTombstone(KeySlot slot, KeyVersion existing)
     {
         var tombstone = new KeyVersion(existing.Key, NextChange(), 0, 0, 0, existing, value: default, Archive);
         leases.Move(existing.Key, existing.Lease, 0);
-        Set(_tree.Locate(existing.Key), tombstone);
+        Set(slot, tombstone);
         return tombstone;
     }
 

@@ -81,6 +81,16 @@ internal struct WriteEstimator(StoreView view)
 
     private long AddAll(IReadOnlyList<Operation> operations)
     {
+        if (operations is KeyWrites compact)
+        {
+            foreach (var write in compact.Items)
+            {
+                (_operations, _puts, _deleted) = (_operations + 2, _puts + (write.IsPut ? 1 : 0), _deleted + (write.IsPut ? 0 : 1));
+            }
+
+            return 0;
+        }
+
         var bytes = 0L;
         for (var i = 0; i < operations.Count && !HasStopped; i++)
         {

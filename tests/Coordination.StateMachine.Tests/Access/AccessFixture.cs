@@ -11,6 +11,8 @@ internal sealed class AccessFixture
 {
     private readonly PartitionFixture _partition = new();
 
+    public PartitionState State => _partition.State;
+
     public AccessRules Rules => _partition.View.Access;
 
     public MetadataSnapshot Metadata => _partition.View.Metadata;
@@ -28,7 +30,9 @@ internal sealed class AccessFixture
 
     public void DeleteUser(string name) => Change(Rules.Status, AccessRows.DeleteUser(name));
 
-    public ApplyError Apply(Command command) => _partition.Apply(command).Error;
+    public ApplyError Apply(Command command) => Run(command).Error;
+
+    public ApplyResult Run(Command command) => _partition.Apply(command);
 
     /// <summary>Parses a permission such as <c>rw a-c</c>, <c>r a</c> or <c>w a-</c>, where the last one has no end.</summary>
     public static KeyPermission Permission(string text)
