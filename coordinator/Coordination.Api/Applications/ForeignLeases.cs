@@ -35,6 +35,13 @@ internal static class ForeignLeases
         {
             Check(home, user, put.Lease);
         }
+        else if (user is not null && operation is TxnOperation { Success: KeyWrites compact, Failure.Count: 0 })
+        {
+            foreach (var write in compact.Items)
+            {
+                Check(home, user, write.Lease);
+            }
+        }
         else if (user is not null && operation is TxnOperation txn)
         {
             for (var i = 0; i < txn.Success.Count + txn.Failure.Count; i++)

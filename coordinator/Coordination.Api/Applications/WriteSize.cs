@@ -29,12 +29,7 @@ internal readonly record struct WriteSize(long Written, long Growth, bool IsShar
         switch (operation)
         {
             case PutOperation put:
-                var before = view.MeasureKey(put.Key);
-                var size = put.IgnoreValue ? before : WriteLedger.KeyOverheadBytes + put.Key.Length + put.Value.Length;
-
-                // The marker of a lock delay gets its lease later.
-                var isLeased = put.Lease != 0 || put.IgnoreLease || put.Key.AsSpan().EndsWith(DelaySuffix);
-                return new WriteSize(size, Math.Max(0, size - before), application.Shares(put.Key), isLeased, size) { Largest = size };
+                return OfPut(put.Key, put.IgnoreValue ? null : put.Value.Length, put.Lease != 0 || put.IgnoreLease, view, application);
             case TxnOperation txn:
                 var (first, second) = (Of(txn.Success, view, application), Of(txn.Failure, view, application));
                 return first.Add(second) with
@@ -53,12 +48,35 @@ internal readonly record struct WriteSize(long Written, long Growth, bool IsShar
     private static WriteSize Of(IReadOnlyList<Operation> operations, StoreView view, StoredApplication application)
     {
         WriteSize sum = default;
+        if (operations is KeyWrites compact)
+        {
+            // A deletion's failure branch is empty, so it does not reduce the net size.
+            foreach (var write in compact.Items)
+            {
+                sum = sum.Add(write.IsPut
+                    ? OfPut(write.Key.Span, write.Value.Length, write.Lease != 0, view, application)
+                    : new WriteSize(0, 0, false, true, 0));
+            }
+
+            return sum;
+        }
+
         for (var i = 0; i < operations.Count; i++)
         {
             sum = sum.Add(Of(operations[i], view, application));
         }
 
         return sum;
+    }
+
+    private static WriteSize OfPut(ReadOnlySpan<byte> key, int? valueBytes, bool hasLease, StoreView view, StoredApplication application)
+    {
+        var before = view.MeasureKey(key);
+        var size = (WriteLedger.KeyOverheadBytes + key.Length + valueBytes) ?? before;
+
+        // The marker of a lock delay gets its lease later.
+        var isLeased = hasLease || key.EndsWith(DelaySuffix);
+        return new WriteSize(size, Math.Max(0, size - before), application.Shares(key), isLeased, size) { Largest = size };
     }
 
     private WriteSize Add(WriteSize other) => new(

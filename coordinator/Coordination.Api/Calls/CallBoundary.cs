@@ -37,6 +37,9 @@ internal sealed partial class CallBoundary(
     /// <summary>Gets the limits of users.</summary>
     public UserLimits Limits => limits;
 
+    /// <summary>Gets a value that indicates whether the audit log or the limits read the messages of calls.</summary>
+    public bool NeedsMessages => audit.IsOn || limits.IsOn;
+
     /// <summary>Carries out a call of one message in and one out that came through the framework.</summary>
     public async Task<TResponse> UnaryAsync<TRequest, TResponse>(
         MethodBinding binding, Func<TRequest, Caller, ValueTask<TResponse>> method, TRequest request, ServerCallContext context)
@@ -49,62 +52,94 @@ internal sealed partial class CallBoundary(
     public async ValueTask<TResponse> UnaryAsync<TRequest, TResponse>(
         MethodBinding binding, Func<TRequest, Caller, ValueTask<TResponse>> method, TRequest request, IFeatureCollection features)
     {
-        var headers = features.GetRequiredFeature<IHttpRequestFeature>().Headers;
-        var began = time.GetTimestamp();
-        var code = StatusCode.OK;
-        versions.OnUnary(headers);
-        var record = audit.Begin(binding.FullName, request, features);
-        ApplicationAccount? account = null;
-        binding.Counters.OnStarted();
+        var (call, code) = (Open(binding, request, features), StatusCode.OK);
         try
         {
-            witness.Check(binding.FullName);
-            Admit(headers);
-            var caller = binding.SignsIn ? callers.Describe(features) : await callers.IdentifyAsync(features).ConfigureAwait(false);
-            record?.Caller = caller;
-            account = accounts.Find(caller.User);
-            account?.OnRequest();
-            var isLimited = limits.IsOn && !binding.IsCarrier;
-            if (isLimited)
-            {
-                limits.Admit(caller, request);
-            }
-
-            var response = await method(request, caller).ConfigureAwait(false);
-            if (isLimited)
-            {
-                limits.OnMessage(caller, response);
-            }
-
-            if (record is not null)
-            {
-                await record.SucceedAsync(response).ConfigureAwait(false);
-            }
-
+            call = call with { Caller = await IdentifyAsync(binding, features).ConfigureAwait(false) };
+            Admit(ref call, request);
+            var response = await method(request, call.Caller!).ConfigureAwait(false);
+            await SucceedAsync(call, response).ConfigureAwait(false);
             return response;
         }
         catch (RpcException refusal)
         {
-            code = refusal.StatusCode;
-            await OnFailedAsync(refusal.Status, record).ConfigureAwait(false);
+            code = (await FailAsync(call, refusal).ConfigureAwait(false)).StatusCode;
             throw;
         }
         catch (Exception failure)
         {
-            var status = Describe(failure, binding.FullName, CancellationToken.None);
+            var status = await FailAsync(call, failure).ConfigureAwait(false);
             code = status.StatusCode;
-            await OnFailedAsync(status, record).ConfigureAwait(false);
             throw new RpcException(status);
         }
         finally
         {
-            binding.Counters.OnHandled(code);
-            var took = time.GetTimestamp() - began;
-            binding.Counters.AddTime(took);
-            if (took > _slow || binding.Counters.IsTimed)
-            {
-                OnTook(binding, time.GetElapsedTime(0, took), isSlow: took > _slow, code, account);
-            }
+            Close(call, code);
+        }
+    }
+
+    /// <summary>
+    /// Begins a unary call. This method and the next five are the steps of <c>UnaryAsync</c>, which lock streams run without a task.
+    /// Without <see cref="NeedsMessages"/>, their messages can be null.
+    /// </summary>
+    public OpenCall Open(MethodBinding binding, object? request, IFeatureCollection features)
+    {
+        var began = time.GetTimestamp();
+        versions.OnUnary(features.GetRequiredFeature<IHttpRequestFeature>().Headers);
+        var call = new OpenCall(binding, began, audit.Begin(binding.FullName, request, features));
+        binding.Counters.OnStarted();
+        return call;
+    }
+
+    public ValueTask<Caller> IdentifyAsync(MethodBinding binding, IFeatureCollection features)
+    {
+        witness.Check(binding.FullName);
+        if (NeedsLeader(features.GetRequiredFeature<IHttpRequestFeature>().Headers) && !leaders.HasLeader)
+        {
+            throw EtcdErrors.Refuse(EtcdErrors.NoLeader);
+        }
+
+        return binding.SignsIn ? new(callers.Describe(features)) : callers.IdentifyAsync(features);
+    }
+
+    /// <summary>Counts a call for its <see cref="OpenCall.Caller"/>.</summary>
+    /// <exception cref="RpcException">The user has reached a limit.</exception>
+    public void Admit(ref OpenCall call, object? request)
+    {
+        call.Record?.Caller = call.Caller;
+        call = call with { Account = accounts.Find(call.Caller!.User) };
+        call.Account?.OnRequest();
+        if (limits.IsOn && !call.Binding.IsCarrier)
+        {
+            limits.Admit(call.Caller!, request);
+        }
+    }
+
+    public ValueTask SucceedAsync(in OpenCall call, object? response)
+    {
+        if (!call.Binding.IsCarrier)
+        {
+            limits.OnMessage(call.Caller!, response);
+        }
+
+        return call.Record?.SucceedAsync(response) ?? ValueTask.CompletedTask;
+    }
+
+    public async ValueTask<Status> FailAsync(OpenCall call, Exception failure)
+    {
+        var status = (failure as RpcException)?.Status ?? Describe(failure, call.Binding.FullName, CancellationToken.None);
+        await OnFailedAsync(status, call.Record).ConfigureAwait(false);
+        return status;
+    }
+
+    public void Close(in OpenCall call, StatusCode code)
+    {
+        var (counters, took) = (call.Binding.Counters, time.GetTimestamp() - call.Began);
+        counters.OnHandled(code);
+        counters.AddTime(took);
+        if (took > _slow || counters.IsTimed)
+        {
+            OnTook(call.Binding, time.GetElapsedTime(0, took), isSlow: took > _slow, code, call.Account);
         }
     }
 
@@ -263,14 +298,6 @@ internal sealed partial class CallBoundary(
         else if (isSlow)
         {
             LogSlow(binding.FullName, duration.TotalMilliseconds, code);
-        }
-    }
-
-    private void Admit(IHeaderDictionary headers)
-    {
-        if (NeedsLeader(headers) && !leaders.HasLeader)
-        {
-            throw EtcdErrors.Refuse(EtcdErrors.NoLeader);
         }
     }
 

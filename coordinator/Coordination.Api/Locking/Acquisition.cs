@@ -36,28 +36,28 @@ internal sealed class Acquisition : WaitingOperation
     /// <summary>Returns the write that creates the key.</summary>
     public LockStep CreateEntry(bool canWait)
     {
-        var entry = LockStep.When(LockStep.IsCreatedAt(Request.Key, 0), Put(Request.Key, Request.Value));
+        var entry = new LockStep(Number, StepKind.Entry, Request.Key, this) { CanWait = canWait };
 
         // A try that loses a race should write nothing. Other keys with a lease also fail this condition, so it is used only once.
         if (Request is { IsTry: true, Permits: 1 } && !_hasEntered)
         {
-            entry.Compare.Add(
+            entry.Request.Compare.Add(
                 new Compare { Key = Request.Queue, RangeEnd = QueueEnd, Target = Compare.Types.CompareTarget.Lease, Lease = 0 });
         }
 
         if (!Request.Fence.IsEmpty)
         {
-            entry.Compare.Add(LockStep.IsCreatedAt(Request.Fence, 0));
+            entry.Request.Compare.Add(LockStep.IsCreatedAt(Request.Fence, 0));
         }
 
         if (!Request.Fence.IsEmpty && Request.IsRetry)
         {
-            entry.Success.Add(Put(Request.Fence, ByteString.Empty));
-            entry.Failure.Add(Put(Request.Fence, ByteString.Empty));
+            entry.Request.Success.Add(LockStep.Put(Request.Fence, ByteString.Empty, Request.LeaseId));
+            entry.Request.Failure.Add(LockStep.Put(Request.Fence, ByteString.Empty, Request.LeaseId));
         }
 
         _hasEntered = true;
-        return new LockStep(Number, StepKind.Entry, Request.Key, entry, this) { CanWait = canWait };
+        return entry;
     }
 
     /// <summary>Returns the read of its key. The value identifies an earlier attempt.</summary>
@@ -74,7 +74,4 @@ internal sealed class Acquisition : WaitingOperation
 
         return step;
     }
-
-    private RequestOp Put(ByteString key, ByteString value) =>
-        new() { RequestPut = new() { Key = key, Value = value, Lease = Request.LeaseId } };
 }

@@ -31,11 +31,11 @@ internal sealed class Acquisitions(OpenOperations operations, StepQueue steps, I
         }
     }
 
-    public void OnEntry(Acquisition acquisition, TxnResponse result)
+    public void OnEntry(Acquisition acquisition, StepResult result)
     {
         if (result.Succeeded)
         {
-            acquisition.Token = acquisition.Revision = result.Header.Revision;
+            acquisition.Token = acquisition.Revision = result.Revision;
             Check(acquisition);
         }
         else

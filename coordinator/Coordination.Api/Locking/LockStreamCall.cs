@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Coordination.Api.Locking.Waiters;
+using Coordination.Api.Locking.Writes;
 using Coordination.Client;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
@@ -36,6 +37,8 @@ internal sealed class LockStreamCall(
     private bool _needsRequest;
     private bool _hasAllRequests;
 
+    public StreamStore Store => store;
+
     /// <summary>Serves the stream. It ends without an exception when the client has sent everything, and no operation is left.</summary>
     public async Task RunAsync(
         IAsyncStreamReader<LockStreamRequest> requests, IServerStreamWriter<LockStreamResponse> responses, CancellationTokenSource ending)
@@ -63,6 +66,13 @@ internal sealed class LockStreamCall(
             await ending.CancelAsync().ConfigureAwait(false);
             await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    /// <summary>Called by any thread for a write that has ended.</summary>
+    public void OnEnded(StreamWrite write)
+    {
+        inputs.Add(write);
+        OnEnded();
     }
 
     /// <inheritdoc/>
@@ -98,7 +108,7 @@ internal sealed class LockStreamCall(
 
         while (_server.TakeStep() is { } step)
         {
-            _ = RunAsync(new Result { Step = step });
+            _ = step.CanMerge ? WriteAsync(new StreamWrite(step, this)) : RunAsync(new Result { Step = step });
         }
 
         if (_needsRequest && _server.CanReceive)
@@ -112,6 +122,12 @@ internal sealed class LockStreamCall(
     {
         switch (input)
         {
+            case StreamWrite { Refusal: { } status } write:
+                _server.OnFailure(write.Step, status);
+                break;
+            case StreamWrite write:
+                _server.OnResult(write.Step, write.Result);
+                break;
             case Result result:
                 result.ReportTo(_server);
                 break;
@@ -194,15 +210,18 @@ internal sealed class LockStreamCall(
         }
     }
 
+    private Task WriteAsync(StreamWrite write)
+    {
+        Interlocked.Increment(ref _running);
+        return write.BeginAsync();
+    }
+
     private async Task RunAsync(Result result)
     {
         Interlocked.Increment(ref _running);
         try
         {
-            var step = result.Step!;
-            result.Response = step.CanMerge
-                ? await store.RunAsync(step).ConfigureAwait(false)
-                : await ReadAsync(step).ConfigureAwait(false);
+            result.Response = await ReadAsync(result.Step!).ConfigureAwait(false);
         }
         catch (Exception failure) when (FindStatus(failure) is { } status)
         {
@@ -276,7 +295,7 @@ internal sealed class LockStreamCall(
             switch (Response)
             {
                 case TxnResponse response:
-                    server.OnResult(Step!, response);
+                    server.OnResult(Step!, StepResult.Of(response));
                     break;
                 case LeaseKeepAliveResponse renewed:
                     server.OnRenewed(Number, renewed);

@@ -63,10 +63,10 @@ internal sealed class LockStreamServer
         return null;
     }
 
-    public void OnResult(LockStep step, TxnResponse result)
+    public void OnResult(LockStep step, StepResult result)
     {
         _steps.OnEnded(step);
-        var found = result.Responses is [{ ResponseRange.Kvs: [var first] }, ..] ? first : null;
+        var found = result.Found;
         var key = found is null ? default : new KeyState(found.CreateRevision, found.ModRevision, found.Lease);
         switch (step.Kind, step.Operation)
         {
@@ -76,16 +76,16 @@ internal sealed class LockStreamServer
                 _acquisitions.OnEntry(acquisition, result);
                 break;
             case (StepKind.Read, Acquisition acquisition):
-                _acquisitions.OnRead(acquisition, found, result.Header.Revision);
+                _acquisitions.OnRead(acquisition, found, result.Revision);
                 break;
             case (StepKind.Read, { } observation):
-                _registrations.OnRead(observation, key, result.Header.Revision);
+                _registrations.OnRead(observation, key, result.Revision);
                 break;
             case (StepKind.Confirmation, { } confirmed):
-                OnConfirmation(confirmed, key, result.Header.Revision);
+                OnConfirmation(confirmed, key, result.Revision);
                 break;
             case (StepKind.Registration, _):
-                _registrations.OnWrite(step, result, found);
+                _registrations.OnWrite(step, result);
                 break;
             default:
                 _operations.Report(step.Number, Kind.Released);

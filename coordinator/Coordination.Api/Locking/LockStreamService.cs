@@ -10,7 +10,6 @@ using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
-using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
@@ -18,10 +17,7 @@ using Microsoft.Extensions.Primitives;
 
 namespace Coordination.Api.Locking;
 
-/// <summary>
-/// Serves lock streams. Each transaction is a call of the KV service, with its <see cref="CallBoundary"/>. Confirmations are a part of the
-/// heartbeat, so like renewals they count for no limit on requests. Thread-safe.
-/// </summary>
+/// <summary>Serves lock streams. Thread-safe.</summary>
 internal sealed class LockStreamService(
     PartitionMaps maps, LeaseService leases, CallBoundary boundary, MergedWrites writes, WaiterTables tables, LocalClients clients,
     PartitionRouter router, RecentRequests recent, LocalPartition home, ClusterMembers members, SessionTokens tokens, LeaderMonitor leaders)
@@ -47,12 +43,7 @@ internal sealed class LockStreamService(
             origin.Set(new BasicUser(caller.User!, caller));
         }
 
-        var store = new StreamStore(
-            key => maps.Current.OwnerOf(key.Span).Id,
-            step => step.Kind == StepKind.Confirmation
-                ? router.TxnAsync(step.Request, caller)
-                : boundary.UnaryAsync(txn, (_, user) => RunAsync(step, user), step.Request, origin),
-            lease => leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = lease }, caller, canWait: true));
+        var store = new StreamStore(maps, router, leases, writes, recent, boundary) { Txn = txn, Origin = origin, Caller = caller };
         var inputs = new StreamInputs();
         var waiters = new StreamWaiters(tables, clients, caller, woken => inputs.Add(woken));
 
@@ -71,16 +62,6 @@ internal sealed class LockStreamService(
                 : EtcdErrors.Refuse(home.Replica.IsBypassedForStall ? Refusals.DiskStalled : Refusals.LeftBehind);
         }
     };
-
-    private ValueTask<TxnResponse> RunAsync(LockStep step, Caller caller)
-    {
-        if (step is { Kind: StepKind.Entry or StepKind.Read, Operation: Acquisition acquisition })
-        {
-            recent.Add(acquisition);
-        }
-
-        return step.CanMerge ? new(writes.WriteAsync(step, caller)) : router.TxnAsync(step.Request, caller);
-    }
 
     /// <summary>Copies what identifies the caller. A transaction can outlive the stream, whose features Kestrel then reuses.</summary>
     private static FeatureCollection CopyOrigin(IFeatureCollection features)

@@ -8,12 +8,12 @@ namespace Coordination.Api.Locking;
 /// <summary>The part of a <see cref="LockStreamServer"/> that reports on the keys of registrations. Not thread-safe.</summary>
 internal sealed class Registrations(OpenOperations operations)
 {
-    public void OnWrite(LockStep step, TxnResponse result, KeyValue? found)
+    public void OnWrite(LockStep step, StepResult result)
     {
-        var put = step.Put;
+        var put = step.Registered;
         var present = result.Succeeded && put is not null
-            ? new KeyValue { ModRevision = result.Header.Revision, Lease = put.Lease, Value = put.Value }
-            : found;
+            ? new KeyValue { ModRevision = result.Revision, Lease = put.Lease, Value = put.Value }
+            : result.Found;
         var isWritten = (present?.Lease, present?.Value) == (put?.Lease, put?.Value);
         var report = operations.Report(step.Number, isWritten ? Kind.Registered : Kind.Busy);
         (report.Revision, report.LeaseId) = (present?.ModRevision ?? 0, present?.Lease ?? 0);

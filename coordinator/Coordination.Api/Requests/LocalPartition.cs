@@ -144,6 +144,28 @@ internal sealed class LocalPartition(
     }
 
     /// <inheritdoc/>
+    public async ValueTask<TxnResult?> TryWriteAsync(KeyWrites writes, CommandCaller? caller)
+    {
+        var (bytes, cost) = (0, 0L);
+        foreach (var write in writes.Items)
+        {
+            (bytes, cost) = (bytes + RequestSize.Estimate(write), cost + SpaceCost.Of(write));
+        }
+
+        if (bytes > options.MaxRequestBytes)
+        {
+            return null;
+        }
+
+        // The writes scan no range and load no value, so they need no check of their work.
+        var operation = new TxnOperation([], writes, []);
+        await space.UseAsync(cost).ConfigureAwait(false);
+        ForeignLeases.Check(first, caller?.User, operation);
+        using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
+        return ResultOf<TxnResult>(await WriteAsync(new TxnCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false));
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<CommandOutcome> ApplyAsync(Command command)
     {
         var outcome = await replica.ProposeAsync(command).ConfigureAwait(false);

@@ -5,6 +5,8 @@ using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
 using Coordination.StateMachine.Access;
+using Coordination.StateMachine.Apply;
+using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc.Index;
 using Google.Protobuf;
 
@@ -87,6 +89,34 @@ internal sealed class PartitionRouter
                 : self.SharedAsync(
                     scope.Partition, scope.Leases, request, who, static (store, request, who) => store.TxnAsync(request, who));
         });
+
+    /// <summary>
+    /// Runs writes of different keys as one transaction, without protobuf messages. Unless a replica of this member serves all the keys, it
+    /// returns null without effect, and the caller uses <see cref="TxnAsync"/>.
+    /// </summary>
+    public ValueTask<TxnResult?> TryWriteAsync(KeyWrites writes, ICaller caller) => RouteAsync(
+        writes, caller, static (self, map, writes, who) =>
+        {
+            if (map.IsSingle)
+            {
+                return TryWriteAsync(self._stores.Default, writes, who);
+            }
+
+            var (owner, leases) = (map.OwnerOf(writes.Items[0].Key.Span), new HashSet<long>(writes.Count));
+            foreach (var write in writes.Items)
+            {
+                _ = write.Lease != 0 && leases.Add(write.Lease);
+                if (map.OwnerOf(write.Key.Span).Id != owner.Id)
+                {
+                    return default;
+                }
+            }
+
+            return self._stores.For(owner) is ILocalPartition ? self.SharedAsync(owner, leases, writes, who, TryWriteAsync) : default;
+        });
+
+    private static ValueTask<TxnResult?> TryWriteAsync(IPartitionStore store, KeyWrites writes, CommandCaller? caller) =>
+        store is ILocalPartition local ? local.TryWriteAsync(writes, caller) : default;
 
     /// <summary>
     /// Splits a range by partition. An empty result stands for the default partition, which saves the search while it is the only one.

@@ -3,6 +3,8 @@ using Coordination.Protocol.Etcd;
 using Coordination.Replication;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine;
+using Coordination.StateMachine.Access;
+using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
 
@@ -16,6 +18,9 @@ internal interface ILocalPartition : IPartitionStore
     /// <summary>Has a command applied.</summary>
     /// <exception cref="RefusedException">It was not applied, or that is unknown.</exception>
     ValueTask<ProposalOutcome> ExecuteAsync(Command command);
+
+    /// <summary>Runs writes of different keys as one transaction. Returns null without effect if it may exceed the size limit.</summary>
+    ValueTask<TxnResult?> TryWriteAsync(KeyWrites writes, CommandCaller? caller);
 
     /// <summary>Returns a view that contains every write that was acknowledged before the call.</summary>
     ValueTask<StoreView> ReadAsync();

@@ -1,3 +1,4 @@
+using Coordination.Api.Applications;
 using Coordination.Client;
 using Coordination.Protocol.V1;
 using Coordination.Recipes;
@@ -47,6 +48,28 @@ public sealed class ByteBudgetTests
             Enumerable.Range(100, 100).Select(i => shop.KeyValues.PutAsync($"shop/{i}", new string('v', 248), leased, Token))));
 
         Assert.InRange((await cluster.UsageAsync("shop", "bytes")).Used, 512, 8192 + 2048);
+    }
+
+    [Fact]
+    public async Task Merged_locks_cost_the_same_in_both_forms()
+    {
+        await using var cluster = await StartAsync();
+        await using var other = await cluster.AddAsync("blog");
+        await using var shop = await cluster.AddAsync("shop");
+        await shop.KeyValues.PutAsync("shop/0", "old", null, Token);
+        var view = cluster.Members["n1"].Foundation.Store.Default.View;
+        StateMachine.Commands.KeyWrite[] all =
+        [
+            new("shop/0"u8.ToArray(), 0, "longer"u8.ToArray()), new("shop/0"u8.ToArray(), 2), new("shop/1"u8.ToArray(), 2),
+            new("shared/1"u8.ToArray(), 0, Lease: 1), new("shop/a.delay"u8.ToArray(), 0),
+        ];
+
+        Assert.All(
+            from first in all from second in all select new StateMachine.Commands.KeyWrites([first, second]),
+            writes => Assert.Equal(Measure([.. writes]), Measure(writes)));
+
+        WriteSize Measure(IReadOnlyList<StateMachine.Commands.Operation> writes) =>
+            WriteSize.Of(new StateMachine.Commands.TxnOperation([], writes, []), view, view.Access.Applications["shop"]);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Coordination.Api.Tests.Locking;
 using Coordination.Client;
 using Coordination.EmbeddedNodes;
 using Coordination.Protocol.V1;
@@ -57,6 +58,9 @@ public sealed class LeaseBudgetTests
 
         await Assert.ThrowsAsync<RequestRefusedException>(() => other.KeyValues.PutAsync("other/a", "", options, Token));
         await Assert.ThrowsAsync<RequestRefusedException>(() => other.Leases.RevokeAsync(options.Lease, Token));
+        using var stream = new Attached(await cluster.SignInAsync("other"));
+        var entry = await stream.SendAsync(Attached.Acquire(1, "other/lock/1", options.Lease.Value));
+        Assert.Equal(EtcdErrors.PermissionDenied.Detail, entry[0].Message);
         await owner.KeyValues.PutAsync("owner/a", "", options, Token);
     }
 

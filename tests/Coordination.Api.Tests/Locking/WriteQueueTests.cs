@@ -49,10 +49,10 @@ public sealed class WriteQueueTests
     {
         var request = Attached.Acquire(1, key).Acquire;
         request.Queue = queue is null ? request.Queue : Key(queue);
-        _queue.Add(new QueuedWrite(new Acquisition(1, request, waiters: null!).CreateEntry(canWait), Due));
+        _queue.Add(new QueuedWrite(new Acquisition(1, request, waiters: null!).CreateEntry(canWait)) { Due = Due });
     }
 
-    private void Release(string key) => _queue.Add(new QueuedWrite(LockStep.CreateRelease(1, Key(key), token: 2), Due));
+    private void Release(string key) => _queue.Add(new QueuedWrite(LockStep.CreateRelease(1, Key(key), token: 2)) { Due = Due });
 
     private string Take(long now = 0) => string.Join(
         ", ", (_queue.Take(now) ?? []).Select(batch => string.Join(' ', batch.Writes.Select(write => write.Step.Key.ToStringUtf8()))));

@@ -1,8 +1,6 @@
 using System.Diagnostics;
-using Coordination.Api.Access;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
-using Coordination.Protocol.Etcd;
 using Coordination.Replication;
 using Coordination.StateMachine.Access;
 
@@ -42,11 +40,12 @@ internal sealed class MergedWrites : IDisposable
         }
     }
 
-    /// <exception cref="Grpc.Core.RpcException">The write has failed.</exception>
-    public Task<TxnResponse> WriteAsync(LockStep step, Caller caller)
+    /// <summary>Adds a write, which ends later.</summary>
+    /// <exception cref="Grpc.Core.RpcException">Its caller must sign in again.</exception>
+    public void Add(QueuedWrite write)
     {
-        var write = new QueuedWrite(step, Stopwatch.GetTimestamp() + (WaitMilliseconds * Stopwatch.Frequency / 1000)) { Caller = caller };
-        var owner = (step.Partition, caller.Identify());
+        write.Due = Stopwatch.GetTimestamp() + (WaitMilliseconds * Stopwatch.Frequency / 1000);
+        var owner = (write.Step.Partition, write.Caller!.Identify());
         bool isNews;
         lock (_lock)
         {
@@ -57,8 +56,6 @@ internal sealed class MergedWrites : IDisposable
         {
             _signal.Set();
         }
-
-        return write.Task;
     }
 
     /// <inheritdoc/>
@@ -124,7 +121,15 @@ internal sealed class MergedWrites : IDisposable
     {
         try
         {
-            batch.Complete(await _router.TxnAsync(batch.CreateRequest(), batch.Writes[0].Caller!).ConfigureAwait(false));
+            var caller = batch.Writes[0].Caller!;
+            if (batch.TryCompact() is { } compact && await _router.TryWriteAsync(compact, caller).ConfigureAwait(false) is { } result)
+            {
+                batch.Complete(result);
+            }
+            else
+            {
+                batch.Complete(await _router.TxnAsync(batch.CreateRequest(), caller).ConfigureAwait(false));
+            }
         }
         catch (Exception failure)
         {

@@ -1,5 +1,7 @@
 using Coordination.Client;
 using Coordination.Protocol.Etcd;
+using Coordination.StateMachine.Apply;
+using Coordination.StateMachine.Commands;
 using Grpc.Core;
 
 namespace Coordination.Api.Locking.Writes;
@@ -21,6 +23,11 @@ internal sealed class WriteBatch(QueuedWrite first)
 
         return false;
     }
+
+    /// <summary>Returns the transaction in the compact form; null unless all writes have that.</summary>
+    public KeyWrites? TryCompact() => Writes.TrueForAll(static write => write.Step.Compact is not null)
+        ? new KeyWrites([.. Writes.Select(static write => write.Step.Compact!.Value)])
+        : null;
 
     public TxnRequest CreateRequest()
     {
@@ -45,7 +52,16 @@ internal sealed class WriteBatch(QueuedWrite first)
         {
             var own = Writes.Count == 1 ? response : response.Responses[i].ResponseTxn;
             own.Header = response.Header;
-            Writes[i].TrySetResult(own);
+            Writes[i].Complete(StepResult.Of(own), own);
+        }
+    }
+
+    /// <summary>Gives each write its part of the result of <see cref="TryCompact"/>.</summary>
+    public void Complete(TxnResult result)
+    {
+        for (var i = 0; i < Writes.Count; i++)
+        {
+            Writes[i].Complete(new StepResult(result.Revisions[^1], ((TxnResult)result.Results[i]).Succeeded), response: null);
         }
     }
 
@@ -59,7 +75,7 @@ internal sealed class WriteBatch(QueuedWrite first)
             return Writes.ConvertAll(static write => new WriteBatch(write));
         }
 
-        Writes.ForEach(write => write.TrySetException(failure is RpcException shared ? new RpcException(shared.Status) : failure));
+        Writes.ForEach(write => write.Fail(failure));
         return [];
     }
 }

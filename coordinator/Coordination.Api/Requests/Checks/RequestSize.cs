@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Requests;
+using Coordination.StateMachine.Commands;
 using Google.Protobuf;
 
 namespace Coordination.Api.Requests.Checks;
@@ -17,6 +18,12 @@ internal static class RequestSize
 
     /// <summary>How far the member's id is shifted in the request's number; below it are time and a counter.</summary>
     private const int MemberShift = 48;
+
+    /// <summary>More than the tags, lengths and numbers of one <see cref="KeyWrite"/>, with the header around it.</summary>
+    private const int KeyWriteBytes = 80;
+
+    /// <summary>Returns an upper bound for the size of a write's request.</summary>
+    public static int Estimate(in KeyWrite write) => KeyWriteBytes + (2 * write.Key.Length) + write.Value.Length;
 
     /// <summary>Refuses a request that is too large, and returns the size of others.</summary>
     /// <param name="request">The request.</param>

@@ -1,4 +1,5 @@
 using Coordination.Protocol.Etcd;
+using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Metadata;
 using Coordination.StateMachine.Mvcc;
 using Google.Protobuf.Collections;
@@ -19,6 +20,8 @@ internal static class SpaceCost
 
     /// <summary>The branch that takes more. Unlike in etcd, nested transactions count.</summary>
     public static long Of(TxnRequest request, StoreView? view = null) => Math.Max(Of(request.Success, view), Of(request.Failure, view));
+
+    public static long Of(in KeyWrite write) => write.IsPut ? KeyBytes + write.Key.Length + write.Value.Length : 0;
 
     /// <summary>The size of new rows, and the growth of the others. Rows have no history.</summary>
     public static long Of(IReadOnlyList<MetadataWrite> writes, MetadataSnapshot current) => writes.Sum(write =>

@@ -41,7 +41,8 @@ internal sealed class MemberProcess(SessionWorld world, PartitionReplica replica
         Writes.Take(world.Now)?.ForEach(batch => Start(batch, isQueued: true));
     }
 
-    private static TxnOperation OperationOf(WriteBatch batch) => RequestTranslation.ToOperation(batch.CreateRequest());
+    private static TxnOperation OperationOf(WriteBatch batch) =>
+        batch.TryCompact() is { } compact ? new([], compact, []) : RequestTranslation.ToOperation(batch.CreateRequest());
 
     private void End(WriteBatch batch, Task outcome)
     {
@@ -49,6 +50,9 @@ internal sealed class MemberProcess(SessionWorld world, PartitionReplica replica
         {
             case Task<LinearizableRead> { Result.View: { } view } when view.Read(OperationOf(batch), out var read) == ApplyError.None:
                 batch.Complete(ResponseTranslation.ToResponse(read!, new() { Revision = view.Revision }));
+                break;
+            case Task<ProposalOutcome> { Result.Result.Result: TxnResult written } when batch.TryCompact() is not null:
+                batch.Complete(written);
                 break;
             case Task<ProposalOutcome> { Result.Result: { Result: TxnResult written, Revision: var revision } }:
                 batch.Complete(ResponseTranslation.ToResponse(written, new() { Revision = revision }));

@@ -22,7 +22,7 @@ internal sealed class ServedStream
         List<WriteBatch> others = [];
         while (Server.TakeStep() is { } step)
         {
-            _steps.Add(new QueuedWrite(step, due));
+            _steps.Add(new QueuedWrite(step) { Due = due });
             if (step.CanMerge)
             {
                 writes.Add(_steps[^1]);
@@ -39,7 +39,7 @@ internal sealed class ServedStream
     /// <summary>Delivers the result of a random step that has ended. Returns false if there is none.</summary>
     public bool DeliverResult(Random random)
     {
-        var ended = _steps.FindAll(static step => step.Task.IsCompleted);
+        var ended = _steps.FindAll(static step => step.HasEnded);
         if (ended.Count == 0)
         {
             return false;
@@ -47,13 +47,13 @@ internal sealed class ServedStream
 
         var next = ended[random.Next(ended.Count)];
         _steps.Remove(next);
-        if (next.Task is { IsCompletedSuccessfully: true, Result: var response })
+        if (next.Failure is null)
         {
-            Server.OnResult(next.Step, response);
+            Server.OnResult(next.Step, next.Result);
         }
         else
         {
-            Server.OnFailure(next.Step, ((RpcException)next.Task.Exception!.InnerException!).Status);
+            Server.OnFailure(next.Step, ((RpcException)next.Failure).Status);
         }
 
         return true;
