@@ -12,30 +12,26 @@ namespace Coordination.DistributedLock;
 internal sealed class LockAcquisition(
     string name, Func<CancellationToken, Task<LockHandle>> acquire, Func<TimeSpan, CancellationToken, Task<LockHandle?>> tryAcquire)
 {
-    public ValueTask<IDistributedSynchronizationHandle?> TryAcquireAsync(TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        return timeout == Timeout.InfiniteTimeSpan
-            ? WrapAsync(acquire(cancellationToken)!)
-            : WrapAsync(tryAcquire(timeout, cancellationToken));
-
-        static async ValueTask<IDistributedSynchronizationHandle?> WrapAsync(Task<LockHandle?> acquired) =>
-            await acquired.ConfigureAwait(false) is { } handle ? new CoordinationSynchronizationHandle(handle) : null;
-    }
+    public ValueTask<IDistributedSynchronizationHandle?> TryAcquireAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        WrapAsync(BeginAsync(timeout, cancellationToken), isRequired: false);
 
     /// <exception cref="TimeoutException">Others have held the lock for all the time.</exception>
-    public ValueTask<IDistributedSynchronizationHandle> AcquireAsync(TimeSpan? timeout, CancellationToken cancellationToken)
-    {
-        return RequireAsync(TryAcquireAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken));
-
-        async ValueTask<IDistributedSynchronizationHandle> RequireAsync(ValueTask<IDistributedSynchronizationHandle?> acquired) =>
-            await acquired.ConfigureAwait(false) ?? throw new TimeoutException($"Timeout exceeded when trying to acquire '{name}'.");
-    }
+    public ValueTask<IDistributedSynchronizationHandle> AcquireAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
+        WrapAsync(BeginAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken), isRequired: true)!;
 
     public IDistributedSynchronizationHandle? TryAcquire(TimeSpan timeout, CancellationToken cancellationToken) =>
         Wait(() => TryAcquireAsync(timeout, cancellationToken).AsTask());
 
     public IDistributedSynchronizationHandle Acquire(TimeSpan? timeout, CancellationToken cancellationToken) =>
         Wait(() => AcquireAsync(timeout, cancellationToken).AsTask());
+
+    private Task<LockHandle?> BeginAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        timeout == Timeout.InfiniteTimeSpan ? (Task<LockHandle?>)acquire(cancellationToken)! : tryAcquire(timeout, cancellationToken);
+
+    private async ValueTask<IDistributedSynchronizationHandle?> WrapAsync(Task<LockHandle?> acquired, bool isRequired) =>
+        await acquired.ConfigureAwait(false) is { } handle ? new CoordinationSynchronizationHandle(handle)
+        : isRequired ? throw new TimeoutException($"Timeout exceeded when trying to acquire '{name}'.")
+        : null;
 
     /// <summary>Runs an acquisition on another thread, and copies the resulting execution context back to the caller.</summary>
     private static T Wait<T>(Func<Task<T>> start)

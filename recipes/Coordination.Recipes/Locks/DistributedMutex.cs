@@ -48,7 +48,7 @@ public sealed class DistributedMutex
     /// </exception>
     /// <exception cref="UnavailableException">No server responded in time. The caller is not in the queue.</exception>
     public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken = default) =>
-        _selfWait.TrackAsync(AcquireAsPermittedAsync(one => one.AcquireAsync(cancellationToken)));
+        TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellationToken)!;
 
     /// <summary>Acquires the lock if it becomes available in time.</summary>
     /// <param name="timeout">
@@ -60,7 +60,8 @@ public sealed class DistributedMutex
     /// <exception cref="UnavailableException">No server answered, so it is unknown whether the lock is available.</exception>
     public Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
         _selfWait.TrackAsync(
-            AcquireAsPermittedAsync(one => one.TryAcquireAsync(timeout, cancellationToken)), canWait: timeout != TimeSpan.Zero);
+            AcquireAsPermittedAsync(static (one, timeout, token) => one.TryAcquireAsync(timeout, token), timeout, cancellationToken),
+            canWait: timeout != TimeSpan.Zero);
 
     /// <summary>
     /// Waits for the lock and acquires it with an existing session. That saves renewals if many locks are held, but all locks of the
@@ -72,7 +73,8 @@ public sealed class DistributedMutex
     /// <exception cref="InvalidOperationException">The session already holds this lock or waits for it.</exception>
     public Task<LockHandle> AcquireInSessionAsync(LeaseSession session, CancellationToken cancellationToken = default) =>
         _selfWait.TrackAsync(AcquireAsPermittedAsync(
-            one => one.AcquireInSessionAsync(session, HolderDocument.Describe(_time, Guid.NewGuid().ToString("n")), cancellationToken)));
+            (one, own, token) => one.AcquireInSessionAsync(own, HolderDocument.Describe(_time, Guid.NewGuid().ToString("n")), token),
+            session, cancellationToken));
 
     /// <summary>
     /// Waits for the lock and acquires it for a lease that another process renews. Servers use this for their clients. A repeated call with
@@ -98,17 +100,18 @@ public sealed class DistributedMutex
     }
 
     /// <summary>Acquires the lock without the delay marker if the user may use only the queue, which is enough in etcd.</summary>
-    private async Task<T> AcquireAsPermittedAsync<T>(Func<LeaseLock, Task<T>> acquire)
+    private async Task<T> AcquireAsPermittedAsync<TArgument, T>(
+        Func<LeaseLock, TArgument, CancellationToken, Task<T>> acquire, TArgument argument, CancellationToken cancellationToken)
     {
         var current = _lock;
         try
         {
-            return await acquire(current).ConfigureAwait(false);
+            return await acquire(current, argument, cancellationToken).ConfigureAwait(false);
         }
         catch (RequestRefusedException refusal) when (
             refusal.Error == CoordinationError.PermissionDenied && current.TryWithoutDelay() is { } plain)
         {
-            var result = await acquire(plain).ConfigureAwait(false);
+            var result = await acquire(plain, argument, cancellationToken).ConfigureAwait(false);
             _lock = plain;
             return result;
         }

@@ -25,24 +25,21 @@ internal sealed class LeaseLock(
     /// <summary>Numbers the attempts of this process, because it reuses their leases and keys.</summary>
     private static long _attempts;
 
-    /// <summary>The prefix ends with a slash.</summary>
-    private readonly Key _name = prefix.Bytes[..^1];
-    private readonly HolderDescriptions _descriptions = new(store, holders, options.TimeProvider);
+    /// <summary>Gets the prefix without its slash.</summary>
+    public Key Name => prefix.Bytes[..^1];
+
+    public bool IsElection => !holders.IsEmpty;
+
+    public TimeProvider Time => options.TimeProvider;
+
+    public HolderDescriptions Descriptions => field ??= new(store, holders, options.TimeProvider);
 
     /// <summary>
     /// Acquires the lock with a session that ends with the handle. Starts over if the session is lost during the wait.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    public async Task<LockHandle> AcquireAsync(CancellationToken cancellationToken)
-    {
-        for (var isRestart = false; ; isRestart = true)
-        {
-            if (await AttemptAsync(wait: null, isRestart, cancellationToken).ConfigureAwait(false) is { Handle: { } handle })
-            {
-                return handle;
-            }
-        }
-    }
+    public Task<LockHandle> AcquireAsync(CancellationToken cancellationToken) =>
+        TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellationToken)!;
 
     /// <summary>
     /// Like <see cref="AcquireAsync"/>, with a limited wait for other holders. Returns null only if a server has confirmed, at the end of
@@ -51,14 +48,9 @@ internal sealed class LeaseLock(
     public async Task<LockHandle?> TryAcquireAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         Durations.ThrowIfNoTimeout(timeout, nameof(timeout));
-        if (timeout == Timeout.InfiniteTimeSpan)
-        {
-            return await AcquireAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        using var wait = new Deadline(timeout, options.TimeProvider);
+        using var wait = timeout == Timeout.InfiniteTimeSpan ? null : new Deadline(timeout, options.TimeProvider);
         var isRestart = false;
-        for (var lateRestarts = 0; lateRestarts <= LateRestartsMax; lateRestarts += wait.HasPassed ? 1 : 0)
+        for (var lateRestarts = 0; lateRestarts <= LateRestartsMax; lateRestarts += wait is { HasPassed: true } ? 1 : 0)
         {
             var attempt = await AttemptAsync(wait, isRestart, cancellationToken).ConfigureAwait(false);
             if (!attempt.IsLost)
@@ -93,9 +85,9 @@ internal sealed class LeaseLock(
         {
             // Not cancelled with the caller: an abandoned request could still create the key, which would block the queue until the session
             // ends.
-            var retriedKey = endsSession ? default : _name.Append($".entered/{Guid.NewGuid():n}");
+            var retriedKey = endsSession ? default : Name.Append($".entered/{Guid.NewGuid():n}");
             var status = await entry.EnterAsync(attemptId, retriedKey).ConfigureAwait(false);
-            _ = _descriptions.AddWaiterAsync(session);
+            _ = Descriptions.AddWaiterAsync(session);
             return handle = await WaitOrLeaveAsync(entry, endsSession, status, joined, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (IsLoss(failure, session, cancellationToken))
@@ -134,6 +126,24 @@ internal sealed class LeaseLock(
     /// <summary>Returns the same lock without the delay marker; null if it has none, or needs it for its own delay.</summary>
     public LeaseLock? TryWithoutDelay() => delay is { IsEnabled: false } ? new(store, prefix, queue.WithoutDelay(), options) : null;
 
+    /// <summary>Removes a holder with a borrowed lease, and its delay marker.</summary>
+    public ValueTask ReleaseWithSessionAsync(QueueEntry entry) =>
+        delay is { IsEnabled: true } ? ReleaseWithMarkerAsync(entry) : entry.EndLoanAsync();
+
+    /// <summary>
+    /// Removes a holder or waiter, and waits for that while the session lasts. Then it continues in the background, because the servers
+    /// can keep the lease of a lost session for a whole time to live after an outage.
+    /// </summary>
+    public async ValueTask ReleaseAsync(QueueEntry entry)
+    {
+        if (entry.Session.Cause is LeaseLossCause.None or LeaseLossCause.NotRenewedInTime)
+        {
+            await LeaveAsync(entry).WaitAsync(entry.Session.LostToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        entry.Forget();
+    }
+
     /// <summary>Tries to acquire a lock with a lease that the client can use again afterwards.</summary>
     /// <param name="wait">Limits the wait for other holders; null for no limit.</param>
     /// <param name="isRestart">Whether the last attempt has lost its lease. The other spare leases may be lost, too.</param>
@@ -155,8 +165,7 @@ internal sealed class LeaseLock(
                 && await IsAvailableAsync(entry, status, wait, limit.Token).ConfigureAwait(false))
             {
                 mayHaveMarker = true;
-                handle = await HoldAsync(entry, endsSession: true, joined, () => ReleaseWithSessionAsync(entry), limit.Token)
-                    .ConfigureAwait(false);
+                handle = await HoldAsync(entry, endsSession: true, hasBorrowedLease: true, joined, limit.Token).ConfigureAwait(false);
             }
 
             return new LockAttempt(handle, IsLost: false);
@@ -174,7 +183,7 @@ internal sealed class LeaseLock(
             }
             else if (handle is null)
             {
-                await EndLoanAsync(entry).ConfigureAwait(false);
+                await entry.EndLoanAsync().ConfigureAwait(false);
             }
         }
     }
@@ -223,7 +232,7 @@ internal sealed class LeaseLock(
         try
         {
             await AwaitAvailableAsync(entry, status, limit.Token).ConfigureAwait(false);
-            return await HoldAsync(entry, endsSession, joined, () => ReleaseAsync(entry), limit.Token).ConfigureAwait(false);
+            return await HoldAsync(entry, endsSession, hasBorrowedLease: false, joined, limit.Token).ConfigureAwait(false);
         }
         catch
         {
@@ -250,7 +259,7 @@ internal sealed class LeaseLock(
 
     /// <summary>Makes the waiter at the head the holder.</summary>
     private async ValueTask<LockHandle> HoldAsync(
-        QueueEntry entry, bool endsSession, DateTimeOffset joined, Func<ValueTask> release, CancellationToken cancellationToken)
+        QueueEntry entry, bool endsSession, bool hasBorrowedLease, DateTimeOffset joined, CancellationToken cancellationToken)
     {
         var (session, holder) = (entry.Session, entry.Waiter);
         if (delay is not null)
@@ -265,88 +274,15 @@ internal sealed class LeaseLock(
         }
 
         var ownership = new KeyOwnership(store, session, holder, endsSession, entry);
-        var handle = new LockHandle(
-            store, ownership, _descriptions.AddHolder(session, ownership, joined),
-            holders.IsEmpty ? Measure(ownership, joined, release) : Count(ownership, release));
+        var handle = new LockHandle(store, new LockHold(this, entry, ownership, joined, hasBorrowedLease));
         store.Scope.Add(handle);
         return handle;
     }
 
-    /// <summary>Records the wait for the lock, and the time until it is released.</summary>
-    private Func<ValueTask> Measure(KeyOwnership ownership, DateTimeOffset joined, Func<ValueTask> release)
+    private async ValueTask ReleaseWithMarkerAsync(QueueEntry entry)
     {
-        var acquired = options.TimeProvider.GetTimestamp();
-        RecipeTelemetry.LockAcquired(_name, options.TimeProvider.GetUtcNow() - joined);
-        return () =>
-        {
-            RecipeTelemetry.LockReleased(_name, options.TimeProvider.GetElapsedTime(acquired), ownership.IsLost);
-            return release();
-        };
-    }
-
-    /// <summary>Counts a leadership until it is lost or released.</summary>
-    private Func<ValueTask> Count(KeyOwnership ownership, Func<ValueTask> release)
-    {
-        var isCounted = 1;
-        RecipeTelemetry.LeadershipChanged(_name, 1);
-        var lost = ownership.LostToken.Register(End);
-        return async () =>
-        {
-            await lost.DisposeAsync().ConfigureAwait(false);
-            End();
-            await release().ConfigureAwait(false);
-        };
-
-        void End()
-        {
-            if (Interlocked.Exchange(ref isCounted, 0) != 0)
-            {
-                RecipeTelemetry.LeadershipChanged(_name, -1);
-            }
-        }
-    }
-
-    private ValueTask ReleaseWithSessionAsync(QueueEntry entry)
-    {
-        return delay is { IsEnabled: true } ? ReleaseWithMarkerAsync() : EndLoanAsync(entry);
-
-        async ValueTask ReleaseWithMarkerAsync()
-        {
-            await ReleaseAsync(entry).ConfigureAwait(false);
-            await EndLoanAsync(entry).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>
-    /// Removes a holder or waiter with a borrowed lease. The lease is returned only if it certainly has no key, and no request can create
-    /// one. Otherwise it is revoked. If no server responds, that continues in the background.
-    /// </summary>
-    private static async ValueTask EndLoanAsync(QueueEntry entry)
-    {
-        if (entry.IsSettled)
-        {
-            await entry.Session.ReturnAsync(entry.Waiter.Revision == 0 ? null : entry.LeaveAsync).ConfigureAwait(false);
-            entry.Forget();
-        }
-        else
-        {
-            entry.Forget();
-            await entry.Session.DisposeAsync().ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>
-    /// Removes a holder or waiter, and waits for that while the session lasts. Then it continues in the background, because the servers
-    /// can keep the lease of a lost session for a whole time to live after an outage.
-    /// </summary>
-    private async ValueTask ReleaseAsync(QueueEntry entry)
-    {
-        if (entry.Session.Cause is LeaseLossCause.None or LeaseLossCause.NotRenewedInTime)
-        {
-            await LeaveAsync(entry).WaitAsync(entry.Session.LostToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        entry.Forget();
+        await ReleaseAsync(entry).ConfigureAwait(false);
+        await entry.EndLoanAsync().ConfigureAwait(false);
     }
 
     private async Task LeaveAsync(QueueEntry entry)

@@ -16,17 +16,10 @@ public sealed class LockHandle : ILockHandle
 {
     private readonly CoordinationNamespace _store;
     private readonly KeyOwnership _ownership;
-    private readonly Func<ValueTask> _release;
-    private readonly IDisposable _description;
+    private readonly LockHold _hold;
     private int _isReleased;
 
-    internal LockHandle(CoordinationNamespace store, KeyOwnership ownership, IDisposable description, Func<ValueTask> release)
-    {
-        _store = store;
-        _ownership = ownership;
-        _description = description;
-        _release = release;
-    }
+    internal LockHandle(CoordinationNamespace store, LockHold hold) => (_store, _ownership, _hold) = (store, hold.Ownership, hold);
 
     /// <summary>Gets the key of this holder.</summary>
     public Key Key => _ownership.Holder.Key;
@@ -93,8 +86,6 @@ public sealed class LockHandle : ILockHandle
     public ValueTask DisposeAsync()
     {
         _store.Scope.Remove(this);
-        _description.Dispose();
-        _ownership.StopWatching();
-        return Interlocked.Exchange(ref _isReleased, 1) == 0 ? _release() : ValueTask.CompletedTask;
+        return Interlocked.Exchange(ref _isReleased, 1) == 0 ? _hold.ReleaseAsync() : ValueTask.CompletedTask;
     }
 }

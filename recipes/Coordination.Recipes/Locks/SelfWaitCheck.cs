@@ -30,9 +30,10 @@ internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key nam
     public Task<T> TrackAsync<T>(Task<T> acquired, bool canWait = true, bool isReader = false)
         where T : class?
     {
-        var open = Array.FindAll(Flow.Value ?? [], static earlier => !earlier.TryEnd());
-        if (canWait && open.Length >= permits
-            && open.Count(earlier => earlier.IsHeld && !(isReader && earlier.IsReader) && IsSameLock(earlier.Check)) >= permits)
+        var open = Flow.Value is { } flow && !Array.TrueForAll(flow, static earlier => earlier.TryEnd())
+            ? Array.FindAll(flow, static earlier => !earlier.TryEnd())
+            : [];
+        if (canWait && open.Length >= permits && CountHolds(open, isReader) >= permits)
         {
             LogSelfWait(store.LoggerFactory.CreateLogger<DistributedMutex>(), store.Prefix.Append(name));
         }
@@ -51,6 +52,9 @@ internal sealed partial class SelfWaitCheck(CoordinationNamespace store, Key nam
         "this flow waits for the lock {Lock}, which it already holds, and so can wait forever; release the lock first, or use a "
         + "ReentrantMutex")]
     private static partial void LogSelfWait(ILogger logger, Key @lock);
+
+    private int CountHolds(Acquisition[] open, bool isReader) =>
+        open.Count(earlier => earlier.IsHeld && !(isReader && earlier.IsReader) && IsSameLock(earlier.Check));
 
     private bool IsSameLock(SelfWaitCheck other) =>
         other.Store.ClientIdentity == store.ClientIdentity && other.Store.Prefix.Append(other.Name) == store.Prefix.Append(name);

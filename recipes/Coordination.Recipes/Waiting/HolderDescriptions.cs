@@ -11,32 +11,20 @@ namespace Coordination.Recipes;
 /// <param name="time">The clock.</param>
 internal sealed class HolderDescriptions(CoordinationNamespace store, Key prefix, TimeProvider time)
 {
-    /// <summary>The time after which a holder is described again. Most locks are released earlier, and need no further write.</summary>
-    private static readonly TimeSpan HeldMin = TimeSpan.FromSeconds(1);
-
     /// <summary>Describes a waiter that has just joined the queue, unless its key already does.</summary>
     public Task AddWaiterAsync(LeaseSession session) => prefix.IsEmpty
         ? Task.CompletedTask
         : IgnoreFailureAsync(() => store.KeyValues.PutAsync(
             KeyOf(session), HolderDocument.Describe(time), new PutOptions { Lease = session.Id }, session.LostToken));
 
-    /// <summary>Adds the time at which a waiter acquired the lock, if it keeps it for a while.</summary>
-    /// <param name="session">The session of the holder.</param>
-    /// <param name="ownership">The acquired lock.</param>
-    /// <param name="joined">The time at which the holder joined the queue.</param>
-    /// <returns>The timer of the write, which the release disposes.</returns>
-    public ITimer AddHolder(LeaseSession session, KeyOwnership ownership, DateTimeOffset joined)
-    {
-        var acquired = time.GetUtcNow();
-        return time.CreateTimer(_ => _ = ownership.IsLost ? null : IgnoreFailureAsync(WriteAsync), null, HeldMin, Timeout.InfiniteTimeSpan);
-
-        Task WriteAsync() => store.KeyValues.When(ownership.Holder.HeldCondition)
+    /// <summary>Adds the time at which a waiter acquired the lock.</summary>
+    public Task AddHolderAsync(LeaseSession session, OwnedKey holder, DateTimeOffset joined, DateTimeOffset acquired) =>
+        IgnoreFailureAsync(() => store.KeyValues.When(holder.HeldCondition)
             .Then(Operation.Put(
-                prefix.IsEmpty ? ownership.Holder.Key : KeyOf(session),
+                prefix.IsEmpty ? holder.Key : KeyOf(session),
                 HolderDocument.Describe(joined, acquired: acquired),
                 new PutOptions { Lease = session.Id }))
-            .CommitAsync(session.LostToken);
-    }
+            .CommitAsync(session.LostToken));
 
     private static async Task IgnoreFailureAsync(Func<Task> write)
     {

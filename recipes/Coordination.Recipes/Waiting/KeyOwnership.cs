@@ -4,7 +4,7 @@ namespace Coordination.Recipes;
 
 /// <summary>The right that a key gives to its holder. It is lost with the session, and when the key is removed. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The sources have no timer and no handle, and their tokens outlive the ownership.")]
-internal sealed class KeyOwnership
+internal sealed class KeyOwnership : IDropListener
 {
     private readonly CancellationTokenSource _watching = new();
     private readonly CoordinationNamespace _store;
@@ -27,8 +27,10 @@ internal sealed class KeyOwnership
         (_store, _session, _entry, Holder) = (store, session, entry, holder);
         _lost = endsSession ? null : new CancellationTokenSource();
         _sessionLoss = session.LostToken.UnsafeRegister(static ownership => ((KeyOwnership)ownership!).OnSessionLost(), this);
-        _ = WatchAsync(entry?.WaitForRemovalAsync(_watching.Token)
-            ?? RemovalWatch.WaitAsync(store, holder, session, confirm: null, _watching.Token));
+        if (entry?.TryListen(this) != true)
+        {
+            Watch();
+        }
     }
 
     public OwnedKey Holder { get; }
@@ -53,6 +55,11 @@ internal sealed class KeyOwnership
             _sessionLoss.Unregister();
         }
     }
+
+    void IDropListener.OnDropped() => Watch();
+
+    private void Watch() => _ = WatchAsync(_entry?.WaitForRemovalAsync(_watching.Token)
+        ?? RemovalWatch.WaitAsync(_store, Holder, _session, confirm: null, _watching.Token));
 
     private void OnSessionLost()
     {

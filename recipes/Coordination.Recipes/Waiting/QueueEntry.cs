@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Coordination.Recipes;
 
 /// <summary>
@@ -22,34 +24,33 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     public bool IsSettled { get; private set; } = true;
 
     /// <summary>Gets a value that indicates whether the session has already reported the loss of the key.</summary>
-    public bool IsRemoved => _streamed?.Ended is { IsCompletedSuccessfully: true, Result: LockOutcome.Lost or LockOutcome.Unconfirmed };
+    public bool IsRemoved => _streamed?.End is LockOutcome.Lost or LockOutcome.Unconfirmed;
 
     /// <summary>Gets a value that indicates whether the hold has ended although its key may still exist.</summary>
-    public bool IsUnconfirmed => _streamed?.Ended is { IsCompletedSuccessfully: true, Result: LockOutcome.Unconfirmed };
+    public bool IsUnconfirmed => _streamed?.End == LockOutcome.Unconfirmed;
 
     /// <summary>Adds a waiter whose lease has no other key; see <see cref="WaiterQueue.TryEnterAsync"/>.</summary>
+    /// <exception cref="UnavailableException">No server responded in time. The key may still be created.</exception>
     public async Task<WaiterStatus?> TryEnterAsync(Value value, bool canWait, CancellationToken cancellationToken)
     {
         IsSettled = false;
-        var isRetried = false;
         _streamed = TryBegin(queue.Describe(key, value, session.Id, canWait, retriedKey: default));
-        if (_streamed is not null)
+        var outcome = _streamed is null
+            ? LockOutcome.Refused
+            : await store.LockStream.WaitForEntryAsync(_streamed, cancellationToken).ConfigureAwait(false);
+        if (outcome == LockOutcome.Refused && _streamed is null or { Token: 0 })
         {
-            var outcome = await store.LockStream.WaitForEntryAsync(_streamed, cancellationToken).ConfigureAwait(false);
-            isRetried = _streamed.MayArriveLate;
-            if (outcome != LockOutcome.Refused || _streamed.Token != 0)
-            {
-                var status = outcome == LockOutcome.Busy ? (WaiterStatus?)null : Accept(outcome);
-                IsSettled = !isRetried;
-                return status;
-            }
+            return await TryEnterByTransactionAsync(value, canWait, cancellationToken).ConfigureAwait(false);
         }
 
-        var entered = await queue.TryEnterAsync(key, value, session.Id, canWait, () => isRetried = true, cancellationToken)
-            .ConfigureAwait(false);
-        Waiter = entered?.Waiter ?? Waiter;
-        IsSettled = !isRetried;
-        return entered?.Status;
+        var status = outcome switch
+        {
+            LockOutcome.Late => throw store.LockStream.DescribeTimeout(),
+            LockOutcome.Busy => (WaiterStatus?)null,
+            _ => Accept(outcome),
+        };
+        IsSettled = !_streamed!.MayArriveLate;
+        return status;
     }
 
     /// <summary>Adds a waiter, and retries while the session lasts; see <see cref="WaiterQueue.EnterAsync"/>.</summary>
@@ -80,17 +81,20 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     /// <inheritdoc cref="WaiterQueue.WaitForHeadAsync"/>
     public async Task<WaiterStatus> WaitForHeadAsync(CancellationToken cancellationToken) =>
         _streamed is not null
-        && await _streamed.Waited.WaitAsync(cancellationToken).ConfigureAwait(false) is var end
+        && await _streamed.WaitAsync(LockStage.Waiting, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false) is var end
         && end is LockOutcome.Granted or LockOutcome.Lost
             ? Accept(end)
             : await queue.WaitForHeadAsync(Waiter, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Returns true when the hold is lost. After a release, it returns false or never.</summary>
+    /// <summary>Calls a listener when the session stops to report on the key. Returns false if it already has, or never did.</summary>
+    public bool TryListen(IDropListener listener) => _streamed?.TryListen(listener) == true;
+
+    /// <summary>Returns true when the hold is lost, and false after a release. Call it when the session no longer reports.</summary>
     public async Task<bool> WaitForRemovalAsync(CancellationToken released)
     {
         // Unless a stream has ended since, the first read comes right after the grant.
         var isJustGranted = _streamed is null or { Token: 0 };
-        return _streamed is not null && await _streamed.Dropped.ConfigureAwait(false) != LockOutcome.Refused
+        return IsRemoved
             ? !released.IsCancellationRequested
             : await RemovalWatch.WaitAsync(store, Waiter, session, ConfirmAsync, released).ConfigureAwait(false);
 
@@ -108,11 +112,32 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
     /// <inheritdoc cref="WaiterQueue.LeaveAsync"/>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        if (_streamed is null || !store.LockStream.TryRelease(_streamed)
-            || await store.LockStream.WaitForReleaseAsync(_streamed).ConfigureAwait(false) != LockOutcome.Released)
+        if (await ReleaseAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(false) != LockOutcome.Released)
         {
             await queue.LeaveAsync(Waiter, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>
+    /// Removes a holder or waiter with a borrowed lease. The lease is returned only if it certainly has no key, and no request can create
+    /// one. Otherwise it is revoked. If no server responds, that continues in the background.
+    /// </summary>
+    public async ValueTask EndLoanAsync()
+    {
+        if (!IsSettled || !session.TryBeginReturn())
+        {
+            Forget();
+            await session.DisposeAsync().ConfigureAwait(false);
+            return;
+        }
+
+        var began = Stopwatch.GetTimestamp();
+        var outcome = Waiter.Revision == 0 ? LockOutcome.Released : await ReleaseAsync(LeaseSession.RevokeMax).ConfigureAwait(false);
+        var left = LeaseSession.RevokeMax - Stopwatch.GetElapsedTime(began);
+        await session.ReturnAsync(
+            outcome switch { LockOutcome.Released => null, LockOutcome.Late => ContinueReleaseAsync, _ => LeaveAsync },
+            outcome == LockOutcome.Late || left < TimeSpan.Zero ? TimeSpan.Zero : left).ConfigureAwait(false);
+        Forget();
     }
 
     /// <summary>Ends the server's reports about the key, which something else deletes. A release that has begun continues.</summary>
@@ -124,8 +149,30 @@ internal sealed class QueueEntry(CoordinationNamespace store, WaiterQueue queue,
         }
     }
 
-    private StreamedLock? TryBegin(in LockEntry entry) =>
-        store.LockStream.TryBegin(new StreamedLock(entry) { TimeToLive = session.TimeToLive });
+    private StreamedLock? TryBegin(in LockEntry entry) => store.LockStream.TryAcquire(entry, session.TimeToLive);
+
+    private async Task<WaiterStatus?> TryEnterByTransactionAsync(Value value, bool canWait, CancellationToken cancellationToken)
+    {
+        var isRetried = _streamed is { MayArriveLate: true };
+        var entered = await queue.TryEnterAsync(key, value, session.Id, canWait, () => isRetried = true, cancellationToken)
+            .ConfigureAwait(false);
+        Waiter = entered?.Waiter ?? Waiter;
+        IsSettled = !isRetried;
+        return entered?.Status;
+    }
+
+    /// <summary>Deletes the key through the session. It is refused if the session no longer has the ticket.</summary>
+    private Task<LockOutcome> ReleaseAsync(TimeSpan timeout) => _streamed is not null && store.LockStream.TryRelease(_streamed)
+        ? store.LockStream.WaitForReleaseAsync(_streamed, timeout)
+        : Task.FromResult(LockOutcome.Refused);
+
+    private async Task ContinueReleaseAsync(CancellationToken cancellationToken)
+    {
+        // Stopping the client ends the ticket.
+        var outcome = await _streamed!.WaitAsync(LockStage.Releasing, Timeout.InfiniteTimeSpan, CancellationToken.None)
+            .ConfigureAwait(false);
+        await (outcome == LockOutcome.Released ? Task.CompletedTask : queue.LeaveAsync(Waiter, cancellationToken)).ConfigureAwait(false);
+    }
 
     private WaiterStatus Accept(LockOutcome outcome)
     {

@@ -13,9 +13,11 @@ namespace Coordination.Client;
 /// </summary>
 public sealed class LeaseSession : IAsyncDisposable
 {
-    private static readonly TimeSpan RevokeMax = TimeSpan.FromSeconds(3);
+    /// <summary>The time for which the end of a session waits for a server.</summary>
+    internal static readonly TimeSpan RevokeMax = TimeSpan.FromSeconds(3);
 
-    private readonly Lock _lock = new();
+    /// <summary>A borrower shares the lock of its lender.</summary>
+    private readonly Lock _lock;
     private readonly LeaseClient _client;
     private readonly LeaseKeeper _keeper;
     private readonly ClientScope _scope;
@@ -36,13 +38,11 @@ public sealed class LeaseSession : IAsyncDisposable
     /// <param name="lease">The lease.</param>
     internal LeaseSession(LeaseClient client, LeaseKeeper keeper, ClientScope scope, KeptLease lease)
     {
+        _lock = new Lock();
         _client = client;
         _keeper = keeper;
         _scope = scope;
         _lease = lease;
-        Id = lease.Id;
-        TimeToLive = lease.TimeToLive;
-        LostToken = _lost.Token;
         lease.OnEnded = OnLeaseEnded;
     }
 
@@ -51,28 +51,26 @@ public sealed class LeaseSession : IAsyncDisposable
     /// <param name="scope">The scope of the borrower.</param>
     internal LeaseSession(LeaseSession lender, ClientScope scope)
     {
+        _lock = lender._lock;
         _lender = lender;
         _client = lender._client;
         _keeper = lender._keeper;
         _scope = scope;
         _lease = lender._lease;
-        Id = lender.Id;
-        TimeToLive = lender.TimeToLive;
-        LostToken = _lost.Token;
         _lenderLoss = lender.LostToken.UnsafeRegister(static session => ((LeaseSession)session!).End(LeaseLossCause.Disposed), this);
     }
 
     /// <summary>Gets the id of the lease.</summary>
-    public LeaseId Id { get; }
+    public LeaseId Id => _lease.Id;
 
     /// <summary>Gets the granted time to live.</summary>
-    public TimeSpan TimeToLive { get; }
+    public TimeSpan TimeToLive => _lease.TimeToLive;
 
     /// <summary>
     /// Gets a token that is cancelled when the session is lost or disposed. Its callbacks run on the thread pool, or on the scheduler of
     /// the Orleans grain that the client belongs to. Outside of grains, a dedicated thread takes over if the pool is delayed.
     /// </summary>
-    public CancellationToken LostToken { get; }
+    public CancellationToken LostToken => _lost.Token;
 
     /// <summary>Gets a value that indicates whether the session is lost or disposed. It never becomes false again.</summary>
     public bool IsLost => Cause != LeaseLossCause.None;
@@ -152,24 +150,26 @@ public sealed class LeaseSession : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends a borrowed session, and keeps its lease for the next borrower. If the session is lost or the keys cannot be deleted, the lease
-    /// is revoked instead. Waits as long as <see cref="DisposeAsync"/>.
+    /// Ends a borrowed session whose keys the caller deletes next. Returns false if it is lost or has ended. Otherwise the caller must call
+    /// <see cref="ReturnAsync"/>. No request that could still attach a key may be under way.
     /// </summary>
-    /// <param name="deleteKeys">
-    /// Deletes all keys of the lease; null if it has none. No request that could still attach a key may be under way.
-    /// </param>
-    internal async ValueTask ReturnAsync(Func<CancellationToken, Task>? deleteKeys)
+    internal bool TryBeginReturn()
     {
-        if (IsLost)
+        if (IsLost || !TryEndLoan())
         {
-            await DisposeAsync().ConfigureAwait(false);
+            return false;
         }
-        else if (TryEndLoan())
-        {
-            await DeleteAndReturnAsync(_lender!, deleteKeys).WaitAsync(RevokeMax, _keeper.Time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+
+        HasChangingKeys = true;
+        return true;
     }
+
+    /// <summary>Keeps the lease of a borrowed session for the next borrower. It is revoked if its keys cannot be deleted.</summary>
+    /// <param name="deleteKeys">Deletes the remaining keys of the lease; null if it has none.</param>
+    /// <param name="timeout">The longest wait. The rest continues in the background.</param>
+    internal async ValueTask ReturnAsync(Func<CancellationToken, Task>? deleteKeys, TimeSpan timeout) =>
+        await DeleteAndReturnAsync(_lender!, deleteKeys).WaitAsync(timeout, _keeper.Time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Stops the renewal without a revocation, so the holder has the rest of the time to live to stop its work.</summary>
     internal void Abandon() => (_lender ?? this).OnLeaseEnded(LeaseLossCause.NotRenewedInTime);
@@ -225,7 +225,6 @@ public sealed class LeaseSession : IAsyncDisposable
 
     private async Task DeleteAndReturnAsync(LeaseSession lender, Func<CancellationToken, Task>? deleteKeys)
     {
-        lender.HasChangingKeys = true;
         try
         {
             await (deleteKeys?.Invoke(ClientStopping) ?? Task.CompletedTask).ConfigureAwait(false);

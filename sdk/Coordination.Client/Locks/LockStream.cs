@@ -21,23 +21,32 @@ internal sealed class LockStream(Connections connections)
             : null;
     }
 
-    /// <summary>Waits for the first outcome of a ticket, at most for the client's request timeout.</summary>
-    /// <exception cref="UnavailableException">No server responded in time. The key may still be created.</exception>
-    public Task<LockOutcome> WaitForEntryAsync(StreamedLock ticket, CancellationToken cancellationToken) =>
-        TraceAsync(Rpc.Acquire, ticket, ticket.Entered, Durations.TimerDue(connections.Options.RequestTimeout), cancellationToken);
+    /// <summary>Begins an acquisition. Returns null if the caller must use transactions and watches.</summary>
+    public StreamedLock? TryAcquire(in LockEntry entry, TimeSpan timeToLive) =>
+        TryBegin(new StreamedLock(entry, connections.Options.TimeProvider) { TimeToLive = timeToLive });
+
+    /// <summary>Waits for the first outcome of a ticket. It is <see cref="LockOutcome.Late"/> after the client's request timeout.</summary>
+    public Task<LockOutcome> WaitForEntryAsync(StreamedLock ticket, CancellationToken cancellationToken) => TraceIfNeededAsync(
+        Rpc.Acquire, ticket, ticket.WaitAsync(LockStage.Entering, connections.Options.RequestTimeout, cancellationToken));
 
     /// <summary>Waits for the first outcome of a ticket, also through an outage.</summary>
     public Task<LockOutcome> WaitForEntryWithoutTimeoutAsync(StreamedLock ticket, CancellationToken cancellationToken) =>
-        TraceAsync(Rpc.Acquire, ticket, ticket.Entered, Timeout.InfiniteTimeSpan, cancellationToken);
+        TraceIfNeededAsync(Rpc.Acquire, ticket, ticket.WaitAsync(LockStage.Entering, Timeout.InfiniteTimeSpan, cancellationToken));
 
     /// <summary>Waits for the outcome of a release that <see cref="TryRelease"/> has begun, or for the client's disposal.</summary>
-    public Task<LockOutcome> WaitForReleaseAsync(StreamedLock ticket) =>
-        TraceAsync(Rpc.Release, ticket, ticket.Ended, Timeout.InfiniteTimeSpan, CancellationToken.None);
+    public Task<LockOutcome> WaitForReleaseAsync(StreamedLock ticket, TimeSpan timeout) =>
+        TraceIfNeededAsync(Rpc.Release, ticket, ticket.WaitAsync(LockStage.Releasing, timeout, CancellationToken.None));
 
     /// <summary>Waits for the outcome of a registration's write, at most for the client's request timeout.</summary>
     /// <exception cref="UnavailableException">No server responded in time. The key may still be written.</exception>
-    public Task<LockOutcome> WaitForWriteAsync(StreamedKey ticket, CancellationToken cancellationToken) =>
-        TraceAsync(Rpc.Register, ticket, ticket.Ended, Durations.TimerDue(connections.Options.RequestTimeout), cancellationToken);
+    public Task<LockOutcome> WaitForWriteAsync(StreamedKey ticket, CancellationToken cancellationToken) => TraceAsync(
+        Rpc.Register, ticket,
+        ticket.Ended.WaitAsync(
+            Durations.TimerDue(connections.Options.RequestTimeout), connections.Options.TimeProvider, cancellationToken));
+
+    /// <summary>Returns the error for an operation that no server has answered in time. It may still take effect.</summary>
+    public UnavailableException DescribeTimeout() =>
+        new($"No server could serve in time: {connections.Endpoints.LastFailure ?? "no response"}", new TimeoutException());
 
     /// <inheritdoc cref="LockStreamClient.TryRelease"/>
     public bool TryRelease(StreamedLock ticket) => connections.Session.TryRelease(ticket);
@@ -52,14 +61,20 @@ internal sealed class LockStream(Connections connections)
         }
     }
 
+    private Task<LockOutcome> TraceIfNeededAsync(Rpc rpc, LockTicket ticket, Task<LockOutcome> answer) =>
+        connections.Telemetry.IsObserved ? TraceAsync(rpc, ticket, answer) : answer;
+
     /// <summary>Waits for the outcome of an operation, and records the operation like a unary call.</summary>
-    private async Task<LockOutcome> TraceAsync(
-        Rpc rpc, LockTicket ticket, Task<LockOutcome> answer, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<LockOutcome> TraceAsync(Rpc rpc, LockTicket ticket, Task<LockOutcome> answer)
     {
         using var trace = connections.Telemetry.Begin(rpc);
         try
         {
-            var outcome = await answer.WaitAsync(timeout, connections.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
+            var outcome = await answer.ConfigureAwait(false);
+            if (outcome == LockOutcome.Late)
+            {
+                trace.Fail(DescribeTimeout());
+            }
 
             // A server without the stream gets no operation, and is no error.
             if (outcome == LockOutcome.Refused && ticket.Attempts > 0)
@@ -69,10 +84,9 @@ internal sealed class LockStream(Connections connections)
 
             return outcome;
         }
-        catch (TimeoutException late)
+        catch (TimeoutException)
         {
-            var reason = connections.Endpoints.LastFailure ?? "no response";
-            var failure = new UnavailableException($"No server could serve in time: {reason}", late);
+            var failure = DescribeTimeout();
             trace.Fail(failure);
             throw failure;
         }

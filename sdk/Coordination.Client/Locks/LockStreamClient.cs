@@ -259,11 +259,16 @@ internal sealed class LockStreamClient(int overdueTicks)
 
     private Confirmations ConfirmationsOf(LockTicket ticket) => ticket.Acquisition is null ? _keyConfirmations : _lockConfirmations;
 
-    /// <summary>Ends the holds whose time is up. Confirms the keys that no heartbeat of this client covers.</summary>
+    /// <summary>Ends the holds and the waits whose time is up. Confirms the keys that no heartbeat of this client covers.</summary>
     private void Age(List<(LockTicket Ticket, LockOutcome Outcome)> outcomes)
     {
         foreach (var ticket in _open)
         {
+            if (ticket.IsOverdue)
+            {
+                outcomes.Add((ticket, LockOutcome.Late));
+            }
+
             if (++ticket.UnconfirmedTicks > GetTicksToLive(ticket) && ticket.Stage == LockStage.Holding)
             {
                 Forget(ticket);

@@ -3,7 +3,7 @@ using V1 = Coordination.Protocol.V1;
 namespace Coordination.Client;
 
 /// <summary>How far a <see cref="LockTicket"/> has come.</summary>
-internal enum LockStage
+internal enum LockStage : byte
 {
     Entering,
     Waiting,
@@ -13,7 +13,7 @@ internal enum LockStage
 }
 
 /// <summary>How far the confirmation of a <see cref="LockTicket"/> has come.</summary>
-internal enum ConfirmationStage
+internal enum ConfirmationStage : byte
 {
     None,
     Due,
@@ -21,7 +21,7 @@ internal enum ConfirmationStage
 }
 
 /// <summary>What a server has reported about a <see cref="LockTicket"/>.</summary>
-internal enum LockOutcome
+internal enum LockOutcome : byte
 {
     Queued,
     Granted,
@@ -40,6 +40,9 @@ internal enum LockOutcome
 
     /// <summary>The stream does not serve the ticket any more. Its owner continues with transactions and watches.</summary>
     Refused,
+
+    /// <summary>The ticket continues, but the time for which its owner waits is up.</summary>
+    Late,
 }
 
 /// <summary>
@@ -92,6 +95,9 @@ internal class LockTicket(V1.LockOperation operation)
 
     /// <summary>Gets or sets the number of ticks for which the current stream has not answered it, or only with failures.</summary>
     public int Ticks { get; set; }
+
+    /// <summary>Gets a value that indicates whether its owner waits for an outcome, and its time for that is up.</summary>
+    public virtual bool IsOverdue => false;
 
     /// <summary>Receives an event with the state of a registration's key.</summary>
     public virtual void OnKey(V1.LockEvent state)

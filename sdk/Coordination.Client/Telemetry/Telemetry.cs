@@ -15,6 +15,9 @@ internal sealed partial class Telemetry(CoordinationClientOptions options)
 
     public Instruments Instruments { get; } = new(options.MeterFactory);
 
+    /// <summary>Gets a value that indicates whether an <see cref="OperationTrace"/> would have a listener.</summary>
+    public bool IsObserved => Source.HasListeners() || Instruments.Duration.Enabled || Instruments.Retries.Enabled;
+
     public TimeProvider Time { get; } = options.TimeProvider;
 
     /// <summary>Starts the trace of an operation; disposing it ends the trace.</summary>

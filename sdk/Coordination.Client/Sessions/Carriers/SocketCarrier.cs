@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
 using System.Net.WebSockets;
@@ -31,9 +32,10 @@ internal sealed class SocketCarrier(
 
     public void Send(V1.LockStreamRequest request)
     {
-        var message = new byte[request.CalculateSize()];
-        request.WriteTo(message.AsSpan());
-        _ = SendAsync(message);
+        var length = request.CalculateSize();
+        var buffer = ArrayPool<byte>.Shared.Rent(length);
+        request.WriteTo(buffer.AsSpan(0, length));
+        _ = SendAsync(buffer, length);
     }
 
     public void Close() => _connection.Abort();
@@ -142,11 +144,16 @@ internal sealed class SocketCarrier(
         }
     }
 
-    private async Task SendAsync(byte[] message)
+    private async Task SendAsync(byte[] buffer, int length)
     {
         try
         {
-            await _socket!.SendAsync(message.AsMemory(), WebSocketMessageType.Binary, endOfMessage: true, default).ConfigureAwait(false);
+            await _socket!.SendAsync(buffer.AsMemory(0, length), WebSocketMessageType.Binary, endOfMessage: true, default)
+                .ConfigureAwait(false);
+
+            // A hello has the password.
+            buffer.AsSpan(0, length).Clear();
+            ArrayPool<byte>.Shared.Return(buffer);
         }
         catch (Exception broken) when (broken is WebSocketException or OperationCanceledException or ObjectDisposedException or IOException)
         {
