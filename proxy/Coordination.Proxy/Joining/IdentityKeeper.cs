@@ -70,6 +70,6 @@ internal sealed partial class IdentityKeeper(ProxySettings settings, StoreClient
     [LoggerMessage(7811, LogLevel.Information, "the cluster has rotated its CA; trusting only the new CA")]
     private partial void LogRotated();
 
-    [LoggerMessage(7812, LogLevel.Warning, "the members are now at {Members}; restart or reload this proxy to use the new addresses")]
+    [LoggerMessage(7812, LogLevel.Information, "the members are now at {Members}; saving their addresses for the next start")]
     private partial void LogMembers(string members);
 }
