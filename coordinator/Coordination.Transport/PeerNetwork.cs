@@ -97,6 +97,16 @@ public sealed class PeerNetwork : IAsyncDisposable
         return _connections.TryAccept(socket);
     }
 
+    /// <summary>Takes over a connection with a <see cref="MessageOffer"/>. Blocks until its greeting has arrived.</summary>
+    /// <param name="socket">The socket.</param>
+    /// <param name="secured">Its decrypted bytes. The stream owns the socket, and its reads block.</param>
+    public void AcceptMessages(Socket socket, Stream secured)
+    {
+        ArgumentNullException.ThrowIfNull(socket);
+        ArgumentNullException.ThrowIfNull(secured);
+        _connections.AcceptMessages(socket, secured);
+    }
+
     /// <summary>Opens a channel for many concurrent calls, separate from the links. The caller disposes it.</summary>
     public GrpcChannel OpenChannel(Uri url) => PeerChannels.OpenShared(Options, url);
 

@@ -36,7 +36,7 @@ internal sealed class PeerPort : IAsyncDisposable
     {
         try
         {
-            return new PeerPort(await PortHosting.OpenPeerPortsAsync(ports, network.TryAccept, meters, loggers), build);
+            return new PeerPort(await PortHosting.OpenPeerPortsAsync(ports, network, meters, loggers), build);
         }
         catch (IOException exception)
         {

@@ -5,6 +5,8 @@ using System.Net.Sockets;
 using Coordination.Api.Calls;
 using Coordination.Server.Listening.Authority;
 using Coordination.Server.Listening.Ports;
+using Coordination.Server.Tls;
+using Coordination.Transport;
 using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -77,12 +79,12 @@ internal static class PortHosting
 
     /// <summary>Opens ports for other members.</summary>
     /// <param name="ports">The ports.</param>
-    /// <param name="tryTake">Returns whether it takes ownership of a socket without TLS. Must not throw or block.</param>
+    /// <param name="network">Takes the sockets of direct connections.</param>
     /// <param name="meters">The factory of meters.</param>
     /// <param name="loggers">The factory of loggers.</param>
     /// <exception cref="IOException">A port cannot be opened.</exception>
     public static async Task<OpenPorts> OpenPeerPortsAsync(
-        IEnumerable<SharedPort> ports, Func<Socket, bool> tryTake, IMeterFactory meters, ILoggerFactory loggers)
+        IEnumerable<SharedPort> ports, PeerNetwork network, IMeterFactory meters, ILoggerFactory loggers)
     {
         var metrics = new ListeningMetrics(meters);
         ILogger logger = loggers.CreateLogger<SharedPort>();
@@ -92,8 +94,10 @@ internal static class PortHosting
         {
             foreach (var port in ports)
             {
-                IConnectionListener socket = new SocketListener(
-                    ListenForPeers(port.Requested), port.Tls is null ? tryTake : static _ => false, CreatePeerConnections(logger));
+                Func<Socket, bool> tryTake = port.Tls is { } tls
+                    ? new MessageHandshakes(tls, network.AcceptMessages, limits.FirstBytesTimeout).TryTake
+                    : network.TryAccept;
+                IConnectionListener socket = new SocketListener(ListenForPeers(port.Requested), tryTake, CreatePeerConnections(logger));
                 open.Add(port, SharedPortListener.Start(socket, port, limits, TimeProvider.System, metrics, logger));
             }
 

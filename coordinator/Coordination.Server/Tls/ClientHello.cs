@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Pipelines;
+using System.Net.Security;
 
 namespace Coordination.Server.Tls;
 
@@ -21,12 +22,13 @@ internal static class ClientHello
 
     /// <summary>Returns whether the client offers a <see cref="ProxyCertificate"/>.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled first.</exception>
-    public static async ValueTask<bool> IsFromProxyAsync(PipeReader input, CancellationToken cancellationToken)
-    {
-        var message = await ClientHelloReader.PeekAsync(input, cancellationToken);
-        return ClientHelloReader.TryFindExtension(message, ApplicationProtocols, out var protocols)
-            && protocols.IndexOf(ProxyCertificate.Offer.Protocol.Span) >= 0;
-    }
+    public static async ValueTask<bool> IsFromProxyAsync(PipeReader input, CancellationToken cancellationToken) =>
+        Offers(await ClientHelloReader.PeekAsync(input, cancellationToken), ProxyCertificate.Offer);
+
+    /// <summary>Returns whether a message offers a protocol.</summary>
+    public static bool Offers(ReadOnlySpan<byte> message, SslApplicationProtocol protocol) =>
+        ClientHelloReader.TryFindExtension(message, ApplicationProtocols, out var protocols)
+        && protocols.IndexOf(protocol.Protocol.Span) >= 0;
 
     /// <summary>Returns the accepted signature algorithms; null if the message has none, or is malformed.</summary>
     public static ushort[]? FindSignatureAlgorithms(ReadOnlySpan<byte> message) =>

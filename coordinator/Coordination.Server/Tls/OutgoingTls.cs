@@ -20,7 +20,8 @@ internal sealed class OutgoingTls(TlsOptions options, PortCertificates certifica
         Stream connection, Uri server, SslApplicationProtocol protocol, CancellationToken cancellationToken)
     {
         var stream = new SslStream(connection);
-        await AuthenticateAsync(stream, server, [protocol], cancellationToken);
+        await AuthenticateAsync(
+            stream, server, protocol == MessageOffer.Protocol ? [SslApplicationProtocol.Http11, protocol] : [protocol], cancellationToken);
         return stream;
     }
 

@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
@@ -36,35 +37,58 @@ internal sealed class PortTls(TlsOptions options, PortCertificates certificates,
     public async Task<ConnectionContext> SecureAsync(
         ConnectionContext connection, bool servesHttp2, CancellationToken cancellationToken)
     {
-        var stream = new SslStream(new PipeStream(connection.Transport), leaveInnerStreamOpen: true);
+        var stream = await SecureAsync(
+            new SslStream(new PipeStream(connection.Transport), leaveInnerStreamOpen: true), connection.Transport.Input,
+            connection.RemoteEndPoint, servesHttp2, cancellationToken);
+        try
+        {
+            IdentifyUser(connection, stream);
+            return new SecuredConnection(connection, stream);
+        }
+        catch
+        {
+            await stream.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Runs the handshake on a stream, and returns it. A failure disposes it.</summary>
+    /// <param name="stream">The stream.</param>
+    /// <param name="hello">The first bytes of the client, which are not consumed.</param>
+    /// <param name="client">The address of the client.</param>
+    /// <param name="servesHttp2">Whether the port serves HTTP/2.</param>
+    /// <param name="cancellationToken">Ends the handshake.</param>
+    /// <exception cref="AuthenticationException">The connection is rejected, and this was logged.</exception>
+    /// <exception cref="IOException">The client closed the connection.</exception>
+    public async Task<SslStream> SecureAsync(
+        SslStream stream, PipeReader hello, EndPoint? client, bool servesHttp2, CancellationToken cancellationToken)
+    {
         string? problem = null;
         try
         {
-            var handshake = OptionsFor(
-                await certificates.ChooseOwnAsync(connection.Transport.Input, cancellationToken), servesHttp2);
+            var handshake = OptionsFor(await certificates.ChooseOwnAsync(hello, cancellationToken), servesHttp2);
             if (_needsClientCertificate)
             {
                 handshake.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
                     (problem = _check.FindClientProblem(certificate as X509Certificate2, chain)) is null;
             }
-            else if (AcceptsProxies && await ClientHello.IsFromProxyAsync(connection.Transport.Input, cancellationToken))
+            else if (AcceptsProxies && await ClientHello.IsFromProxyAsync(hello, cancellationToken))
             {
                 RequestProxyCertificate(handshake);
             }
 
             await stream.AuthenticateAsServerAsync(handshake, cancellationToken);
             if (stream.RemoteCertificate is X509Certificate2 certificate
-                && (problem = await FindAddressProblemAsync(certificate, connection.RemoteEndPoint, cancellationToken)) is not null)
+                && (problem = await FindAddressProblemAsync(certificate, client, cancellationToken)) is not null)
             {
                 throw new AuthenticationException(problem);
             }
 
-            IdentifyUser(connection, stream);
-            return new SecuredConnection(connection, stream);
+            return stream;
         }
         catch (AuthenticationException failure)
         {
-            rejections.Add(connection.RemoteEndPoint, stream.TargetHostName, problem ?? HandshakeFailure.Describe(failure));
+            rejections.Add(client, stream.TargetHostName, problem ?? HandshakeFailure.Describe(failure));
             await stream.DisposeAsync();
             throw;
         }

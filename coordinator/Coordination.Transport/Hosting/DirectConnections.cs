@@ -10,7 +10,7 @@ namespace Coordination.Transport.Hosting;
 
 /// <summary>
 /// Receives the direct connections of peers. Those for messages have their own threads, which read the batches and deliver their messages.
-/// With TLS, the thread pool does that, because it also decrypts.
+/// If the port could not pass on the socket, the thread pool does that.
 /// </summary>
 internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, ILogger logger)
 {
@@ -40,12 +40,12 @@ internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, 
     {
         try
         {
-            if (DirectGreeting.Peek(socket) is not { } greeting)
+            if (!DirectGreeting.IsNext(socket))
             {
                 return false;
             }
 
-            _ = ServeAsync(socket, greeting);
+            _ = ServeAsync(socket, secured: null);
             return true;
         }
         catch (SocketException)
@@ -54,6 +54,9 @@ internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, 
             return false;
         }
     }
+
+    /// <inheritdoc cref="PeerNetwork.AcceptMessages"/>
+    public void AcceptMessages(Socket socket, Stream secured) => _ = ServeAsync(socket, secured);
 
     /// <inheritdoc cref="PeerNetwork.PollCongestion"/>
     public bool PollCongestion(MemberId sender) => _messages.Find(sender)?.Frames.PollCongestion() == true;
@@ -118,16 +121,19 @@ internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, 
         }
     }
 
-    private async Task ServeAsync(Socket socket, DirectGreeting greeting)
+    private async Task ServeAsync(Socket socket, Stream? secured)
     {
-        using var stream = new NetworkStream(socket, ownsSocket: true);
+        using var stream = secured ?? new NetworkStream(socket, ownsSocket: true);
         using var input = new BufferedStream(stream, BufferBytes);
+        DirectGreeting greeting = default;
         await EndQuietlyAsync(() =>
         {
-            stream.ReadExactly(stackalloc byte[DirectGreeting.Bytes]);
+            greeting = DirectGreeting.Read(stream);
             network.Check(greeting);
-            return greeting.Purpose == DirectPurpose.Messages
-                ? ServeAsync(_messages, greeting.From, ReceiveOnThreadAsync)
+
+            // Forwarded requests are read on the thread pool, which a secured stream would block.
+            return greeting.Purpose == DirectPurpose.Messages ? ServeAsync(_messages, greeting.From, ReceiveOnThreadAsync)
+                : secured is not null ? Task.CompletedTask
                 : ServeAsync(_forwards, greeting.From, inbound =>
                 {
                     stream.WriteByte(DirectGreeting.Accepted);
@@ -137,7 +143,7 @@ internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, 
 
         async Task ReceiveOnThreadAsync(InboundStream inbound)
         {
-            using var ended = inbound.Ending.UnsafeRegister(static stream => ((Stream)stream!).Dispose(), stream);
+            using var ended = inbound.Ending.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket);
             stream.WriteByte(DirectGreeting.Accepted);
             inbound.Thread = new ReceivingThread(
                 () => DirectFrames.Read(input, network.Options.ReceiveBytesMax, inbound.Frames), batch => Deliver(greeting.From, batch));

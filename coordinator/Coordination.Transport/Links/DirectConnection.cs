@@ -29,7 +29,7 @@ internal static class DirectConnection
         Stream? stream = null;
         try
         {
-            stream = await ConnectAsync(options, url, late.Token).ConfigureAwait(false);
+            stream = await ConnectAsync(options, url, purpose, late.Token).ConfigureAwait(false);
             var greeting = new DirectGreeting(purpose, options.Cluster, options.Member, peer).Encode();
             await stream.WriteAsync(greeting, late.Token).ConfigureAwait(false);
             var response = new byte[1];
@@ -57,7 +57,8 @@ internal static class DirectConnection
         }
     }
 
-    private static async Task<Stream> ConnectAsync(PeerTransportOptions options, Uri url, CancellationToken cancellation)
+    private static async Task<Stream> ConnectAsync(
+        PeerTransportOptions options, Uri url, DirectPurpose purpose, CancellationToken cancellation)
     {
         var endPoint = (EndPoint?)UnixSocketUrl.FindEndPoint(url) ?? new DnsEndPoint(url.IdnHost, url.Port);
         var socket = await UnixSocketUrl.ConnectAsync(endPoint, cancellation).ConfigureAwait(false);
@@ -74,7 +75,7 @@ internal static class DirectConnection
             }
         }
 
-        return await UnixSocketUrl.SecureAsync(
-            socket, url, options.Security, SslApplicationProtocol.Http11, cancellation).ConfigureAwait(false);
+        var protocol = purpose == DirectPurpose.Messages ? MessageOffer.Protocol : SslApplicationProtocol.Http11;
+        return await UnixSocketUrl.SecureAsync(socket, url, options.Security, protocol, cancellation).ConfigureAwait(false);
     }
 }

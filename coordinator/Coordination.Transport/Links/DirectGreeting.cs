@@ -41,15 +41,20 @@ internal readonly record struct DirectGreeting(DirectPurpose Purpose, ClusterId 
         return isNext;
     }
 
-    /// <summary>
-    /// Returns the greeting at the start of the received bytes without consuming it, or null if they do not begin with a complete one.
-    /// </summary>
-    public static DirectGreeting? Peek(Socket socket)
+    /// <summary>Returns whether the received bytes begin with a complete greeting, and leaves them unread.</summary>
+    public static bool IsNext(Socket socket)
     {
         Span<byte> first = stackalloc byte[Bytes];
-        return socket.Available >= Bytes && socket.Receive(first, SocketFlags.Peek) == Bytes && IsProtocol(first)
-            ? Parse(first)
-            : null;
+        return socket.Available >= Bytes && socket.Receive(first, SocketFlags.Peek) == Bytes && IsProtocol(first);
+    }
+
+    /// <summary>Reads a greeting, and blocks the thread.</summary>
+    /// <exception cref="IOException">The connection has ended, or begins with other bytes.</exception>
+    public static DirectGreeting Read(Stream input)
+    {
+        Span<byte> first = stackalloc byte[Bytes];
+        input.ReadExactly(first);
+        return IsProtocol(first) ? Parse(first) : throw new IOException("The connection does not begin with a greeting.");
     }
 
     /// <summary>Reads a greeting, or returns null if the connection ended.</summary>

@@ -32,6 +32,8 @@ internal sealed class SecuredPort : IAsyncDisposable
 
     public PortHost Host => _host;
 
+    public required PortTls Tls { get; init; }
+
     public Uri Url => new($"https://{_host.EndPoint}");
 
     /// <summary>Starts a port with the certificate "server".</summary>
@@ -55,7 +57,7 @@ internal sealed class SecuredPort : IAsyncDisposable
             loggers.CreateLogger<TlsRejections>());
         var tls = new PortTls(options, new PortCertificates(options, TlsFlags.Client), rejections, isForMembers);
         var host = await PortHost.StartAsync(new PortHost.Setup { Tls = tls, ServesPlain = servesPlain, Time = time });
-        return new SecuredPort(authority, loggers, logs, host, meter);
+        return new SecuredPort(authority, loggers, logs, host, meter) { Tls = tls };
     }
 
     /// <summary>A client that trusts the authority. Each of its requests opens a connection unless it is HTTP/2.</summary>
