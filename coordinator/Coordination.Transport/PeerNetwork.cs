@@ -98,13 +98,13 @@ public sealed class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>Takes over a connection with a <see cref="MessageOffer"/>. Blocks until its greeting has arrived.</summary>
-    /// <param name="socket">The socket.</param>
-    /// <param name="secured">Its decrypted bytes. The stream owns the socket, and its reads block.</param>
-    public void AcceptMessages(Socket socket, Stream secured)
+    /// <param name="connection">The connection.</param>
+    /// <param name="secured">Its decrypted bytes. The stream owns the connection, and its reads block.</param>
+    public void AcceptMessages(NetworkStream connection, Stream secured)
     {
-        ArgumentNullException.ThrowIfNull(socket);
+        ArgumentNullException.ThrowIfNull(connection);
         ArgumentNullException.ThrowIfNull(secured);
-        _connections.AcceptMessages(socket, secured);
+        _connections.AcceptMessages(connection, secured);
     }
 
     /// <summary>Opens a channel for many concurrent calls, separate from the links. The caller disposes it.</summary>

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
-using System.Net.Security;
 using System.Net.Sockets;
 using Coordination.Client;
 using Coordination.Transport.Links;
@@ -13,9 +12,9 @@ namespace Coordination.Server.Tls;
 /// Raft's messages need no thread pool. The checks are those of the port, which also serves any socket that this class leaves. Thread-safe.
 /// </summary>
 /// <param name="tls">The TLS of the port.</param>
-/// <param name="accept">Takes ownership of a socket and its decrypted bytes. It can block until the socket is closed.</param>
+/// <param name="accept">Takes ownership of a connection and its decrypted bytes. It can block until that is closed.</param>
 /// <param name="timeout">The time for the handshake and for <paramref name="accept"/>.</param>
-internal sealed class MessageHandshakes(PortTls tls, Action<Socket, Stream> accept, TimeSpan timeout)
+internal sealed class MessageHandshakes(PortTls tls, Action<NetworkStream, Stream> accept, TimeSpan timeout)
 {
     /// <summary>Limits the threads for callers that are not authenticated yet.</summary>
     public const int RunningMax = 8;
@@ -62,9 +61,9 @@ internal sealed class MessageHandshakes(PortTls tls, Action<Socket, Stream> acce
         try
         {
             using var late = new Timer(static open => ((Socket)open!).Dispose(), socket, timeout, Timeout.InfiniteTimeSpan);
-            var stream = new SslStream(new InlineStream(new NetworkStream(socket, ownsSocket: true)));
-            var first = PipeReader.Create(new ReadOnlySequence<byte>(hello));
-            accept(socket, tls.SecureAsync(stream, first, socket.RemoteEndPoint, servesHttp2: false, default).GetAwaiter().GetResult());
+            var (connection, first) = (new NetworkStream(socket, ownsSocket: true), PipeReader.Create(new ReadOnlySequence<byte>(hello)));
+            var handshake = tls.SecureAsync(new(new InlineStream(connection)), first, socket.RemoteEndPoint, servesHttp2: false, default);
+            accept(connection, handshake.GetAwaiter().GetResult());
         }
         catch (Exception)
         {

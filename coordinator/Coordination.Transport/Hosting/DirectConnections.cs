@@ -45,7 +45,7 @@ internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, 
                 return false;
             }
 
-            _ = ServeAsync(socket, secured: null);
+            _ = ServeAsync(socket);
             return true;
         }
         catch (SocketException)
@@ -56,7 +56,7 @@ internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, 
     }
 
     /// <inheritdoc cref="PeerNetwork.AcceptMessages"/>
-    public void AcceptMessages(Socket socket, Stream secured) => _ = ServeAsync(socket, secured);
+    public void AcceptMessages(NetworkStream connection, Stream secured) => _ = ServeAsync(connection, secured);
 
     /// <inheritdoc cref="PeerNetwork.PollCongestion"/>
     public bool PollCongestion(MemberId sender) => _messages.Find(sender)?.Frames.PollCongestion() == true;
@@ -121,9 +121,15 @@ internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, 
         }
     }
 
-    private async Task ServeAsync(Socket socket, Stream? secured)
+    private async Task ServeAsync(Socket socket)
     {
-        using var stream = secured ?? new NetworkStream(socket, ownsSocket: true);
+        using var connection = new NetworkStream(socket, ownsSocket: true);
+        await ServeAsync(connection, secured: null).ConfigureAwait(false);
+    }
+
+    private async Task ServeAsync(NetworkStream connection, Stream? secured)
+    {
+        using var stream = secured ?? connection;
         using var input = new BufferedStream(stream, BufferBytes);
         DirectGreeting greeting = default;
         await EndQuietlyAsync(() =>
@@ -143,7 +149,7 @@ internal sealed class DirectConnections(PeerNetwork network, TimeProvider time, 
 
         async Task ReceiveOnThreadAsync(InboundStream inbound)
         {
-            using var ended = inbound.Ending.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket);
+            using var ended = inbound.Ending.UnsafeRegister(static stream => ((Stream)stream!).Dispose(), connection);
             stream.WriteByte(DirectGreeting.Accepted);
             inbound.Thread = new ReceivingThread(
                 () => DirectFrames.Read(input, network.Options.ReceiveBytesMax, inbound.Frames), batch => Deliver(greeting.From, batch));
