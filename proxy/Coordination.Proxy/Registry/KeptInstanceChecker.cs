@@ -6,7 +6,7 @@ namespace Coordination.Proxy;
 
 /// <summary>
 /// Removes kept data when it is no longer needed. Instances that a registry lost are probed every <see cref="Step"/>; they are removed when
-/// they fail. Services without instances are removed after their own time. One loop.
+/// they fail, or share their address for too long. Services without instances are removed after their own time. One loop.
 /// </summary>
 internal sealed partial class KeptInstanceChecker(
     RegistryView view, IProxyStateLookup state, TimeProvider time, ILogger<KeptInstanceChecker> logger) : BackgroundService
@@ -19,18 +19,59 @@ internal sealed partial class KeptInstanceChecker(
 
     private readonly Dictionary<(string Service, string Id), int> _failures = [];
 
+    private Dictionary<(string Service, string Id), long> _sharedSince = [];
+
+    /// <summary>Runs one step.</summary>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        view.DropRemovedServices();
+        DropShared();
+        foreach (var status in view.Registries.Where(static status => status.Kept.Count > 0))
+        {
+            await CheckKeptAsync(status, cancellationToken);
+        }
+    }
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         while (true)
         {
             await Task.Delay(Step, time, stoppingToken);
-            view.DropRemovedServices();
-            foreach (var status in view.Registries.Where(static status => status.Kept.Count > 0))
+            await CheckAsync(stoppingToken);
+        }
+    }
+
+    /// <summary>
+    /// A probe proves nothing at the address of another service. So such an instance is kept only as long as by readers that do not probe.
+    /// </summary>
+    private void DropShared()
+    {
+        Dictionary<(string Service, string Id), long> sharedSince = [];
+        foreach (var status in view.Registries)
+        {
+            List<(string Service, string Id)> gone = [];
+            foreach (var instance in ReusedAddresses.FindShared(status))
             {
-                await CheckKeptAsync(status, stoppingToken);
+                var since = _sharedSince.GetValueOrDefault(instance, time.GetTimestamp());
+                if (time.GetElapsedTime(since) < RegistryCopy.KeepDefault)
+                {
+                    sharedSince[instance] = since;
+                }
+                else
+                {
+                    gone.Add(instance);
+                    Log.Gone(logger, instance.Service, instance.Id, "another service is registered at its address");
+                }
+            }
+
+            if (gone.Count > 0)
+            {
+                view.CopyOf(status.Name).Drop(gone);
             }
         }
+
+        _sharedSince = sharedSince;
     }
 
     private async Task CheckKeptAsync(RegistryState status, CancellationToken cancellationToken)

@@ -25,6 +25,26 @@ internal static class ReusedAddresses
             && (NewPortsOf(owner, before).Contains(port) || (kept.Lease == LeaseId.None && owner.Lease != LeaseId.None))));
     }
 
+    /// <summary>
+    /// Returns the kept instances at the ports of another service's current registrations. Each is either a second name of that process,
+    /// and will register again, or had stopped before the data loss, while its lease was still running.
+    /// </summary>
+    public static List<(string Service, string Id)> FindShared(RegistryState state)
+    {
+        if (state.Kept.IsEmpty)
+        {
+            return [];
+        }
+
+        var owners = (from instance in state.Services.Values.SelectMany(static service => service.Values)
+                      where !instance.IsUnconfirmed && !state.Kept.Contains((instance.Service, instance.Id))
+                      from port in PortsOf(instance)
+                      select (Port: port, instance.Service)).ToLookup(static owner => owner.Port, static owner => owner.Service);
+        return [.. state.Kept.Where(kept => IsShared(state.Services[kept.Service][kept.Id]))];
+
+        bool IsShared(ServiceInstance kept) => PortsOf(kept).Any(port => owners[port].Any(owner => owner != kept.Service));
+    }
+
     private static IEnumerable<(string Host, int Port)> NewPortsOf(ServiceInstance instance, RegistryState state) =>
         state.Services.GetValueOrDefault(instance.Service)?.GetValueOrDefault(instance.Id) is { IsUnconfirmed: false } known
             ? PortsOf(instance).Except(PortsOf(known))
