@@ -20,6 +20,8 @@ public sealed class ReleaseTests(SharedServers servers)
         await using var client = servers[kind].ConnectWith(
             new CoordinationClientOptions { Namespace = observer.Root.Prefix, CallInvokers = road.Open, TimeProvider = clock });
         var held = await HoldAll(client);
+        var withDelay = new LockOptions { TimeToLive = TimeToLive, LockDelay = TimeSpan.FromMinutes(1), TimeProvider = clock };
+        held.Add(await new DistributedMutex(client.Root, "held/delayed", withDelay).AcquireAsync(Cancelled));
         held.Add(await new MemberGroup(client.Root, "held/group").JoinAsync("a", "", TimeToLive, Cancelled));
         held.Add(await new ServiceRegistry(client.InNamespace("held/")).RegisterAsync(
             new ServiceInstance { Service = "orders", Id = "1", Address = "a" },
@@ -28,7 +30,7 @@ public sealed class ReleaseTests(SharedServers servers)
 
         clock.ShortenTimeouts();
         road.Cut();
-        await Task.WhenAll(held.Select(static each => each.DisposeAsync().AsTask()));
+        await Task.WhenAll(held.Select(static each => each.DisposeAsync().AsTask())).WaitAsync(Patience, Cancelled);
 
         // The outage outlasts the timeout of a call.
         await Assert.ThrowsAsync<UnavailableException>(() => client.KeyValues.GetAsync("key", cancellationToken: Cancelled));

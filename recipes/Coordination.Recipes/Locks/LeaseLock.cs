@@ -279,10 +279,16 @@ internal sealed class LeaseLock(
         return handle;
     }
 
+    /// <summary>Waits no longer than for a lock without a marker. The rest continues in the background.</summary>
     private async ValueTask ReleaseWithMarkerAsync(QueueEntry entry)
     {
-        await ReleaseAsync(entry).ConfigureAwait(false);
-        await entry.EndLoanAsync().ConfigureAwait(false);
+        await ReleaseAndEndLoanAsync().WaitAsync(LeaseSession.RevokeMax, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task ReleaseAndEndLoanAsync()
+        {
+            await ReleaseAsync(entry).ConfigureAwait(false);
+            await entry.EndLoanAsync().ConfigureAwait(false);
+        }
     }
 
     private async Task LeaveAsync(QueueEntry entry)
