@@ -41,16 +41,18 @@ internal sealed record StoredState(
 /// <param name="KeepsUntil">Until when lost instances are kept; null if none were lost.</param>
 /// <param name="IsDrained">Whether its site is drained.</param>
 /// <param name="StaleSince">Since when the registry of another site has not responded; null if it responds.</param>
+/// <param name="Term">The cluster's term, which reveals a restore; 0 in files of older versions of the proxy.</param>
 internal sealed record StoredRegistry(
-    string Name, ulong ClusterId, long Revision, DateTimeOffset? KeepsUntil, bool IsDrained = false, DateTimeOffset? StaleSince = null)
+    string Name, ulong ClusterId, long Revision, DateTimeOffset? KeepsUntil, bool IsDrained = false, DateTimeOffset? StaleSince = null,
+    ulong Term = 0)
 {
     public static StoredRegistry? Of(RegistryState status) => status.Store is { } store
-        ? new StoredRegistry(status.Name, store.ClusterId, store.Revision, status.KeepsUntil, status.IsDrained, status.StaleSince)
+        ? new StoredRegistry(status.Name, store.ClusterId, store.Revision, status.KeepsUntil, status.IsDrained, status.StaleSince, store.Term)
         : null;
 
     public RegistryState ToStatus() => new(Name)
     {
-        Store = new StoreIdentity(ClusterId, Revision),
+        Store = new StoreIdentity(ClusterId, Revision) { Term = Term },
         KeepsUntil = KeepsUntil,
         IsDrained = IsDrained,
         StaleSince = StaleSince,

@@ -11,8 +11,11 @@ internal sealed record PrefixChange(CacheSnapshot Keys, IReadOnlyList<CacheChang
     /// <summary>Gets the revision after the changes.</summary>
     public long Revision => Keys.Revision;
 
+    /// <summary>Gets the cluster's term if all keys were just read; otherwise 0.</summary>
+    public ulong ReadTerm { get; init; }
+
     /// <summary>Gets a value that indicates whether all keys were just read, from a cluster that was restored at some time.</summary>
-    public bool IsReadAfterRestore { get; init; }
+    public bool IsReadAfterRestore => RevisionLeap.IsTermOfRestore(ReadTerm);
 
     /// <summary>Creates the first item of a feed.</summary>
     public static PrefixChange First(IEnumerable<KeyValue> keys, long revision)

@@ -19,10 +19,9 @@ internal static class PrefixFeed
     /// Returns whether the store still has the other keys that the reader knows. Called after a broken connection. Null if there are none.
     /// </param>
     /// <param name="limits">Creates the limit for the memory of the keys; null for that of the client.</param>
-    /// <param name="reportsRestores">Whether to return a change with <see cref="PrefixChange.IsReadAfterRestore"/> even if empty.</param>
     public static async IAsyncEnumerable<PrefixChange> FollowAsync(
         CoordinationNamespace store, Key prefix, [EnumeratorCancellation] CancellationToken cancellationToken,
-        Func<CancellationToken, Task<bool>>? hasOtherKeys = null, Func<IFeedLimit>? limits = null, bool reportsRestores = false)
+        Func<CancellationToken, Task<bool>>? hasOtherKeys = null, Func<IFeedLimit>? limits = null)
     {
         using var limit = (limits ?? store.FeedLimits)?.Invoke();
         var range = KeyRange.Prefix(prefix);
@@ -32,6 +31,7 @@ internal static class PrefixFeed
         yield return change;
         while (true)
         {
+            var lastRead = (Term: change.ReadTerm, change.Revision, Timestamp: readTimestamp);
             var options = new WatchOptions
             {
                 StartRevision = known.Revision + 1,
@@ -55,10 +55,13 @@ internal static class PrefixFeed
             var missed = change with
             {
                 Changes = [.. change.Keys.Since(known).OrderBy(static key => key.After is not null)],
-                HasLostData = end is { HasLostData: true },
+
+                // A restore, and the repair of a partition, raise the revision and compact. So the watch cannot compare the history.
+                HasLostData = end is { HasLostData: true } || RevisionLeap.IsRestoreBetween(lastRead.Term, change.ReadTerm)
+                    || RevisionLeap.IsLeap(change.Revision - lastRead.Revision, Stopwatch.GetElapsedTime(lastRead.Timestamp)),
             };
             known = change.Keys;
-            if (missed.HasLostData || missed.Changes.Count > 0 || (reportsRestores && missed.IsReadAfterRestore))
+            if (missed.HasLostData || missed.Changes.Count > 0)
             {
                 yield return missed;
             }
@@ -76,14 +79,14 @@ internal static class PrefixFeed
             {
                 limit?.Clear();
                 List<KeyValue> keys = [];
-                var (revision, isRestored) = (0L, false);
+                var (revision, term) = (0L, 0UL);
                 await foreach (var page in store.KeyValues.GetPagesAsync(range, cancellationToken: cancellationToken).ConfigureAwait(false))
                 {
-                    (revision, isRestored) = (page.SnapshotRevision, page.IsRestored);
+                    (revision, term) = (page.SnapshotRevision, page.Term);
                     keys.AddRange(limit is null ? page.KeyValues : page.KeyValues.Select(limit.Add).OfType<KeyValue>());
                 }
 
-                return PrefixChange.First(keys, revision) with { IsReadAfterRestore = isRestored };
+                return PrefixChange.First(keys, revision) with { ReadTerm = term };
             }
             catch (CompactedException)
             {

@@ -41,7 +41,7 @@ public sealed class KeyValueClient
     public async Task<StoreIdentity> IdentifyAsync(Key key, CancellationToken cancellationToken = default)
     {
         var response = await RangeAsync(Translation.Get(_prefix, key, options: null), cancellationToken).ConfigureAwait(false);
-        return new StoreIdentity(response.Header.ClusterId, response.Header.Revision);
+        return new StoreIdentity(response.Header.ClusterId, response.Header.Revision) { Term = response.Header.RaftTerm };
     }
 
     /// <summary>Reads the keys of a range in one response; for large ranges see <see cref="GetPagesAsync"/>.</summary>
@@ -92,10 +92,7 @@ public sealed class KeyValueClient
                 request.Revision = response.Header.Revision;
             }
 
-            yield return new RangePage(Translation.KeyValues(_prefix, response.Kvs), request.Revision)
-            {
-                IsRestored = RevisionLeap.IsTermOfRestore(response.Header.RaftTerm),
-            };
+            yield return new RangePage(Translation.KeyValues(_prefix, response.Kvs), request.Revision) { Term = response.Header.RaftTerm };
             if (!response.More)
             {
                 yield break;

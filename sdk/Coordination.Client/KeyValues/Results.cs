@@ -21,8 +21,8 @@ public sealed record RangeResult(IReadOnlyList<KeyValue> KeyValues, long Count, 
 /// <param name="SnapshotRevision">The revision that all pages show. A watch that starts at the next one misses no change.</param>
 public sealed record RangePage(IReadOnlyList<KeyValue> KeyValues, long SnapshotRevision)
 {
-    /// <summary>Gets a value that indicates whether the cluster was restored or repaired at some time.</summary>
-    internal bool IsRestored { get; init; }
+    /// <summary>Gets the term of the response, which reveals a restore.</summary>
+    internal ulong Term { get; init; }
 }
 
 /// <summary>The result of a write.</summary>

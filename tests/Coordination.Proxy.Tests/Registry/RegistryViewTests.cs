@@ -221,6 +221,23 @@ public sealed class RegistryViewTests
         Assert.Equal(["orders/new", "orders@west/old"], Known());
     }
 
+    [Theory]
+    [InlineData(5, 1_800_000_000_000, true)]
+    [InlineData(1_800_000_000_000, 1_800_000_060_000, true)]
+    [InlineData(1_800_000_000_000, 1_800_000_000_020, false)]
+    [InlineData(5, 1_000_000_005, false)]
+    [InlineData(0, 1_800_000_000_000, false)]
+    public void A_restore_with_raised_revisions_is_detected_by_the_term_in_the_state_file(ulong before, ulong after, bool isLoss)
+    {
+        _view.UpdateStore("", new StoreIdentity(7, 100) { Term = before });
+        _view.Load("", "orders/1");
+        var next = Make();
+        next.Restore(StoredState.Of(_view.Known!.Value.Snapshot).ToSnapshot());
+
+        Assert.Equal(isLoss, next.UpdateStore("", new StoreIdentity(7, 200) { Term = after }));
+        Assert.False(next.UpdateStore("", new StoreIdentity(7, 201) { Term = after }));
+    }
+
     [Fact]
     public void A_data_loss_while_the_proxy_was_stopped_is_detected_by_the_state_file()
     {

@@ -39,12 +39,13 @@ internal static class RestoreSteps
         }
     }
 
-    public static Task RestoreAsync(EmbeddedCluster cluster, string name, StoredIdentity? identity = null)
+    public static Task RestoreAsync(EmbeddedCluster cluster, string name, StoredIdentity? identity = null, bool raisesRevisions = false)
     {
         var members = cluster.Names.ToDictionary(static member => member, IReadOnlyList<Uri> (member) => [cluster.PeerUrl(member)]);
         identity ??= InitialCluster.IdentityOf(name, members, NodeOptions.Default.InitialClusterToken);
         cluster.LoseData(name);
-        ClusterRestore.Run(new RestoreRequest(cluster.GetDataDirectory("snapshot"), cluster.GetDataDirectory(name), identity));
+        var (file, directory) = (cluster.GetDataDirectory("snapshot"), cluster.GetDataDirectory(name));
+        ClusterRestore.Run(new RestoreRequest(file, directory, identity) { RaisesRevisions = raisesRevisions });
         return cluster.StartAsync(name);
     }
 }

@@ -57,6 +57,45 @@ public sealed class RestoredInstanceTests
         await following;
     }
 
+    /// <summary>A restore raises the revision and compacts, which must not look like deletions.</summary>
+    [Fact]
+    public async Task Running_readers_take_each_restore_for_a_data_loss_and_keep_the_instances_that_the_backup_lacks()
+    {
+        await using var cluster = EmbeddedCluster.NotStarted(members: 1);
+        var url = new Uri($"http://127.0.0.1:{ReservedPorts.Next()}");
+        cluster.Configure = options => options with { ListenClientUrls = [url] };
+        await cluster.StartAsync("n1");
+        await using var client = new CoordinationClient(url.ToString());
+        await SaveAsync(cluster);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        RegistryCopy[] copies = [CreateCopy(), CreateCopy()];
+        var following = Task.WhenAll(Follow(copies[0], service: null), Follow(copies[1], "web"));
+        await using var feed = PrefixFeed.FollowAsync(client.Root, "unused/", Token).GetAsyncEnumerator(Token);
+        await feed.MoveNextAsync();
+
+        foreach (var (id, known) in new[] { ("first", "first:Passing"), ("second", "first:Passing second:Passing") })
+        {
+            await RegisterAsync(client, id);
+            await Eventually.Holds(() => copies.All(copy => copy.Current.Services.ContainsKey("web") && Describe(copy.Current) == known));
+            await StopAsync(cluster, "n1");
+            await RestoreAsync(cluster, "n1", raisesRevisions: true);
+
+            await Eventually.Holds(() => copies.All(static copy => copy.Current.Keys?.Count == 0));
+            Assert.All(copies, copy => Assert.Contains(("web", id), copy.Current.Kept));
+            Assert.All(copies, copy => Assert.Equal(known, Describe(copy.Current)));
+            Assert.True(await feed.MoveNextAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1), Token) && feed.Current.HasLostData);
+        }
+
+        await stop.CancelAsync();
+        await following;
+
+        static RegistryCopy CreateCopy() =>
+            new("", ServiceRegistry.PrefixDefault, TimeSpan.FromHours(1), TimeProvider.System, NullLogger.Instance);
+
+        Task Follow(RegistryCopy copy, string? service) =>
+            new RegistryFollower(copy, client.Root, TimeProvider.System, NullLogger.Instance) { Service = service }.RunAsync(stop.Token);
+    }
+
     private static string Describe(RegistryState state) =>
         string.Join(' ', state.Services["web"].Values.Select(static instance => $"{instance.Id}:{instance.Health}"));
 

@@ -140,7 +140,7 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
             return true;
         }
 
-        Publish(state => state.Store is { } last && (last == store || IsBehind(store, last))
+        Publish(state => state.Store is { } last && ((last == store && last.Term == store.Term) || IsBehind(store, last))
             ? null
             : new(state with { Store = store }, [], []));
         return false;
@@ -171,7 +171,7 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
 
     /// <summary>Returns whether a store lacks data that was known before.</summary>
     private static bool IsBehind(StoreIdentity store, StoreIdentity known) =>
-        store.ClusterId != known.ClusterId || store.Revision < known.Revision;
+        store.ClusterId != known.ClusterId || store.Revision < known.Revision || RevisionLeap.IsRestoreBetween(known.Term, store.Term);
 
     private static RegistryUpdate Without(RegistryState state, IEnumerable<(string Service, string Id)> instances)
     {

@@ -142,7 +142,7 @@ internal sealed partial class RegistryFollower(RegistryCopy copy, CoordinationNa
         var prefix = SkipsServices ? copy.Prefix.Append(SiteSet.DrainedKey)
             : Service is null ? copy.Prefix
             : copy.Prefix.Append($"{Service}/");
-        var feed = PrefixFeed.FollowAsync(store, prefix, cancellationToken, limits: Limits, reportsRestores: true);
+        var feed = PrefixFeed.FollowAsync(store, prefix, cancellationToken, limits: Limits);
         await foreach (var change in feed.ConfigureAwait(false))
         {
             if (change.HasLostData)
