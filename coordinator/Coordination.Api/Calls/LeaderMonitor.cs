@@ -12,6 +12,7 @@ internal sealed class LeaderMonitor : IDisposable
     private readonly ITimer _timer;
     private volatile CancellationTokenSource _lost = new();
     private volatile int _misses;
+    private volatile bool _hasEnded;
 
     /// <summary>Begins to look.</summary>
     /// <param name="hasLeader">Whether the replica knows of a leader.</param>
@@ -24,23 +25,31 @@ internal sealed class LeaderMonitor : IDisposable
     }
 
     /// <summary>Gets a value that indicates whether the leader is known.</summary>
-    public bool HasLeader => _hasLeader();
+    public bool HasLeader => !_hasEnded && _hasLeader();
 
     /// <summary>
     /// Whether there has been no leader for too long. A stream that begins during an election is served: clients of etcd take a refusal for
     /// the end of their watch, and come just when a leader was killed. To be asked after <see cref="Lost"/> was taken.
     /// </summary>
-    public bool IsLost => _misses >= MissesMax && !_hasLeader();
+    public bool IsLost => _hasEnded || (_misses >= MissesMax && !_hasLeader());
 
     /// <summary>Gets a token that is cancelled when the leader has been missing for too long. Each such outage has a new token.</summary>
     public CancellationToken Lost => _lost.Token;
+
+    /// <summary>Loses the leader for good when a task completes. A member that was removed, or has failed, still remembers one.</summary>
+    public async Task EndAfterAsync(Task ended)
+    {
+        await ended.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        _hasEnded = true;
+        await _lost.CancelAsync().ConfigureAwait(false);
+    }
 
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
 
     private void Look()
     {
-        if (_hasLeader())
+        if (HasLeader)
         {
             _misses = 0;
             return;

@@ -84,6 +84,9 @@ internal sealed partial class ClusterMembers(
     /// <summary>Gets or sets a value that indicates whether this member was removed, and the group does not need it any more.</summary>
     public bool HasLeft { get; set; }
 
+    /// <summary>Gets a source that is completed when this member has learned of its removal, shortly before it has left.</summary>
+    public TaskCompletionSource Departure { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>Gets the members, ordered by id.</summary>
     public IReadOnlyList<ClusterMember> All => GetSnapshot().Members;
 

@@ -110,6 +110,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
     private async Task DepartAsync()
     {
         _departing ??= _time.GetTimestamp();
+        _members.Departure.TrySetResult();
         await _home.LeaveElectionsAsync();
         if (HasLeft(_members.SelfId) || _time.GetElapsedTime(_departing.Value) > DepartureMax)
         {

@@ -78,6 +78,7 @@ internal static class NodeServices
     public static void Start(IServiceProvider services, NodeOptions options, NodeFoundation foundation)
     {
         foundation.Replicas.Answer(services.GetRequiredService<IPartitionCalls>());
+        _ = services.GetRequiredService<LeaderMonitor>().EndAfterAsync(Task.WhenAny(foundation.Members.Departure.Task, foundation.Ended));
         services.GetRequiredService<PeerMetrics>();
         services.GetRequiredService<SpaceMetrics>();
         StartPartitions(services, foundation);
