@@ -26,6 +26,10 @@ internal static class TrustSettings
         "certificate-lifetime", SettingForms.Duration(TimeSpan.FromSeconds(5)), TimeSpan.FromDays(30),
         "With --init or --join: time for which this member's certificate is valid. It is renewed after a third.");
 
+    private static readonly Setting<IReadOnlyList<string>> Hosts = Section.Part(
+        "certificate-hosts", SettingForms.WordsOrNone, [],
+        "With --init or --join: further host names and IP addresses for this member's certificate, such as those of a balancer.");
+
     private static readonly Setting<string?> Secret = Section.Part(
         "kubernetes-secret", SettingForms.OptionalText, null,
         "In a StatefulSet, instead of --init and --join: NAMESPACE/NAME of an empty Secret. The first pod creates the cluster, and saves "
@@ -36,7 +40,7 @@ internal static class TrustSettings
         "With --kubernetes-secret: https URL of the Service for clients. Pods join through it, and their certificates include its host.");
 
     /// <summary>Gets all settings in the order of the help text.</summary>
-    public static IReadOnlyList<IDescribedSetting> All { get; } = [Init, Join, Address, Lifetime, Secret, Service];
+    public static IReadOnlyList<IDescribedSetting> All { get; } = [Init, Join, Address, Lifetime, Hosts, Secret, Service];
 
     /// <summary>Sets the values that follow from these settings, unless they are given.</summary>
     public static void Imply(SettingValues values, ConfigurationReport report)
@@ -46,6 +50,11 @@ internal static class TrustSettings
             if (values.Get(Address) is not null)
             {
                 report.Note($"{values.Describe(Address)} has no effect without --init or --join.");
+            }
+
+            if (values.Get(Hosts).Count > 0)
+            {
+                report.Note($"{values.Describe(Hosts)} has no effect without --init or --join.");
             }
 
             return;
@@ -61,8 +70,7 @@ internal static class TrustSettings
         }
 
         var isNumeric = IPAddress.TryParse(address, out var parsed);
-        if (Uri.CheckHostName(address) == UriHostNameType.Unknown || address.Contains("]:", StringComparison.Ordinal)
-            || IPAddress.Any.Equals(parsed) || IPAddress.IPv6Any.Equals(parsed))
+        if (!IsHost(address) || IPAddress.Any.Equals(parsed) || IPAddress.IPv6Any.Equals(parsed))
         {
             report.Refuse($"{values.Describe(Address)} must be one IP address or host name of this machine, without a scheme or port.");
             return;
@@ -90,7 +98,10 @@ internal static class TrustSettings
         var folder = new TrustFolder(options.DataDirectory);
         return options with
         {
-            Trust = new TrustOptions(values.Get(Join)?.Trim(), values.Get(Lifetime), FindPod(values)),
+            Trust = new TrustOptions(values.Get(Join)?.Trim(), values.Get(Lifetime), FindPod(values))
+            {
+                Hosts = [.. values.Get(Hosts).Where(IsHost).Select(static host => new UriBuilder(Uri.UriSchemeHttps, host).Uri.IdnHost)],
+            },
             ClientTls = options.ClientTls with { CertificateFile = folder.MemberFile, KeyFile = folder.MemberFile },
             PeerTls = options.PeerTls with
             {
@@ -150,6 +161,7 @@ internal static class TrustSettings
                 || options.Discovery is not null || options.Witness is not null,
                 "finds the members itself; remove --initial-cluster, --initial-cluster-state, --witness and the flags for discovery"),
             (values.Get(Lifetime) > TimeSpan.FromDays(3660), "allows a --certificate-lifetime of at most ten years"),
+            (!values.Get(Hosts).All(IsHost), "needs host names or IP addresses in --certificate-hosts, without a scheme, port or wildcard"),
         ];
 
         // Without the value, which can be a token.
@@ -158,6 +170,9 @@ internal static class TrustSettings
             report.Refuse($"--{mode.Name} {rule}.");
         }
     }
+
+    private static bool IsHost(string text) =>
+        Uri.CheckHostName(text) != UriHostNameType.Unknown && !text.Contains("]:", StringComparison.Ordinal);
 
     private static bool IsHttps(Uri url) => url.Scheme == Uri.UriSchemeHttps;
 }

@@ -26,7 +26,7 @@ internal sealed partial class MemberCertificate : IAsyncDisposable
     {
         (_folder, _lifetime, _time, _logger) = (new(options.DataDirectory), trust.CertificateLifetime, options.TimeProvider, logger);
         var urls = options.AdvertiseClientUrls.Concat(options.InitialAdvertisePeerUrls).Concat(trust.Pod is { } pod ? [pod.Service] : []);
-        _hosts = [.. urls.Select(static url => url.IdnHost).Union(["localhost", "127.0.0.1"])];
+        _hosts = [.. urls.Select(static url => url.IdnHost).Union([.. trust.Hosts, "localhost", "127.0.0.1"])];
         _authority = _folder.ReadAuthority();
         TryRenew();
         _renewal = BackgroundTask.Start("renewing the certificate", RenewLaterAsync, _time, logger);

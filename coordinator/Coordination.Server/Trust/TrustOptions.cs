@@ -8,6 +8,9 @@ namespace Coordination.Server.Trust;
 /// <param name="Pod">The Secret that decides between creating and joining; null if the flags decide.</param>
 internal sealed record TrustOptions(string? Join, TimeSpan CertificateLifetime, PodOptions? Pod)
 {
+    /// <summary>Gets the hosts of the certificate beyond those of the member's URLs.</summary>
+    public IReadOnlyList<string> Hosts { get; init; } = [];
+
     /// <summary>Leaves the token out.</summary>
     public override string ToString() => Pod?.Secret ?? (Join is null ? "init" : "join");
 }

@@ -39,6 +39,18 @@ public sealed class InitTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_certificate_has_the_given_hosts_of_a_balancer()
+    {
+        await First.StartAsync("--init", "--certificate-hosts=Balancer.test, 10.0.0.9,[fd00::9],bücher.test");
+
+        using var certificate = First.ReadCertificate();
+        Assert.All(
+            ["balancer.test", "10.0.0.9", "fd00::9", "xn--bcher-kva.test", "127.0.0.1"],
+            host => Assert.True(certificate.MatchesHostname(host), host));
+        Assert.False(certificate.MatchesHostname("other.test"));
+    }
+
+    [Fact]
     public async Task The_clone_of_a_running_member_does_not_start()
     {
         var clone = _site.Add();
