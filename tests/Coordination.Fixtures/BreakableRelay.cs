@@ -41,6 +41,15 @@ public sealed class BreakableRelay : IAsyncDisposable
         }
     }
 
+    /// <summary>Drops all further bytes of the open connections, as a NAT gateway that has lost its state.</summary>
+    public void Silence()
+    {
+        foreach (var socket in _open.Keys)
+        {
+            _open[socket] = false;
+        }
+    }
+
     public void Mend() => _isCut = false;
 
     public async ValueTask DisposeAsync()
@@ -86,7 +95,7 @@ public sealed class BreakableRelay : IAsyncDisposable
         {
             while (await from.ReceiveAsync(buffer, _stop.Token) is > 0 and var count)
             {
-                for (var sent = 0; sent < count;)
+                for (var sent = 0; sent < count && _open[from];)
                 {
                     sent += await to.SendAsync(buffer.AsMemory(sent, count - sent), _stop.Token);
                 }

@@ -84,7 +84,7 @@ internal sealed class Candidacy(CoordinationNamespace store, Election election, 
         var (text, options) = (priority.ToString(CultureInfo.InvariantCulture), new PutOptions { Lease = session.Id });
         try
         {
-            await Retry.UntilAnsweredAsync(token => store.KeyValues.PutAsync(key, text, options, token), session.LostToken)
+            await store.KeyValues.When().Then(Operation.Put(key, text, options)).CommitUntilAnsweredAsync(session.LostToken)
                 .ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is LeaseNotFoundException or OperationCanceledException)
@@ -142,7 +142,7 @@ internal sealed class Candidacy(CoordinationNamespace store, Election election, 
                     ? Operation.Delete(_handoverKey)
                     : Operation.Put(_handoverKey, accepted, new PutOptions { KeepLease = true });
                 var write = store.KeyValues.When(Condition.ModRevision(_handoverKey, Comparison.Equal, stored!.ModRevision)).Then(step);
-                await Retry.UntilAnsweredAsync(write.CommitAsync, cancellationToken).ConfigureAwait(false);
+                await write.CommitUntilAnsweredAsync(cancellationToken).ConfigureAwait(false);
             }
             else if (place == 0 && queue.Count > 1 && IsSuccessor(queue[1]))
             {

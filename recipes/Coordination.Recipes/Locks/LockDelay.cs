@@ -31,9 +31,8 @@ internal sealed class LockDelay(CoordinationNamespace store, Key markerKey, Time
         var write = lease is null
             ? Operation.Delete(markerKey)
             : Operation.Put(markerKey, marker.Value, new PutOptions { Lease = lease.Id });
-        await Retry.UntilAnsweredAsync(
-            store.KeyValues.When(Condition.ModRevision(markerKey, Comparison.Equal, marker.ModRevision)).Then(write).CommitAsync,
-            cancellationToken).ConfigureAwait(false);
+        await store.KeyValues.When(Condition.ModRevision(markerKey, Comparison.Equal, marker.ModRevision)).Then(write)
+            .CommitUntilAnsweredAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Waits until the delay is over.</summary>
@@ -49,9 +48,8 @@ internal sealed class LockDelay(CoordinationNamespace store, Key markerKey, Time
             return;
         }
 
-        var written = await Retry.UntilAnsweredAsync(
-            store.KeyValues.When(holder.ExistsCondition).Then(Operation.Put(markerKey, MarkerOf(holder))).CommitAsync, cancellationToken)
-            .ConfigureAwait(false);
+        var written = await store.KeyValues.When(holder.ExistsCondition).Then(Operation.Put(markerKey, MarkerOf(holder)))
+            .CommitUntilAnsweredAsync(cancellationToken).ConfigureAwait(false);
         if (!written.Succeeded)
         {
             throw new LockLostException("The lock was lost while it was acquired.");
@@ -62,11 +60,10 @@ internal sealed class LockDelay(CoordinationNamespace store, Key markerKey, Time
     public Task LeaveAsync(OwnedKey holder, CancellationToken cancellationToken)
     {
         var leave = Operation.Delete(holder.Key);
-        return Retry.UntilAnsweredAsync(
-            store.KeyValues.When(holder.ExistsCondition, Condition.Value(markerKey, Comparison.Equal, MarkerOf(holder)))
-                .Then(leave, Operation.Delete(markerKey))
-                .Else(Operation.Transaction(store.KeyValues.When(holder.ExistsCondition).Then(leave))).CommitAsync,
-            cancellationToken);
+        return store.KeyValues.When(holder.ExistsCondition, Condition.Value(markerKey, Comparison.Equal, MarkerOf(holder)))
+            .Then(leave, Operation.Delete(markerKey))
+            .Else(Operation.Transaction(store.KeyValues.When(holder.ExistsCondition).Then(leave)))
+            .CommitUntilAnsweredAsync(cancellationToken);
     }
 
     private Value MarkerOf(OwnedKey holder) => JsonSerializer.SerializeToUtf8Bytes(

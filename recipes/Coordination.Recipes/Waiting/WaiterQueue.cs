@@ -178,7 +178,7 @@ internal sealed class WaiterQueue(CoordinationNamespace store, KeyRange ahead, i
     public Task LeaveAsync(OwnedKey waiter, CancellationToken cancellationToken)
     {
         var leave = store.KeyValues.When(waiter.ExistsCondition).Then(Operation.Delete(waiter.Key));
-        return Retry.UntilAnsweredAsync(token => leave.CommitRepeatablyAsync(onRetry: null, token), cancellationToken);
+        return leave.CommitUntilAnsweredAsync(cancellationToken);
     }
 
     /// <summary>Also watches the waiter's own key, so that a member without a table reports its removal as early as one with.</summary>

@@ -30,7 +30,8 @@ internal sealed class Endpoint : IDisposable
         }
         else
         {
-            _channel = Connect();
+            var step = Durations.TimerDue(options.AttemptTimeout / 4);
+            _channel = Connect(new SilenceGuard(VersionUrl, step, () => RespondsAsync(Durations.TimerDue(options.AttemptTimeout / 2))));
             calls = _channel.CreateCallInvoker();
         }
 
@@ -72,51 +73,57 @@ internal sealed class Endpoint : IDisposable
         ? Address
         : new Uri(Address.Scheme == "unix" ? "http://localhost" : "https://localhost");
 
+    private Uri VersionUrl => new(Url, "/version");
+
     /// <summary>Returns the sender of a partition's writes, which may share a call.</summary>
     public WriteBatcher WritesOf(uint partition) =>
         _writes.GetOrAdd(partition, static (_, self) => new WriteBatcher(self.Calls, self._servesBatches), this);
 
     /// <summary>
-    /// Returns a new connection for one stream, or null if the endpoint uses no network. When a NAT gateway drops its state, the shared
-    /// connection is silent until its ping times out. Closing that connection earlier would break the calls to a server that is only slow.
+    /// Returns a new connection for one stream, or null if the endpoint uses no network. A session with a short lease cannot wait until
+    /// the <see cref="SilenceGuard"/> has closed a silent connection.
     /// </summary>
-    public GrpcChannel? ConnectSeparately() => _channel is null ? null : Connect();
+    public GrpcChannel? ConnectSeparately() => _channel is null ? null : Connect(silence: null);
 
     /// <summary>Sends a request without a user on a temporary connection, so that the <see cref="ClusterPin"/> sees the response.</summary>
-    public async Task IdentifyAsync()
-    {
-        using var http = new HttpClient(CreateHandler(Address, _options))
-        {
-            DefaultRequestVersion = HttpVersion.Version20,
-            DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            Timeout = _options.RequestTimeout,
-        };
-        try
-        {
-            (await http.GetAsync(new Uri(Url, "/version"), HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false)).Dispose();
-        }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
-        {
-            // The first call to this endpoint identifies it, or reports the failure.
-        }
-    }
+    public Task IdentifyAsync() => RespondsAsync(_options.RequestTimeout);
 
     public void Dispose() => _channel?.Dispose();
 
-    private GrpcChannel Connect() => GrpcChannel.ForAddress(Url, new GrpcChannelOptions
+    private async Task<bool> RespondsAsync(TimeSpan timeout)
     {
-        HttpHandler = CreateHandler(Address, _options),
+        using var http = new HttpClient(CreateHandler(Address, _options, silence: null))
+        {
+            DefaultRequestVersion = HttpVersion.Version20,
+            DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Timeout = timeout.TotalMilliseconds <= int.MaxValue ? timeout : Timeout.InfiniteTimeSpan,
+        };
+        try
+        {
+            (await http.GetAsync(VersionUrl, HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false)).Dispose();
+            return true;
+        }
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        {
+            // The next call to this endpoint reports the failure.
+            return false;
+        }
+    }
+
+    private GrpcChannel Connect(SilenceGuard? silence) => GrpcChannel.ForAddress(Url, new GrpcChannelOptions
+    {
+        HttpHandler = CreateHandler(Address, _options, silence),
         DisposeHttpClient = true,
         MaxReceiveMessageSize = null,
         MaxSendMessageSize = null,
         MaxRetryAttempts = null,
     });
 
-    private HttpMessageHandler CreateHandler(Uri address, CoordinationClientOptions options)
+    private HttpMessageHandler CreateHandler(Uri address, CoordinationClientOptions options, SilenceGuard? silence)
     {
         var socket = EndpointAddress.FindSocketFile(address) is { } file ? new UnixDomainSocketEndPoint(file) : null;
         var tls = Url.Scheme == Uri.UriSchemeHttps ? options.TlsInUse : null;
-        var handler = new SocketsHttpHandler
+        HttpMessageHandler handler = new SocketsHttpHandler
         {
             UseProxy = false,
             EnableMultipleHttp2Connections = true,
@@ -139,9 +146,14 @@ internal sealed class Endpoint : IDisposable
                 }
 
                 options.ReloadTls?.Invoke();
-                return ConnectAsync((EndPoint?)socket ?? context.DnsEndPoint, tls, context.DnsEndPoint.Host, cancellationToken);
+                return ConnectAsync((EndPoint?)socket ?? context.DnsEndPoint, tls, context.DnsEndPoint.Host, cancellationToken, silence);
             },
         };
+        if (silence is not null)
+        {
+            (silence.InnerHandler, handler) = (handler, silence);
+        }
+
         return _pin is null ? handler : new ClusterGuard(_pin, address, _onPinned, handler);
     }
 
@@ -149,15 +161,17 @@ internal sealed class Endpoint : IDisposable
     /// Failures here surface in calls as the HTTP client's connection error or timeout, which mean that no request was sent.
     /// </summary>
     internal static async ValueTask<Stream> ConnectAsync(
-        EndPoint server, SslClientAuthenticationOptions? tls, string host, CancellationToken cancellationToken)
+        EndPoint server, SslClientAuthenticationOptions? tls, string host, CancellationToken cancellationToken,
+        SilenceGuard? silence = null)
     {
         var socket = server is UnixDomainSocketEndPoint
             ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
             : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        NetworkStream? connection = null;
         try
         {
             await socket.ConnectAsync(server, cancellationToken).ConfigureAwait(false);
-            var connection = new NetworkStream(socket, ownsSocket: true);
+            connection = silence?.Observe(socket) ?? new NetworkStream(socket, ownsSocket: true);
             return tls is null
                 ? connection
                 : await ClientHandshake.SecureAsync(connection, tls, host, SslApplicationProtocol.Http2, cancellationToken)
@@ -165,7 +179,7 @@ internal sealed class Endpoint : IDisposable
         }
         catch
         {
-            socket.Dispose();
+            ((IDisposable?)connection ?? socket).Dispose();
             throw;
         }
     }

@@ -65,6 +65,10 @@ public sealed class Transaction
     internal Task<TransactionResult> CommitRepeatablyAsync(Action? onRetry, CancellationToken cancellationToken) =>
         _client.CommitRepeatablyAsync(this, onRetry, cancellationToken);
 
+    /// <summary>Like <see cref="CommitRepeatablyAsync"/>, but continues through an outage.</summary>
+    internal Task<TransactionResult> CommitUntilAnsweredAsync(CancellationToken cancellationToken) =>
+        Retry.UntilAnsweredAsync(token => CommitRepeatablyAsync(onRetry: null, token), cancellationToken);
+
     internal bool IsRead() =>
         Array.TrueForAll(_then, operation => operation.IsRead) && Array.TrueForAll(_else, operation => operation.IsRead);
 

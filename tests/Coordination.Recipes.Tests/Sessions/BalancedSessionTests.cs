@@ -12,6 +12,8 @@ public sealed class BalancedSessionTests
 
     private static readonly LockOptions Options = new() { TimeToLive = TimeSpan.FromSeconds(9) };
 
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -19,6 +21,51 @@ public sealed class BalancedSessionTests
 
     [Theory, InlineData(BalancerMode.Tcp), InlineData(BalancerMode.Http2Only)]
     public Task Other_kinds_of_balancer_work_in_the_same_way(BalancerMode mode) => FreezeFollower(mode);
+
+    /// <summary>New leases and delay markers are unary calls, whose connection can lead to another member than the session.</summary>
+    [Theory, InlineData(BalancerMode.Tcp), InlineData(BalancerMode.Http)]
+    public async Task Locks_that_need_unary_calls_wait_neither_for_a_ping_nor_for_the_request_timeout(BalancerMode mode)
+    {
+        await using var cluster = new ServerCluster(ServerCommand.Coordinator, size: 3);
+        await cluster.StartAll(Cancelled);
+        await using var balancer = await Balancer.Start(cluster, mode);
+        var follower = await FindFollower(cluster);
+        var clients = Enumerable.Range(0, Names).Select(_ => new CoordinationClient(CreatePatientOptions(balancer.Url))).ToList();
+        try
+        {
+            // One after the other, so that the balancer spreads these connections evenly.
+            foreach (var client in clients)
+            {
+                await client.KeyValues.GetAsync("any", cancellationToken: Cancelled);
+            }
+
+            await Task.WhenAll(clients.Select((client, name) => LockOnce(client, name, seconds: 60)));
+            cluster.Send(follower, Signal.Stop);
+
+            // Another time to live needs a new lease.
+            await Task.WhenAll(clients.Select((client, name) => LockOnce(client, name, seconds: 61))).WaitAsync(Patience / 2, Cancelled);
+        }
+        finally
+        {
+            cluster.Send(follower, Signal.Continue);
+            await Task.WhenAll(clients.Select(static client => client.DisposeAsync().AsTask()));
+        }
+
+        static async Task LockOnce(CoordinationClient client, int name, int seconds)
+        {
+            var options = new LockOptions { TimeToLive = TimeSpan.FromSeconds(seconds), LockDelay = Patience };
+            await using var held = await client.Locks.AcquireAsync($"{name}", options, Cancelled);
+            Assert.False(held.IsLost);
+        }
+    }
+
+    private static CoordinationClientOptions CreatePatientOptions(string endpoint) => new()
+    {
+        TextEndpoints = { endpoint },
+        AttemptTimeout = TimeSpan.FromSeconds(1),
+        RequestTimeout = Patience,
+        KeepAlivePingDelay = Patience,
+    };
 
     /// <summary>Each client has its own session, and there are enough of them that some use each member.</summary>
     private static async Task FreezeFollower(BalancerMode mode)
