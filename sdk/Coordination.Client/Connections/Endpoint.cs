@@ -11,7 +11,7 @@ namespace Coordination.Client;
 /// <summary>A server and its connections. They are opened on first use, and again after they broke.</summary>
 internal sealed class Endpoint : IDisposable
 {
-    private readonly GrpcChannel? _channel;
+    private readonly SharedChannel? _channel;
     private readonly CoordinationClientOptions _options;
     private readonly ClusterPin? _pin;
     private readonly Action<Uri>? _onPinned;
@@ -30,9 +30,7 @@ internal sealed class Endpoint : IDisposable
         }
         else
         {
-            var step = Durations.TimerDue(options.AttemptTimeout / 4);
-            _channel = Connect(new SilenceGuard(VersionUrl, step, () => RespondsAsync(Durations.TimerDue(options.AttemptTimeout / 2))));
-            calls = _channel.CreateCallInvoker();
+            calls = _channel = new SharedChannel(Url, () => CreateHandler(address, options), options.AttemptTimeout / 2);
         }
 
         Calls = calls;
@@ -73,57 +71,48 @@ internal sealed class Endpoint : IDisposable
         ? Address
         : new Uri(Address.Scheme == "unix" ? "http://localhost" : "https://localhost");
 
-    private Uri VersionUrl => new(Url, "/version");
-
     /// <summary>Returns the sender of a partition's writes, which may share a call.</summary>
     public WriteBatcher WritesOf(uint partition) =>
         _writes.GetOrAdd(partition, static (_, self) => new WriteBatcher(self.Calls, self._servesBatches), this);
 
     /// <summary>
-    /// Returns a new connection for one stream, or null if the endpoint uses no network. A session with a short lease cannot wait until
-    /// the <see cref="SilenceGuard"/> has closed a silent connection.
+    /// Returns a new connection for one stream, or null if the endpoint uses no network. A session with a short lease tries several at
+    /// once, and cannot wait for the replacement of the shared connection.
     /// </summary>
-    public GrpcChannel? ConnectSeparately() => _channel is null ? null : Connect(silence: null);
+    public GrpcChannel? ConnectSeparately() => _channel is null ? null : SharedChannel.Open(Url, CreateHandler(Address, _options));
+
+    /// <inheritdoc cref="SharedChannel.OnServed"/>
+    public void OnServed() => _channel?.OnServed();
+
+    /// <inheritdoc cref="SharedChannel.OnFailure"/>
+    public void OnFailure(TimeSpan duration) => _channel?.OnFailure(duration);
 
     /// <summary>Sends a request without a user on a temporary connection, so that the <see cref="ClusterPin"/> sees the response.</summary>
-    public Task IdentifyAsync() => RespondsAsync(_options.RequestTimeout);
-
-    public void Dispose() => _channel?.Dispose();
-
-    private async Task<bool> RespondsAsync(TimeSpan timeout)
+    public async Task IdentifyAsync()
     {
-        using var http = new HttpClient(CreateHandler(Address, _options, silence: null))
+        using var http = new HttpClient(CreateHandler(Address, _options))
         {
             DefaultRequestVersion = HttpVersion.Version20,
             DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            Timeout = timeout.TotalMilliseconds <= int.MaxValue ? timeout : Timeout.InfiniteTimeSpan,
+            Timeout = _options.RequestTimeout,
         };
         try
         {
-            (await http.GetAsync(VersionUrl, HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false)).Dispose();
-            return true;
+            (await http.GetAsync(new Uri(Url, "/version"), HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false)).Dispose();
         }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
-            // The next call to this endpoint reports the failure.
-            return false;
+            // The first call to this endpoint identifies it, or reports the failure.
         }
     }
 
-    private GrpcChannel Connect(SilenceGuard? silence) => GrpcChannel.ForAddress(Url, new GrpcChannelOptions
-    {
-        HttpHandler = CreateHandler(Address, _options, silence),
-        DisposeHttpClient = true,
-        MaxReceiveMessageSize = null,
-        MaxSendMessageSize = null,
-        MaxRetryAttempts = null,
-    });
+    public void Dispose() => _channel?.Dispose();
 
-    private HttpMessageHandler CreateHandler(Uri address, CoordinationClientOptions options, SilenceGuard? silence)
+    private HttpMessageHandler CreateHandler(Uri address, CoordinationClientOptions options)
     {
         var socket = EndpointAddress.FindSocketFile(address) is { } file ? new UnixDomainSocketEndPoint(file) : null;
         var tls = Url.Scheme == Uri.UriSchemeHttps ? options.TlsInUse : null;
-        HttpMessageHandler handler = new SocketsHttpHandler
+        var handler = new SocketsHttpHandler
         {
             UseProxy = false,
             EnableMultipleHttp2Connections = true,
@@ -146,14 +135,9 @@ internal sealed class Endpoint : IDisposable
                 }
 
                 options.ReloadTls?.Invoke();
-                return ConnectAsync((EndPoint?)socket ?? context.DnsEndPoint, tls, context.DnsEndPoint.Host, cancellationToken, silence);
+                return ConnectAsync((EndPoint?)socket ?? context.DnsEndPoint, tls, context.DnsEndPoint.Host, cancellationToken);
             },
         };
-        if (silence is not null)
-        {
-            (silence.InnerHandler, handler) = (handler, silence);
-        }
-
         return _pin is null ? handler : new ClusterGuard(_pin, address, _onPinned, handler);
     }
 
@@ -161,17 +145,15 @@ internal sealed class Endpoint : IDisposable
     /// Failures here surface in calls as the HTTP client's connection error or timeout, which mean that no request was sent.
     /// </summary>
     internal static async ValueTask<Stream> ConnectAsync(
-        EndPoint server, SslClientAuthenticationOptions? tls, string host, CancellationToken cancellationToken,
-        SilenceGuard? silence = null)
+        EndPoint server, SslClientAuthenticationOptions? tls, string host, CancellationToken cancellationToken)
     {
         var socket = server is UnixDomainSocketEndPoint
             ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
             : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        NetworkStream? connection = null;
         try
         {
             await socket.ConnectAsync(server, cancellationToken).ConfigureAwait(false);
-            connection = silence?.Observe(socket) ?? new NetworkStream(socket, ownsSocket: true);
+            var connection = new NetworkStream(socket, ownsSocket: true);
             return tls is null
                 ? connection
                 : await ClientHandshake.SecureAsync(connection, tls, host, SslApplicationProtocol.Http2, cancellationToken)
@@ -179,7 +161,7 @@ internal sealed class Endpoint : IDisposable
         }
         catch
         {
-            ((IDisposable?)connection ?? socket).Dispose();
+            socket.Dispose();
             throw;
         }
     }

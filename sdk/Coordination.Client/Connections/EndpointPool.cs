@@ -235,6 +235,7 @@ internal sealed class EndpointPool : IDisposable
         lock (_lock)
         {
             var (known, now) = (_known[address], Now);
+            known.Endpoint.OnFailure(duration);
             _outage.Fail(now, $"{address}: {reason}", duration);
             (known.IsNear, known.LastFailure) = (false, ++_failures);
             if (known.AvoidedUntil > now && known.Failures > 0)

@@ -48,7 +48,10 @@ internal sealed class UnaryCaller
         _write = new(() => Build(time, requestTimeout, attemptTimeout: null));
         _time = time;
         _userName = options.User?.Name;
+        Pages = new PageLimit(attemptTimeout);
     }
+
+    public PageLimit Pages { get; }
 
     /// <param name="rpc">The method.</param>
     /// <param name="call">A function that starts the call on an endpoint.</param>
@@ -154,6 +157,11 @@ internal sealed class UnaryCaller
                 using var running = call(endpoint, new CallOptions(progress.Select(headers), cancellationToken: cancellationToken));
                 var response = await running.ResponseAsync.ConfigureAwait(false);
                 _endpoints.ReportAnswer(endpoint);
+                if (progress.NeedsLeader)
+                {
+                    endpoint.OnServed();
+                }
+
                 return response;
             }
             catch (Exception error) when (
