@@ -24,6 +24,9 @@ public sealed class BreakableRelay : IAsyncDisposable
     /// <summary>Gets the number of bytes that were sent to clients.</summary>
     public long Delivered => Interlocked.Read(ref _delivered);
 
+    /// <summary>Gets or sets the speed of each direction of a connection; null for no limit.</summary>
+    public int? BytesPerSecond { get; set; }
+
     public static BreakableRelay Start(string url)
     {
         var relay = new BreakableRelay(new Uri(url));
@@ -101,6 +104,7 @@ public sealed class BreakableRelay : IAsyncDisposable
                 }
 
                 tell(count);
+                await Task.Delay(BytesPerSecond is { } rate ? TimeSpan.FromSeconds(1) * count / rate : TimeSpan.Zero, _stop.Token);
             }
         }
         catch (Exception end) when (end is OperationCanceledException or SocketException or ObjectDisposedException)

@@ -78,7 +78,9 @@ public sealed class KeyValueClient
             Protocol.Etcd.RangeResponse response;
             try
             {
-                response = await RangeAsync(request, cancellationToken).ConfigureAwait(false);
+                response = await _caller.CallAsync(
+                    Rpc.Range, (endpoint, call) => _caller.Pages.Read(endpoint.KeyValues, request, call), cancellationToken,
+                    requireLeader: !request.Serializable, request).ConfigureAwait(false);
             }
             catch (RequestRefusedException refusal) when (request.Limit > 1 && CallFailure.IsResponseTooLarge(refusal))
             {
