@@ -319,6 +319,9 @@ public sealed class PartitionReplica
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
     internal Task HandOverLeadershipAsync(Func<ulong, bool> accepts) => _transfer.ToAnyoneAsync(accepts);
 
+    /// <inheritdoc cref="ReplicaLoop.HaltAsync"/>
+    internal Task HaltAsync() => _loop.HaltAsync();
+
     /// <summary>Returns whether another member leads, and it and a majority without this member have disk space.</summary>
     internal bool CanOthersContinue() => _loop.Published is { IsLeader: false, Leader: not 0 and var leader }
         && _disks?.CanOthersContinue(leader, GetMembers().Voters) == true;

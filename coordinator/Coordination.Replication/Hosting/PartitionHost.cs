@@ -388,6 +388,15 @@ public sealed class PartitionHost : IAsyncDisposable
         }
     }
 
+    /// <summary>Ends all pending and further calls with <see cref="ProposalEnd.Stopped"/>, without waiting. Views stay readable.</summary>
+    public void Halt()
+    {
+        foreach (var replica in Partitions)
+        {
+            _ = replica.HaltAsync();
+        }
+    }
+
     /// <summary>
     /// Stops the host. Pending calls end with <see cref="ProposalEnd.Stopped"/>. The state is made durable, so that the next start applies
     /// no entries again.

@@ -270,6 +270,12 @@ public sealed partial class CoordinatorNode : IAsyncDisposable
     private async Task<Exception> LogFailureAsync(bool expectsRemoval)
     {
         var failure = await _foundation.Ended;
+        if (!_foundation.Store.Failed.IsCompleted)
+        {
+            // The other members reject this one, so nothing would complete its pending calls. Their clients continue elsewhere.
+            _foundation.Store.Halt();
+        }
+
         if (failure is not MemberRemovedException)
         {
             Log.Failed(_logger, failure);

@@ -35,6 +35,9 @@ public sealed class RemovedMemberTests
             new RangeRequest { Key = new Key("a").ToByteString() }, new Metadata { { "hasleader", "true" } },
             DateTime.UtcNow.AddSeconds(5), Token);
         Assert.Equal("etcdserver: no leader", (await Assert.ThrowsAsync<RpcException>(() => read.ResponseAsync)).Status.Detail);
+        using var write = new KV.KVClient(cluster.Channel(removed)).PutAsync(
+            new PutRequest { Key = new Key("a").ToByteString() }, deadline: DateTime.UtcNow.AddSeconds(5), cancellationToken: Token);
+        Assert.Equal("etcdserver: server stopped", (await Assert.ThrowsAsync<RpcException>(() => write.ResponseAsync)).Status.Detail);
         await Eventually.Holds(() => client.Connections.Session.Address != cluster[removed].ClientUrl);
         await using var next = await client.Locks.AcquireAsync("b", cancellationToken: Token);
         Assert.False(held.IsLost);
