@@ -204,11 +204,18 @@ public sealed class CommandLineTests
 
     [Theory]
     [InlineData("multiple discovery", "--discovery-srv=a.test", "--initial-cluster=default=http://localhost:2380")]
-    [InlineData("without a scheme, port or wildcard", "--init", "--address=10.0.0.1", "--certificate-hosts=balancer.test:2379")]
     [InlineData("multiple discovery or bootstrap flags are set", "--discovery-srv=a.test", "--discovery-token=t")]
     [InlineData("--discovery-token and --discovery-endpoints belong together", "--discovery-token=t")]
     public void Contradicting_ways_to_find_members_are_refused(string message, params string[] arguments) =>
         Assert.StartsWith(message, Configurations.Refuse(arguments), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("balancer.test:2379")]
+    [InlineData("https://balancer.test")]
+    [InlineData("*.test")]
+    public void A_certificate_takes_only_hosts(string host) => Assert.Contains(
+        "without a scheme, port or wildcard", Configurations.Refuse("--init", "--address=10.0.0.1", $"--certificate-hosts={host}"),
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("--help")]
