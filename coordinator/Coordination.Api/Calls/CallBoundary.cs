@@ -5,7 +5,6 @@ using Coordination.Api.Audit;
 using Coordination.Api.Requests.Space;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
-using Coordination.Replication;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
@@ -20,7 +19,7 @@ namespace Coordination.Api.Calls;
 internal sealed partial class CallBoundary(
     LeaderMonitor leaders, ClientVersions versions, CallerIdentification callers, AccessMetrics metrics, UserLimits limits,
     AuditLog audit, WitnessCalls witness, EtcdServiceOptions options, TimeProvider time, IHostApplicationLifetime lifetime,
-    ClientMemory memory, OverloadGate gate, PartitionReplica home, ApplicationAccounts accounts, ILogger<CallBoundary> logger)
+    ClientMemory memory, OverloadGate gate, LongBypass bypass, ApplicationAccounts accounts, ILogger<CallBoundary> logger)
 {
     public const string RequireLeaderHeader = "hasleader";
 
@@ -170,8 +169,7 @@ internal sealed partial class CallBoundary(
             binding,
             async (caller, ended) =>
             {
-                // The wait would miss its turn, because this member gets no events. Another one can continue it.
-                var bypassed = home.Bypassed;
+                var bypassed = bypass.Token;
                 using var waiting = CancellationTokenSource.CreateLinkedTokenSource(ended, bypassed);
                 try
                 {

@@ -6,7 +6,7 @@ namespace Coordination.Api.Calls;
 /// </summary>
 internal sealed class LeaderMonitor : IDisposable
 {
-    private const int MissesMax = 3;
+    public const int MissesMax = 3;
 
     private readonly Func<bool> _hasLeader;
     private readonly ITimer _timer;

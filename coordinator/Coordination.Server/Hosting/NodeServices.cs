@@ -222,6 +222,7 @@ internal static class NodeServices
                 () => replica.HasLeader, provider.GetRequiredService<EtcdServiceOptions>().ElectionTimeout,
                 provider.GetRequiredService<TimeProvider>());
         });
+        services.AddSingleton<LongBypass>();
         services.AddSingleton<WitnessCalls>();
         services.AddSingleton(static provider => OverloadGate.ForThreadPool(provider.GetRequiredService<ILogger<OverloadGate>>()));
         services.AddSingleton<CallBoundary>();
