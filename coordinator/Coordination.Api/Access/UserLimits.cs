@@ -1,7 +1,10 @@
 using System.Collections.Frozen;
 using System.Threading.RateLimiting;
+using Coordination.Api.Admission;
 using Coordination.Partitioning.Access;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
+using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -59,7 +62,8 @@ internal sealed class UserLimits(EtcdServiceOptions options) : IDisposable
     {
         if (_bytes is not null && message is IMessage counted && FindLimited(caller) is { } user)
         {
-            OnBytes(user, counted.CalculateSize());
+            var streamed = message is RangeResponse ? (CallMemory.Current as HttpCallMemory)?.Streamed : null;
+            OnBytes(user, (long)counted.CalculateSize() + (streamed?.Length ?? 0));
         }
     }
 

@@ -1,6 +1,8 @@
 using Coordination.Api.Applications;
+using Coordination.Api.Requests.Work;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
+using Coordination.Protocol.Etcd;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Admission;
@@ -32,6 +34,14 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     public override long SparedDataBytes => _application?.WatchBytes ?? 0;
 
     public override bool HasBacklog => _connection?.Buffers?.HasBacklog == true;
+
+    /// <summary>Gets or sets the request whose response can be a <see cref="StreamedRange"/>; null for none.</summary>
+    public RangeRequest? StreamableRequest { get; set; }
+
+    /// <summary>Gets or sets the keys of the response, if they are read while it is sent.</summary>
+    public StreamedRange? Streamed { get; set; }
+
+    public CancellationToken Aborted => features.GetRequiredFeature<IHttpRequestLifetimeFeature>().RequestAborted;
 
     /// <summary>Counts the watches and waits of this call, with their messages, for an application.</summary>
     public void ChargeTo(ApplicationAccount application)

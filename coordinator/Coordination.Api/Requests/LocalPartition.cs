@@ -1,3 +1,4 @@
+using Coordination.Api.Admission;
 using Coordination.Api.Applications;
 using Coordination.Api.Requests.Checks;
 using Coordination.Api.Requests.Space;
@@ -73,7 +74,18 @@ internal sealed class LocalPartition(
         while (true)
         {
             Admit(view.Access.CheckRead(caller, operation.Range));
-            var (error, result) = await reads.ReadAsync(view, operation).ConfigureAwait(false);
+            ApplyError error;
+            OperationResult? result;
+            try
+            {
+                (error, result) = await reads.ReadAsync(view, operation).ConfigureAwait(false);
+            }
+            catch (RefusedException refusal) when (refusal.Refusal == MemoryRefusals.ResponseTooLarge && StreamedRange.CanRead(operation)
+                && CallMemory.Current is HttpCallMemory call && ReferenceEquals(call.StreamableRequest, request))
+            {
+                (error, result) = await reads.StreamAsync(replica, view, operation, call).ConfigureAwait(false);
+            }
+
             if (error == ApplyError.None)
             {
                 return ResponseTranslation.ToResponse((RangeResult)result!, Header(view.Revision));

@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Coordination.Api.Admission;
+using Coordination.Api.Requests.Work;
 using Coordination.Api.Watching;
 using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 
@@ -33,10 +35,51 @@ internal sealed class LargeResponseWriter(PipeWriter body, CallMemory call)
         await FlushAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Sends a response whose keys are read meanwhile. If that fails, it aborts the call, since the message has begun.</summary>
+    /// <exception cref="IOException">The call has ended.</exception>
+    public async Task WriteAsync(RangeResponse range, StreamedRange keys)
+    {
+        var left = keys.Count;
+        new RangeResponse { Header = range.Header }.WriteTo(body);
+        try
+        {
+            await foreach (var part in keys.ReadAsync().ConfigureAwait(false))
+            {
+                left -= part.Count;
+                await WriteAsync(part).ConfigureAwait(false);
+                call.OnWorking();
+            }
+        }
+        catch (RefusedException)
+        {
+            // The revision was compacted, or the member is busy. Keys are missing, as if they had moved to another partition.
+        }
+
+        if (left != 0)
+        {
+            call.Abort();
+            throw new IOException("The keys of the response are no longer available.");
+        }
+
+        range.Header = null;
+        WriteRest(range);
+        await FlushAsync().ConfigureAwait(false);
+    }
+
     private async Task WriteAsync(RangeResponse range)
     {
         new RangeResponse { Header = range.Header }.WriteTo(body);
-        foreach (var key in range.Kvs)
+        await WriteAsync(range.Kvs).ConfigureAwait(false);
+
+        // The remaining fields, including those of a newer member that this one does not know.
+        range.Header = null;
+        range.Kvs.Clear();
+        WriteRest(range);
+    }
+
+    private async Task WriteAsync(IEnumerable<KeyValue> keys)
+    {
+        foreach (var key in keys)
         {
             var length = key.CalculateSize();
             WriteHead(RangeResponse.KvsFieldNumber, length);
@@ -53,11 +96,6 @@ internal sealed class LargeResponseWriter(PipeWriter body, CallMemory call)
                 await FlushAsync().ConfigureAwait(false);
             }
         }
-
-        // The remaining fields, including those of a newer member that this one does not know.
-        range.Header = null;
-        range.Kvs.Clear();
-        WriteRest(range);
     }
 
     private async Task WriteAsync(KeyValue key)

@@ -45,6 +45,7 @@ internal sealed class MessageMethod<TRequest, TResponse>(
                 call.Enter();
             }
 
+            call.StreamableRequest = request is RangeRequest range && !CanAskForLess(range, features) ? range : null;
             var response = await method(request, features).ConfigureAwait(false);
             await UnaryCall.WriteAsync(features, response, call, binding.Counters).ConfigureAwait(false);
         }
@@ -65,4 +66,9 @@ internal sealed class MessageMethod<TRequest, TResponse>(
             // The client has disconnected or cancelled the call.
         }
     }
+
+    /// <summary>The .NET clients of all releases read smaller pages after a refusal, and would time out on a very large one.</summary>
+    private static bool CanAskForLess(RangeRequest request, IFeatureCollection features) => request.Limit > 1
+        && features.GetRequiredFeature<IHttpRequestFeature>().Headers.UserAgent is [{ } agent]
+        && agent.StartsWith("grpc-dotnet", StringComparison.Ordinal);
 }

@@ -95,7 +95,7 @@ internal static class UnaryCall
     }
 
     /// <summary>Writes the response, and counts its bytes. A small one is sent when the request ends.</summary>
-    public static Task WriteAsync<T>(IFeatureCollection features, T message, CallMemory call, MethodCounters counters)
+    public static Task WriteAsync<T>(IFeatureCollection features, T message, HttpCallMemory call, MethodCounters counters)
         where T : class, IMessage<T>, IBufferMessage
     {
         var length = message.CalculateSize();
@@ -108,11 +108,17 @@ internal static class UnaryCall
         features.GetRequiredFeature<IHttpResponseFeature>().Headers.ContentType = ContentType;
         features.GetRequiredFeature<IHttpResponseTrailersFeature>().Trailers[StatusHeader] = Succeeded;
         var body = features.GetRequiredFeature<IHttpResponseBodyFeature>().Writer;
+        length += call.Streamed?.Length ?? 0;
         counters.OnSentBytes(length);
         var prefix = body.GetSpan(PrefixBytes);
         prefix[0] = 0;
         BinaryPrimitives.WriteInt32BigEndian(prefix[1..], length);
         body.Advance(PrefixBytes);
+        if (call.Streamed is { } streamed)
+        {
+            return new LargeResponseWriter(body, call).WriteAsync((RangeResponse)(IMessage)message, streamed);
+        }
+
         if (length >= ClientMemory.LargeBytesMin)
         {
             return new LargeResponseWriter(body, call).WriteAsync(message, length);

@@ -1,6 +1,8 @@
+using Coordination.Api.Admission;
 using Coordination.Api.Requests.Checks;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
+using Coordination.Replication;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
@@ -72,6 +74,24 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
             reserved = Math.Max(budget.Bytes, Math.Min(2 * budget.BytesMax, possible));
             await call.TakeAsync(reserved).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Prepares a range that is too large for <see cref="ReadAsync"/>. The result has no keys, because the call has them.</summary>
+    /// <exception cref="RefusedException">See <see cref="StreamedRange.MeasureAsync"/>.</exception>
+    public async Task<(ApplyError Error, OperationResult? Result)> StreamAsync(
+        PartitionReplica replica, StoreView view, RangeOperation range, HttpCallMemory call)
+    {
+        var (error, counted) = await ReadAsync(view, range with { CountOnly = true }).ConfigureAwait(false);
+        if (error != ApplyError.None)
+        {
+            return (error, null);
+        }
+
+        var streamed = new StreamedRange(replica, range with { Revision = range.Revision > 0 ? range.Revision : view.Revision }, _threads);
+        await streamed.MeasureAsync(call, options.MaxRequestBytes).ConfigureAwait(false);
+        var count = ((RangeResult)counted!).Count;
+        call.Streamed = streamed;
+        return (ApplyError.None, new RangeResult([], count, count > streamed.Count));
     }
 
     private static (ApplyError Error, OperationResult? Result) Read(StoreView view, Operation operation, ResultBudget budget)
