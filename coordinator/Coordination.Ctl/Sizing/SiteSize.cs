@@ -13,7 +13,9 @@ internal sealed record SiteSize
     private const int LeaseMemoryBytes = 320 + 56;
     private const int ChangeMemoryBytes = 14;
     private const int WatchMemoryBytes = 1_500;
-    private const int ConnectionMemoryBytes = 59_000;
+
+    /// <summary>A session with TLS takes 67 kB, and a member keeps a quarter of its memory for other work.</summary>
+    private const int ConnectionMemoryBytes = 90_000;
     private const int PartitionMemoryBytes = 95_000;
     private const long EmptyMemberBytes = 256L << 20;
     internal const long QuotaBytesDefault = 2L << 30;
