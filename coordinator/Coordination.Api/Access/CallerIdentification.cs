@@ -1,3 +1,4 @@
+using Coordination.Api.Admission;
 using Coordination.Partitioning.Access;
 using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Stores;
@@ -27,8 +28,12 @@ internal sealed class CallerIdentification(AccessControl access, SignedInUsers u
 
     /// <summary>Finds the user of a request. While access control is disabled, all callers are anonymous.</summary>
     /// <exception cref="Grpc.Core.RpcException">The token is invalid or has expired, or this member's users are outdated.</exception>
-    public ValueTask<Caller> IdentifyAsync(IFeatureCollection features) =>
-        access.MayBeOutdated ? ConfirmAndFindAsync(features) : FindAsync(features);
+    public ValueTask<Caller> IdentifyAsync(IFeatureCollection features)
+    {
+        var connection = features.Get<ConnectionMemory>();
+        var caller = access.MayBeOutdated ? ConfirmAndFindAsync(features) : FindAsync(features);
+        return connection is { HasCaller: false } ? MarkAsync(caller, connection) : caller;
+    }
 
     /// <summary>Describes the sender of a request that signs a user in.</summary>
     public Caller Describe(IFeatureCollection features) =>
@@ -37,6 +42,17 @@ internal sealed class CallerIdentification(AccessControl access, SignedInUsers u
     /// <summary>Browsers send the certificate of their user also with requests that a page of another site makes.</summary>
     private static bool IsFromOtherSite(IHeaderDictionary headers) =>
         headers.TryGetValue("Sec-Fetch-Site", out var site) && site.ToString() is ("cross-site" or "same-site");
+
+    private async ValueTask<Caller> MarkAsync(ValueTask<Caller> finding, ConnectionMemory connection)
+    {
+        var caller = await finding.ConfigureAwait(false);
+        if (caller.User is not null || !access.IsEnabled)
+        {
+            connection.HasCaller = true;
+        }
+
+        return caller;
+    }
 
     /// <summary>A lagging member still reaches the others, so a former administrator could act on the cluster through it.</summary>
     private async ValueTask<Caller> ConfirmAndFindAsync(IFeatureCollection features)

@@ -27,6 +27,7 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     private ApplicationAccount? _application;
     private int _bytes;
     private long _watchBytes;
+    private bool _isSession;
 
     public override long SparedBytes => Math.Max((_connection?.Bytes ?? 0) / SparedPart, SparedDataBytes);
 
@@ -42,6 +43,15 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     public StreamedRange? Streamed { get; set; }
 
     public CancellationToken Aborted => features.GetRequiredFeature<IHttpRequestLifetimeFeature>().RequestAborted;
+
+    /// <summary>Counts this stream of renewals and its connection as a session, until the call ends.</summary>
+    public void BeginSession()
+    {
+        lock (_lock)
+        {
+            _isSession = _isSession || (_bytes > 0 && _connection?.TryBeginSession(_bytes) == true);
+        }
+    }
 
     /// <summary>Counts the watches and waits of this call, with their messages, for an application.</summary>
     public void ChargeTo(ApplicationAccount application)
@@ -114,6 +124,12 @@ internal sealed class HttpCallMemory(ClientMemory memory, int copies, IFeatureCo
     {
         lock (_lock)
         {
+            if (_isSession)
+            {
+                _isSession = false;
+                _connection!.EndSession();
+            }
+
             Memory.Return(MemoryUse.Call, _bytes);
             _connection?.Add(-_bytes);
             _bytes = 0;

@@ -240,6 +240,7 @@ internal sealed partial class CallBoundary(
             using var eviction = evicted.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), ended);
             using var watch = binding.IsWatch && limits.IsOn ? limits.OpenWatch(caller) : null;
             using var wait = binding.IsRenewal ? null : CallMemory.Current?.OpenWatch(HttpAdmission.RecipeWaitBytes);
+            (binding.IsRenewal ? CallMemory.Current as HttpCallMemory : null)?.BeginSession();
             await method(caller, ended.Token).ConfigureAwait(false);
             if (record is not null)
             {

@@ -26,7 +26,7 @@ internal sealed class LockStreamCall(
     private const int ReservationStep = 4 << 10;
 
     private readonly LockStreamServer _server = new(store.PartitionOf, waiters);
-    private readonly Reservation _reserved = new(memory, MemoryUse.Watch, CallMemory.Current);
+    private readonly Reservation _reserved = new(memory, MemoryUse.Lock, CallMemory.Current);
     private readonly SemaphoreSlim _readerTurn = new(0);
 
     /// <summary>The running steps and renewals, and the loop. The last of them returns the memory.</summary>

@@ -9,7 +9,7 @@ namespace Coordination.Partitioning.Memory;
 /// <summary>
 /// The memory that a member has for its clients: what keys, logs and caches leave of the heap. Open things (connections, calls, watches)
 /// and data (large requests and responses) are counted separately. Neither can take everything, so small requests still succeed when
-/// one of them is at its limit. Thread-safe.
+/// one of them is at its limit. Both share what sessions leave, and idle connections are closed before anything is refused. Thread-safe.
 /// </summary>
 /// <param name="measure">Returns the current capacity in bytes.</param>
 /// <param name="timeout">How long a call waits for memory.</param>
@@ -20,6 +20,9 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
 {
     /// <summary>Less data is a part of the memory of its call, and is not counted.</summary>
     public const int LargeBytesMin = 16 << 10;
+
+    /// <summary>The memory of a connection with TLS, which is mostly outside of the heap. Without TLS, it is half as much.</summary>
+    public const int SecuredConnectionBytes = 32 << 10;
 
     /// <summary>A call without progress for this time is aborted if others need its memory.</summary>
     public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(5);
@@ -32,6 +35,9 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
 
     private const int HeapDelaysMax = 4;
 
+    /// <summary>The part of the capacity that sessions can take before the limits of all other uses are calculated.</summary>
+    private const int SessionsPercentMax = 70;
+
     private static readonly TimeSpan StallCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<Reservation, CallMemory> _holders = new();
@@ -41,6 +47,7 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     private long _measureAt;
     private long _warnAt;
     private long _openBytes;
+    private long _sessionBytes;
     private long _dataBytes;
     private long _bufferedBytes;
 
@@ -52,7 +59,9 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
 
     public TimeProvider Time => time;
 
-    public long UsedBytes => Volatile.Read(ref _openBytes) + Volatile.Read(ref _dataBytes);
+    public ClientConnections Connections { get; } = new(time);
+
+    public long UsedBytes => OpenAndSessionBytes + Volatile.Read(ref _dataBytes);
 
     /// <summary>Gets the size of the buffers in connections. It overlaps with the reservations.</summary>
     public long BufferedBytes => Volatile.Read(ref _bufferedBytes);
@@ -73,16 +82,22 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     }
 
     /// <summary>Gets a value that indicates whether so many streams are open that their buffers must be small.</summary>
-    public bool IsCrowded => Volatile.Read(ref _openBytes) > Capacity / 16;
+    public bool IsCrowded => OpenAndSessionBytes > Capacity / 16;
+
+    private long OpenAndSessionBytes => Volatile.Read(ref _openBytes) + Volatile.Read(ref _sessionBytes);
+
+    /// <summary>Gets what sessions leave. Calls must still work if the capacity has shrunk since the sessions began.</summary>
+    private long SharedCapacity => Math.Max(Capacity - Volatile.Read(ref _sessionBytes), Capacity / 8);
 
     /// <summary>Returns the size of all open things, or of all data, up to which a use is admitted.</summary>
     public long LimitOf(MemoryUse use) => use switch
     {
-        MemoryUse.Watch => Capacity / 100 * 60,
-        MemoryUse.Stream => Capacity / 100 * 75,
-        MemoryUse.Call => Capacity / 100 * 85,
-        MemoryUse.Result => Math.Max(0, Capacity - Volatile.Read(ref _openBytes)) / 100 * 70,
-        MemoryUse.Message => Math.Max(0, Capacity - Volatile.Read(ref _openBytes)) / 100 * 85,
+        MemoryUse.Watch => SharedCapacity / 100 * 60,
+        MemoryUse.Lock => SharedCapacity / 100 * 67,
+        MemoryUse.Stream => SharedCapacity / 100 * 75,
+        MemoryUse.Call => SharedCapacity / 100 * 85,
+        MemoryUse.Result => Math.Max(0, SharedCapacity - Volatile.Read(ref _openBytes)) / 100 * 70,
+        MemoryUse.Message => Math.Max(0, SharedCapacity - Volatile.Read(ref _openBytes)) / 100 * 85,
         _ => long.MaxValue,
     };
 
@@ -92,29 +107,41 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     /// <param name="spared">The memory that must stay available for the same use.</param>
     public bool TryTake(MemoryUse use, long bytes, long spared = 0)
     {
-        var limit = LimitOf(use) - spared;
-        if (use < MemoryUse.Copy)
+        while (!TryTakeFree(use, bytes, spared))
         {
-            // Calls can exceed the capacity a little, so that data and watches together do not lock them out.
-            limit = Math.Min(limit, Capacity - Volatile.Read(ref _dataBytes) + (use == MemoryUse.Watch ? 0 : Capacity / 16));
-        }
-
-        if (HasRoom is not null && !FitsHeap(use, bytes, limit, spared))
-        {
-            return false;
-        }
-
-        ref var used = ref use >= MemoryUse.Result ? ref _dataBytes : ref _openBytes;
-        for (var seen = Volatile.Read(ref used); bytes <= limit - seen; seen = Volatile.Read(ref used))
-        {
-            if (Interlocked.CompareExchange(ref used, seen + bytes, seen) == seen)
+            // Data always have a part of their own, and wait for each other.
+            if (use >= MemoryUse.Copy)
             {
-                HeapTrimmer.Current?.OnAllocating(bytes);
-                return true;
+                return false;
+            }
+
+            if (!Connections.TryCloseIdle(SharedCapacity / SecuredConnectionBytes))
+            {
+                // Another thread may have just closed some.
+                return TryTakeFree(use, bytes, spared);
             }
         }
 
-        return false;
+        return true;
+    }
+
+    /// <summary>Counts open things as a session until <see cref="EndSession"/>, or returns false and leaves them as they are.</summary>
+    public bool TryBeginSession(long bytes)
+    {
+        if (Interlocked.Add(ref _sessionBytes, bytes) > Capacity / 100 * SessionsPercentMax)
+        {
+            Interlocked.Add(ref _sessionBytes, -bytes);
+            return false;
+        }
+
+        Interlocked.Add(ref _openBytes, -bytes);
+        return true;
+    }
+
+    public void EndSession(long bytes)
+    {
+        Interlocked.Add(ref _openBytes, bytes);
+        Interlocked.Add(ref _sessionBytes, -bytes);
     }
 
     public void AddBuffered(long bytes) => Interlocked.Add(ref _bufferedBytes, bytes);
@@ -194,7 +221,7 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
         var (now, due) = (Environment.TickCount64, Volatile.Read(ref _warnAt));
         if (now >= due && Interlocked.CompareExchange(ref _warnAt, now + WarningIntervalMilliseconds, due) == due)
         {
-            LogShortage(logger, Capacity, Volatile.Read(ref _openBytes), Volatile.Read(ref _dataBytes));
+            LogShortage(logger, Capacity, OpenAndSessionBytes, Volatile.Read(ref _dataBytes));
         }
     }
 
@@ -218,12 +245,40 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
         }
     }
 
+    private bool TryTakeFree(MemoryUse use, long bytes, long spared)
+    {
+        var limit = LimitOf(use) - spared;
+        if (use < MemoryUse.Copy)
+        {
+            // Calls can exceed the capacity a little, so that data and watches together do not lock them out.
+            var shared = SharedCapacity;
+            limit = Math.Min(limit, shared - Volatile.Read(ref _dataBytes) + (use == MemoryUse.Watch ? 0 : shared / 16));
+        }
+
+        if (HasRoom is not null && !FitsHeap(use, bytes, limit, spared))
+        {
+            return false;
+        }
+
+        ref var used = ref use >= MemoryUse.Result ? ref _dataBytes : ref _openBytes;
+        for (var seen = Volatile.Read(ref used); bytes <= limit - seen; seen = Volatile.Read(ref used))
+        {
+            if (Interlocked.CompareExchange(ref used, seen + bytes, seen) == seen)
+            {
+                HeapTrimmer.Current?.OnAllocating(bytes);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Applies <see cref="HasRoom"/> to much data, to many watches, and to a connection with many calls.</summary>
     private bool FitsHeap(MemoryUse use, long bytes, long limit, long spared)
     {
         var (open, data) = (Volatile.Read(ref _openBytes), Volatile.Read(ref _dataBytes));
         var all = bytes + (use >= MemoryUse.Result ? data : open);
-        var load = use is MemoryUse.Watch or >= MemoryUse.Result ? all : 2 * spared;
+        var load = use is <= MemoryUse.Lock or >= MemoryUse.Result ? all : 2 * spared;
         return load <= UncheckedBytesMax || (all <= limit && HasRoom!(data, bytes));
     }
 

@@ -6,6 +6,9 @@ internal enum MemoryUse
     /// <summary>A watch, or a call that waits.</summary>
     Watch,
 
+    /// <summary>The locks and registrations of a session, which would end without this memory.</summary>
+    Lock,
+
     /// <summary>A connection, or a call that can stay open, such as a stream of lease renewals.</summary>
     Stream,
 

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using Coordination.Api.Calls;
+using Coordination.Partitioning.Memory;
 using Coordination.Server.Listening.Authority;
 using Coordination.Server.Listening.Ports;
 using Coordination.Server.Tls;
@@ -144,10 +145,16 @@ internal static class PortHosting
         services.AddSingleton<IConnectionListenerFactory>(provider => new SharedPortFactory(
             new SocketTransportFactory(
                 provider.GetRequiredService<IOptions<SocketTransportOptions>>(), provider.GetRequiredService<ILoggerFactory>()),
-            limits ?? new SharedPortLimits(),
+            WithClosable(limits ?? new SharedPortLimits(), provider.GetService<ClientMemory>()),
             provider.GetService<TimeProvider>() ?? TimeProvider.System,
             provider.GetRequiredService<ListeningMetrics>(),
             provider.GetRequiredService<ILogger<SharedPort>>()));
+    }
+
+    private static SharedPortLimits WithClosable(SharedPortLimits limits, ClientMemory? memory)
+    {
+        limits.Connections.Closable = memory?.Connections;
+        return limits;
     }
 
     private static void SetSocketOptions(SocketTransportOptions options)

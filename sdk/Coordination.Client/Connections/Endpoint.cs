@@ -116,7 +116,9 @@ internal sealed class Endpoint : IDisposable
         {
             UseProxy = false,
             EnableMultipleHttp2Connections = true,
-            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+
+            // A client that is only registered needs just its session, and this connection would double its cost for the member.
+            PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
 
             // Includes the TLS handshake.
             ConnectTimeout = options.ConnectTimeout.TotalMilliseconds <= int.MaxValue ? options.ConnectTimeout : Timeout.InfiniteTimeSpan,

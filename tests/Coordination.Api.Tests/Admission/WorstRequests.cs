@@ -52,7 +52,9 @@ internal static class WorstRequests
 
     private static IEnumerable<Load> Reads() =>
     [
-        Call("KV/Range", 16, All("big/"), TooLarge),
+        Call("KV/Range", 16, new RangeRequest(All("big/")) { MinModRevision = 1 }, TooLarge),
+        Call("KV/Range", 16, All("big/"), Served),
+        Call("KV/Range", 16, All("big/"), Served) with { Manner = Manner.Stalls },
         Call("KV/Range", 6, All("big/", limit: 25), Served),
         Call("KV/Range", 200, new RangeRequest { Key = Key("big/00") }, Served) with { Manner = Manner.Stalls },
         Call("KV/Range", 16, new RangeRequest(All("big/", limit: 1)) { SortTarget = RangeRequest.Types.SortTarget.Value }, TooLarge),
@@ -122,7 +124,7 @@ internal static class WorstRequests
         new(PathOf("LockStreams/Attach"), 200, static _ => UnfinishedMessage) { Manner = Manner.NeverEnds, Expected = TooMany },
         new(PathOf("LockStreams/Attach"), 2, static _ => Entering(25_600, "tried/", new string('x', 1_000))) { Expected = NoWatches },
         new(PathOf("LockStreams/Attach"), 2, static _ => Entering(8, "many/", "")) { Manner = Manner.Stalls, Expected = Served },
-        new(PathOf("LockStreams/Attach"), 2, static _ => Repeating(new() { Observe = new() { Key = Key("idle") } }))
+        new(PathOf("LockStreams/Attach"), 2, static _ => Repeating(new() { Observe = new() { Key = Key("idle") } }, 128_000))
         {
             Expected = NoWatches,
         },

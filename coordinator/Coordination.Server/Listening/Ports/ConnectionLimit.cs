@@ -1,3 +1,4 @@
+using Coordination.Partitioning.Memory;
 using Coordination.Server.Hosting;
 using Microsoft.AspNetCore.Connections;
 
@@ -16,9 +17,15 @@ internal sealed class ConnectionLimit(int connectionsMax)
     /// <summary>The part of the files that the node can open after its start. The store keeps all its files open.</summary>
     private const int ReservedPart = 4;
 
+    /// <summary>The time between two searches for idle connections while the limit is reached.</summary>
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
     private int _open;
     private TaskCompletionSource? _released;
+
+    /// <summary>Gets or sets the connections of which idle ones make room for new ones; null for none.</summary>
+    public ClientConnections? Closable { get; set; }
 
     private static int ReservedFiles => Math.Max(ReservedFilesMin, ProcessFiles.FindMax() / ReservedPart);
 
@@ -73,7 +80,8 @@ internal sealed class ConnectionLimit(int connectionsMax)
                 released = _released.Task;
             }
 
-            await released.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Closable?.TryCloseIdle(connectionsMax);
+            await released.WaitAsync(SearchInterval, TimeProvider.System, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return false;
