@@ -24,8 +24,8 @@ public sealed class BreakableRelay : IAsyncDisposable
     /// <summary>Gets the number of bytes that were sent to clients.</summary>
     public long Delivered => Interlocked.Read(ref _delivered);
 
-    /// <summary>Gets or sets the speed of each direction of a connection; null for no limit.</summary>
-    public int? BytesPerSecond { get; set; }
+    /// <summary>Gets or sets a function that takes the time which a slow link needs for some bytes; null for none.</summary>
+    public Func<int, CancellationToken, Task>? Transmit { get; set; }
 
     public static BreakableRelay Start(string url)
     {
@@ -104,7 +104,7 @@ public sealed class BreakableRelay : IAsyncDisposable
                 }
 
                 tell(count);
-                await Task.Delay(BytesPerSecond is { } rate ? TimeSpan.FromSeconds(1) * count / rate : TimeSpan.Zero, _stop.Token);
+                await (Transmit?.Invoke(count, _stop.Token) ?? Task.CompletedTask);
             }
         }
         catch (Exception end) when (end is OperationCanceledException or SocketException or ObjectDisposedException)

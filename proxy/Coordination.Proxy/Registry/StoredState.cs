@@ -47,7 +47,8 @@ internal sealed record StoredRegistry(
     ulong Term = 0)
 {
     public static StoredRegistry? Of(RegistryState status) => status.Store is { } store
-        ? new StoredRegistry(status.Name, store.ClusterId, store.Revision, status.KeepsUntil, status.IsDrained, status.StaleSince, store.Term)
+        ? new StoredRegistry(
+            status.Name, store.ClusterId, store.Revision, status.KeepsUntil, status.IsDrained, status.StaleSince, store.Term)
         : null;
 
     public RegistryState ToStatus() => new(Name)

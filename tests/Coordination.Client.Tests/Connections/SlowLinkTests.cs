@@ -30,7 +30,7 @@ public sealed class SlowLinkTests
             });
         };
         await using var relay = BreakableRelay.Start(server.Url);
-        relay.BytesPerSecond = 250_000;
+        relay.Transmit = static (bytes, stop) => Pace.Take(TimeSpan.FromSeconds(bytes / 250_000.0), stop);
         await using var client = new CoordinationClient(FakeServer.Options(relay.Url));
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
