@@ -35,35 +35,50 @@ internal sealed class LargeResponseWriter(PipeWriter body, CallMemory call)
         await FlushAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Sends a response whose keys are read meanwhile. If that fails, it aborts the call, since the message has begun.</summary>
-    /// <exception cref="IOException">The call has ended.</exception>
-    public async Task WriteAsync(RangeResponse range, StreamedRange keys)
+    /// <summary>
+    /// Sends a response whose keys are read meanwhile. If some are missing, it still completes the message, because clients would report
+    /// a short one as an internal error, and ignore the status.
+    /// </summary>
+    /// <exception cref="IOException">The client has left.</exception>
+    /// <returns>The refusal that must be the status of the call; null if the response is complete.</returns>
+    public async Task<Refusal?> WriteAsync(RangeResponse range, StreamedRange keys)
     {
-        var left = keys.Count;
+        var (left, refusal) = ((long)keys.Length, MemoryRefusals.ResponseOutdated);
         new RangeResponse { Header = range.Header }.WriteTo(body);
         try
         {
             await foreach (var part in keys.ReadAsync().ConfigureAwait(false))
             {
-                left -= part.Count;
+                left -= StreamedRange.LengthOf(part);
                 await WriteAsync(part).ConfigureAwait(false);
                 call.OnWorking();
             }
         }
-        catch (RefusedException)
+        catch (RefusedException refused)
         {
-            // The revision was compacted, or the member is busy. Keys are missing, as if they had moved to another partition.
+            refusal = refused.Refusal;
         }
 
-        if (left != 0)
-        {
-            call.Abort();
-            throw new IOException("The keys of the response are no longer available.");
-        }
-
+        await (left == 0 ? Task.CompletedTask : FillAsync(left)).ConfigureAwait(false);
         range.Header = null;
         WriteRest(range);
         await FlushAsync().ConfigureAwait(false);
+        return left == 0 ? null : refusal;
+    }
+
+    /// <summary>Writes an unknown field in place of keys. Its length has a fixed width, and even one key is longer than its head.</summary>
+    private async Task FillAsync(long bytes)
+    {
+        const byte UnknownField = (15 << 3) | 2;
+        const int HeadBytes = 6;
+        var left = bytes - HeadBytes;
+        body.Write([UnknownField, .. Enumerable.Range(0, HeadBytes - 1).Select(LengthByte)]);
+        for (var zeros = new byte[ReservingBody.PartBytes]; left > 0; left -= zeros.Length)
+        {
+            await WriteAsync(zeros.AsMemory(0, (int)Math.Min(left, zeros.Length))).ConfigureAwait(false);
+        }
+
+        byte LengthByte(int place) => (byte)(((left >> (7 * place)) & 0x7f) | (place < HeadBytes - 2 ? 0x80L : 0));
     }
 
     private async Task WriteAsync(RangeResponse range)

@@ -6,6 +6,7 @@ using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Api.Requests.Space;
 using Coordination.Partitioning.Memory;
+using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Grpc.Core;
@@ -116,7 +117,7 @@ internal static class UnaryCall
         body.Advance(PrefixBytes);
         if (call.Streamed is { } streamed)
         {
-            return new LargeResponseWriter(body, call).WriteAsync((RangeResponse)(IMessage)message, streamed);
+            return EndAsync(features, new LargeResponseWriter(body, call).WriteAsync((RangeResponse)(IMessage)message, streamed));
         }
 
         if (length >= ClientMemory.LargeBytesMin)
@@ -133,8 +134,7 @@ internal static class UnaryCall
     {
         var headers = features.GetRequiredFeature<IHttpResponseFeature>().Headers;
         headers.ContentType = ContentType;
-        headers[StatusHeader] = ((int)status.StatusCode).ToString(System.Globalization.CultureInfo.InvariantCulture);
-        headers[MessageHeader] = Escape(status.Detail);
+        SetStatus(headers, status);
     }
 
     /// <summary>Encodes bytes outside of printable ASCII, and the percent sign, as a percent sign and two hexadecimal digits.</summary>
@@ -159,6 +159,20 @@ internal static class UnaryCall
         }
 
         return escaped.ToString();
+    }
+
+    private static void SetStatus(IHeaderDictionary headers, Status status)
+    {
+        headers[StatusHeader] = ((int)status.StatusCode).ToString(System.Globalization.CultureInfo.InvariantCulture);
+        headers[MessageHeader] = Escape(status.Detail);
+    }
+
+    private static async Task EndAsync(IFeatureCollection features, Task<Refusal?> writing)
+    {
+        if (await writing.ConfigureAwait(false) is { } refusal)
+        {
+            SetStatus(features.GetRequiredFeature<IHttpResponseTrailersFeature>().Trailers, EtcdErrors.Of(refusal));
+        }
     }
 
     /// <summary>Puts and etcd's short requests are cheap, except for their scans, which have their own limits.</summary>

@@ -19,6 +19,9 @@ internal static class MemoryRefusals
     public static readonly Refusal ResponseDropped = new(
         RefusalKind.Unavailable, "coordination: the request was executed, but this member has no memory for its response now");
 
+    public static readonly Refusal ResponseOutdated = new(
+        RefusalKind.Unavailable, "coordination: the keys of this large response were compacted or moved while it was sent; read again");
+
     public static readonly Refusal RequestTooLarge = new(
         RefusalKind.ResourceExhausted, "coordination: the request is too large for the memory of this member; split it");
 

@@ -1,6 +1,10 @@
+using System.Buffers.Binary;
+using System.Net;
 using Coordination.Client;
 using Coordination.Processes;
 using Coordination.Protocol.Etcd;
+using Google.Protobuf;
+using Grpc.Core;
 
 namespace Coordination.Server.Tests.Load;
 
@@ -35,6 +39,8 @@ public sealed class LargeRangeTests
             .Select(static one => one.KeyValues.Count).ToListAsync(Token);
         Assert.True(pages.Count > 1 && pages.Sum() == Keys);
 
+        await AssertCompactionIsReportedAsync(member, client);
+
         async Task<RangeResponse> GetAsync(params string[] flags)
         {
             var file = Path.GetTempFileName();
@@ -49,6 +55,32 @@ public sealed class LargeRangeTests
                 File.Delete(file);
             }
         }
+    }
+
+    /// <summary>Flow control holds the response back until the compaction has ended.</summary>
+    private static async Task AssertCompactionIsReportedAsync(LimitedMember member, CoordinationClient client)
+    {
+        var range = new RangeRequest { Key = new Key("s/").ToByteString(), RangeEnd = new Key("s0").ToByteString() }.ToByteArray();
+        using var http = new HttpClient();
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"{member.Cluster.Url}/etcdserverpb.KV/Range")
+        {
+            Content = new ByteArrayContent([0, 0, 0, 0, (byte)range.Length, .. range])
+            {
+                Headers = { ContentType = new("application/grpc") },
+            },
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+        using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Token);
+        var revision = (await client.KeyValues.PutAsync("s/1999", "new", cancellationToken: Token)).Revision;
+        using var channel = member.Cluster.Ports[0].OpenChannel();
+        await new KV.KVClient(channel).CompactAsync(new() { Revision = revision, Physical = true }, cancellationToken: Token);
+
+        var frame = await response.Content.ReadAsByteArrayAsync(Token);
+
+        Assert.Equal(frame.Length - 5, BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(1)));
+        Assert.InRange(RangeResponse.Parser.ParseFrom(frame.AsSpan(5)).Kvs.Count, 0, Keys - 1);
+        Assert.Equal($"{(int)StatusCode.Unavailable}", response.TrailingHeaders.GetValues("grpc-status").Single());
     }
 
     private static byte[] ValueOf(int number)

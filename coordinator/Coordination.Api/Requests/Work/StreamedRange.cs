@@ -36,6 +36,9 @@ internal sealed class StreamedRange(PartitionReplica replica, RangeOperation ran
         range is { MinModRevision: 0, MaxModRevision: 0, MinCreateRevision: 0, MaxCreateRevision: 0, LeasedOnly: false }
         && range is { Target: SortTarget.Key, Order: not SortOrder.Descend, Range.IsSingleKey: false };
 
+    /// <summary>Returns the encoded size of a part.</summary>
+    public static long LengthOf(List<KeyValue> part) => part.Sum(static key => 1L + CodedOutputStream.ComputeMessageSize(key));
+
     /// <summary>Reserves the memory for a part, and finds <see cref="Length"/> and <see cref="Count"/>.</summary>
     /// <param name="call">The call.</param>
     /// <param name="valueBytesMax">The size of the largest value, by which a part can exceed its limit.</param>
@@ -45,7 +48,7 @@ internal sealed class StreamedRange(PartitionReplica replica, RangeOperation ran
         await call.TakeAsync((2L * PartBytesMax) + valueBytesMax).ConfigureAwait(false);
         await foreach (var part in ReadAsync().ConfigureAwait(false))
         {
-            var length = Length + part.Sum(static key => 1L + CodedOutputStream.ComputeMessageSize(key));
+            var length = Length + LengthOf(part);
             if (length > LengthMax || call.Aborted.IsCancellationRequested)
             {
                 throw new RefusedException(length > LengthMax ? MemoryRefusals.ResponseTooLarge : Refusals.TimedOut);
@@ -73,17 +76,18 @@ internal sealed class StreamedRange(PartitionReplica replica, RangeOperation ran
         }
     }
 
-    private List<KeyValue> ReadPart(ByteString after, int keysMax) =>
-    [
-        .. (replica.View.ReadPart(range.Range, range.Revision, after.Span, keysMax, PartBytesMax)
-            ?? throw new RefusedException(Refusals.Compacted)).Select(key => new KeyValue
-            {
-                Key = Bytes.ToByteString(key.Key),
-                Value = range.KeysOnly ? ByteString.Empty : Bytes.ToByteString(key.Value),
-                CreateRevision = key.CreateRevision,
-                ModRevision = key.Revision.Main,
-                Version = key.Version,
-                Lease = key.Lease,
-            }),
-    ];
+    private List<KeyValue> ReadPart(ByteString after, int keysMax)
+    {
+        var view = replica.View;
+        var keys = view.Ownership.Owns(range.Range) ? view.ReadPart(range.Range, range.Revision, after.Span, keysMax, PartBytesMax) : null;
+        return keys is null ? throw new RefusedException(MemoryRefusals.ResponseOutdated) : [.. keys.Select(key => new KeyValue
+        {
+            Key = Bytes.ToByteString(key.Key),
+            Value = range.KeysOnly ? ByteString.Empty : Bytes.ToByteString(key.Value),
+            CreateRevision = key.CreateRevision,
+            ModRevision = key.Revision.Main,
+            Version = key.Version,
+            Lease = key.Lease,
+        })];
+    }
 }
