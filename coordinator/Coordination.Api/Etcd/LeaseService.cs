@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Coordination.Api.Access;
 using Coordination.Api.Applications;
+using Coordination.Api.Calls;
 using Coordination.Api.Requests;
 using Coordination.Api.Requests.Checks;
 using Coordination.Api.Requests.Space;
@@ -22,12 +23,13 @@ namespace Coordination.Api.Etcd;
 /// <summary>etcd's Lease service, but for the stream of renewals (<see cref="KeepAliveStream"/>). From any thread.</summary>
 internal sealed class LeaseService(
     LocalPartition partition, LeaseAccess access, LeaseBudgets budgets, LeaseRevocations revocations, EtcdServiceOptions options,
-    ServiceMetrics metrics)
+    ServiceMetrics metrics, LongBypass bypass)
 {
     private const int CandidatesMax = 1000;
 
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, Caller caller)
     {
+        await bypass.WaitForShortStallAsync().ConfigureAwait(false);
         await partition.Space.UseAsync(SpaceCost.LeaseBytes).ConfigureAwait(false);
         if (request.TTL > LeaseTimers.TtlSecondsMax)
         {
@@ -49,6 +51,7 @@ internal sealed class LeaseService(
 
     public async ValueTask<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, Caller caller)
     {
+        await bypass.WaitForShortStallAsync().ConfigureAwait(false);
         await access.CheckRevocationAsync(request.ID, caller).ConfigureAwait(false);
         var outcome = await partition.ExecuteAsync(new LeaseRevokeCommand(request.ID), caller).ConfigureAwait(false);
         await revocations.AwaitAsync(request.ID, options.RequestTimeout).ConfigureAwait(false);

@@ -37,7 +37,14 @@ public sealed class StalledFollowerTests
         var session = near.Locks.AcquireAsync("a", new LockOptions { TimeToLive = TimeSpan.FromMinutes(1) }, Token);
         var queues = await Eventually.Returns(ReadQueuesAsync, static keys => keys.Count == 5);
 
-        await StallAsync(() => Eventually.Holds(async () => !await IsReadyAsync()));
+        var granting = Task.CompletedTask;
+        await StallAsync(async () =>
+        {
+            await Eventually.Holds(async () => !await IsReadyAsync());
+            granting = new Lease.LeaseClient(channel).LeaseGrantAsync(new() { TTL = 60 }, cancellationToken: Token).ResponseAsync;
+            await IsReadyAsync();
+        });
+        await granting;
         await Eventually.Holds(IsReadyAsync);
 
         Assert.Equal(queues, await ReadQueuesAsync());
