@@ -18,6 +18,9 @@ internal sealed class ClientConnections(TimeProvider time)
     /// <summary>The time without searches after one has found nothing. Otherwise each refusal would cost one.</summary>
     private static readonly TimeSpan SearchPause = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A connection without a caller is closed first after this time. Until then, it can be that of a new client.</summary>
+    private static readonly TimeSpan SignInTime = TimeSpan.FromSeconds(5);
+
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<IClientConnection, bool> _open = new();
     private long? _failedAt;
@@ -41,7 +44,8 @@ internal sealed class ClientConnections(TimeProvider time)
             var idle = _open.Select(static each => (Connection: each.Key, each.Key.IdleSince))
                 .Where(static each => each.IdleSince is not null).ToList();
             var count = (int)Math.Min(idle.Count - (connectionsMax / KeptPart) - 1, (connectionsMax / ClosedPart) + 1);
-            closed = [.. idle.OrderBy(static each => each.IdleSince).Take(count).Select(static each => each.Connection)];
+            var order = idle.OrderBy(each => each.Connection.HasCaller || time.GetElapsedTime(each.IdleSince!.Value) < SignInTime);
+            closed = [.. order.ThenBy(static each => each.IdleSince).Take(count).Select(static each => each.Connection)];
             Array.ForEach(closed, Remove);
             _failedAt = closed.Length == 0 ? time.GetTimestamp() : null;
         }

@@ -28,6 +28,22 @@ public sealed class ClientConnectionsTests
     }
 
     [Fact]
+    public void Connections_without_a_caller_go_before_older_ones_unless_they_are_new()
+    {
+        var known = Enumerable.Range(0, 1_000).Select(_ => Open(_time.GetTimestamp())).ToList();
+        _time.Advance(TimeSpan.FromMinutes(1));
+        var strangers = Enumerable.Range(0, 1_399).Select(_ => Open(_time.GetTimestamp())).ToList();
+        _time.Advance(TimeSpan.FromMinutes(1));
+        var recent = Open(_time.GetTimestamp());
+        strangers.Append(recent).ToList().ForEach(static connection => connection.HasCaller = false);
+
+        Assert.True(_memory.TryTake(MemoryUse.Watch, Bytes));
+
+        Assert.Contains(strangers, static connection => connection.IsClosed);
+        Assert.DoesNotContain([.. known, recent], static connection => connection.IsClosed);
+    }
+
+    [Fact]
     public void A_flood_of_watches_and_a_large_read_close_none_of_a_few_idle_connections()
     {
         var all = Enumerable.Range(0, 400).Select(number => Open(number)).ToList();
@@ -65,6 +81,8 @@ public sealed class ClientConnectionsTests
     private sealed class Connection(ClientMemory memory, long? idleSince) : IClientConnection
     {
         public long? IdleSince => idleSince;
+
+        public bool HasCaller { get; set; } = true;
 
         public bool IsClosed { get; private set; }
 
