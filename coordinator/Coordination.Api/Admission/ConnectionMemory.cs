@@ -94,7 +94,7 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
 
     private void ReturnOwnBytes() => memory.Return(MemoryUse.Stream, Interlocked.Exchange(ref _ownBytes, 0));
 
-    /// <summary>A call that has just begun can end, and HTTP/2 tells the client which calls it can safely repeat.</summary>
+    /// <summary>Closes a signed-in connection gracefully, because a call may have just started on it.</summary>
     private async Task CloseAsync()
     {
         if (HasCaller && _lifetime is not null)

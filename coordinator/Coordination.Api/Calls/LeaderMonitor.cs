@@ -36,7 +36,7 @@ internal sealed class LeaderMonitor : IDisposable
     /// <summary>Gets a token that is cancelled when the leader has been missing for too long. Each such outage has a new token.</summary>
     public CancellationToken Lost => _lost.Token;
 
-    /// <summary>Loses the leader for good when a task completes. A member that was removed, or has failed, still remembers one.</summary>
+    /// <summary>Reports no leader after the task completes. The replica of a removed or failed member keeps its last leader.</summary>
     public async Task EndAfterAsync(Task ended)
     {
         await ended.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);

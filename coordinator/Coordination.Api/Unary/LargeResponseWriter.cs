@@ -36,8 +36,8 @@ internal sealed class LargeResponseWriter(PipeWriter body, CallMemory call)
     }
 
     /// <summary>
-    /// Sends a response whose keys are read meanwhile. If some are missing, it still completes the message, because clients would report
-    /// a short one as an internal error, and ignore the status.
+    /// Sends a response and reads its keys in parts. If a read fails, it pads the message to the announced length. Clients report a
+    /// truncated message as an internal error and ignore the status.
     /// </summary>
     /// <exception cref="IOException">The client has left.</exception>
     /// <returns>The refusal that must be the status of the call; null if the response is complete.</returns>

@@ -4,8 +4,8 @@ using Grpc.Core;
 namespace Coordination.Client;
 
 /// <summary>
-/// The number of keys that a client's link delivers within the timeout of an attempt. Without it, a large page on a slow link would start
-/// over for ever. All reads of the client share it, so it outlasts one that has failed. Thread-safe; a lost update is harmless.
+/// Limits the page size to what the link delivers within the attempt timeout. Otherwise a large page on a slow link would time out on
+/// every retry. All reads of a client share the limit, so a restarted read keeps it. Thread-safe; a lost update is harmless.
 /// </summary>
 /// <param name="attemptTimeout">The time for a page.</param>
 internal sealed class PageLimit(TimeSpan attemptTimeout)
