@@ -461,8 +461,8 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
             _applier.Leases.StopLeading();
         }
 
-        // No other member can commit entries, so the applied state contains every acknowledged write.
-        _canReadLocally = serves && _node.Membership is { IsJoint: false, Voters: [var only] } && only == Id;
+        // The applied state has every acknowledged write, unless a learner or a former member has applied an entry first.
+        _canReadLocally = serves && _node.Membership.Members is [var only] && only == Id && AppliedIndex >= _node.MembershipIndex.Value;
         if (serves || (_node.Leader.IsSome && _applier.State.AppliedTerm == term))
         {
             _started.TrySetResult();
