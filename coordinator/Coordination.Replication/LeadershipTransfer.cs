@@ -1,5 +1,6 @@
 using Coordination.Raft;
 using Coordination.Raft.Identity;
+using Coordination.Replication.Planning;
 
 namespace Coordination.Replication;
 
@@ -20,21 +21,31 @@ public enum LeadershipTransferEnd
 }
 
 /// <summary>Transfers the leadership of a partition (Raft thesis, 3.10). Thread-safe.</summary>
-internal sealed class LeadershipTransfer(ReplicaLoop loop, PartitionReplicaOptions options, TimeProvider time)
+internal sealed class LeadershipTransfer(ReplicaLoop loop, ReplicaPlanner planner, PartitionReplicaOptions options, TimeProvider time)
 {
     public async Task<LeadershipTransferEnd> ToAsync(ulong target)
     {
         var status = await loop.QueryCoreAsync(node => node.TransferLeadership(new ReplicaId(target))).ConfigureAwait(false);
-        switch (status)
+        return status switch
         {
-            case ProposalStatus.NotLeader:
-                return LeadershipTransferEnd.NotLeader;
-            case ProposalStatus.InvalidTransferTarget:
-                return LeadershipTransferEnd.InvalidTarget;
-            default:
-                break;
-        }
+            ProposalStatus.NotLeader => LeadershipTransferEnd.NotLeader,
+            ProposalStatus.InvalidTransferTarget => LeadershipTransferEnd.InvalidTarget,
+            _ => await WaitForAsync(target).ConfigureAwait(false),
+        };
+    }
 
+    /// <summary>Transfers leadership to the member that the planner chooses, if any.</summary>
+    public async Task ToBestAsync(bool isLeaving, IReadOnlyList<ulong> preferred)
+    {
+        var target = await loop.QueryCoreAsync(node => planner.StartTransfer(node, isLeaving, preferred)).ConfigureAwait(false);
+        if (target != 0)
+        {
+            await WaitForAsync(target).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<LeadershipTransferEnd> WaitForAsync(ulong target)
+    {
         var began = time.GetTimestamp();
         while (loop.Published.Leader != target)
         {
@@ -48,23 +59,4 @@ internal sealed class LeadershipTransfer(ReplicaLoop loop, PartitionReplicaOptio
 
         return LeadershipTransferEnd.Done;
     }
-
-    /// <summary>Transfers leadership to the most up-to-date voter that a filter accepts, if this replica is the leader.</summary>
-    public async Task ToAnyoneAsync(Func<ulong, bool> accepts)
-    {
-        var best = await loop.QueryCoreAsync(node => FindSuccessor(node, accepts)).ConfigureAwait(false);
-        if (best != 0)
-        {
-            await ToAsync(best).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>
-    /// Returns the connected voter with the newest log; 0 without a connected voter, or if this replica is not the leader.
-    /// </summary>
-    internal static ulong FindSuccessor(RaftNode node, Func<ulong, bool> accepts) => node.GetStatus().Peers
-        .Where(peer => peer.IsRecentlyActive && !peer.IsLearner && !node.Membership.IsWitness(peer.Id) && accepts(peer.Id.Value))
-        .OrderByDescending(static peer => peer.Match)
-        .Select(static peer => peer.Id.Value)
-        .FirstOrDefault();
 }

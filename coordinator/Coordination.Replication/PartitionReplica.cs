@@ -4,6 +4,7 @@ using Coordination.Replication.Leases;
 using Coordination.Replication.Members;
 using Coordination.Replication.Metadata;
 using Coordination.Replication.Network;
+using Coordination.Replication.Planning;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Reads;
 using Coordination.Replication.Space;
@@ -13,6 +14,7 @@ using Coordination.StateMachine;
 using Coordination.StateMachine.Applications;
 using Coordination.StateMachine.Commands;
 using Coordination.StateMachine.Mvcc;
+using Microsoft.Extensions.Logging;
 
 namespace Coordination.Replication;
 
@@ -28,10 +30,12 @@ public sealed class PartitionReplica
     private readonly MemberHealth? _health;
 
     internal PartitionReplica(
-        ReplicaLoop loop, MetadataSignal metadataChanges, IReplicaNetwork? network, PartitionReplicaOptions options, TimeProvider time)
+        ReplicaLoop loop, MetadataSignal metadataChanges, IReplicaNetwork? network, PartitionReplicaOptions options, TimeProvider time,
+        ILogger logger)
     {
         _loop = loop;
-        _transfer = new LeadershipTransfer(loop, options, time);
+        Planner = new ReplicaPlanner(loop, options, time, logger);
+        _transfer = new LeadershipTransfer(loop, Planner, options, time);
         _disks = options.Disks;
         _health = options.Health;
         ResultBytesMax = options.ResultBytesMax;
@@ -81,6 +85,9 @@ public sealed class PartitionReplica
 
     /// <summary>Gets the notifications about changes of the replica.</summary>
     public ReplicaActivity Activity => _loop.Activity ?? throw new InvalidOperationException("The replica has no host.");
+
+    /// <summary>Gets the decisions about the leader and the members of the partition.</summary>
+    public ReplicaPlanner Planner { get; }
 
     /// <summary>Gets the leases of the partition.</summary>
     public PartitionLeases Leases { get; }
@@ -146,24 +153,11 @@ public sealed class PartitionReplica
     /// <summary>Returns when the connection to a member was opened; null without one.</summary>
     internal DateTimeOffset? FindConnectionStart(ulong member) => _health?.FindConnectionStart(member);
 
-    /// <summary>Returns whether a member's disk is full, as far as this one knows. Such a member should not lead.</summary>
-    public bool IsDiskFull(ulong member) => _disks is not null && _disks.StateOf(member) != DiskState.Free;
+    /// <inheritdoc cref="GroupView.FindWorking"/>
+    public ulong[] FindWorking(IEnumerable<ulong> members) => Planner.Observe().FindWorking(members);
 
-    /// <summary>
-    /// Returns false if a member should not get the leadership: its disk is full or has just stalled, or it lacks links that this one has.
-    /// </summary>
-    public bool IsFitToLead(ulong member) => !IsDiskFull(member) && _health?.View.IsFitToLead(GetMembers(), member) != false;
-
-    /// <summary>Returns the largest subset of some members that can commit together: they can store entries, and reach a leader.</summary>
-    public ulong[] FindWorking(IEnumerable<ulong> members) =>
-        (_health?.View ?? HealthView.Empty).FindMostConnected([.. members.Where(CanStore)]);
-
-    /// <summary>Returns whether any member that reports to this one hears from a member. Members report only during a problem.</summary>
-    public bool IsHeardByAnyone(ulong member) => _health?.View.Reports.Values.Any(report => report.Peers.Contains(member)) == true;
-
-    /// <summary>Returns false if a member's disk is full or stalled, while a majority continues without it.</summary>
-    public bool CanStore(ulong member) =>
-        _disks?.IsLeftBehind(member, GetMembers().Voters) != true && _health?.View.HasStalledDisk(member) != true;
+    /// <inheritdoc cref="GroupView.CanStore"/>
+    public bool CanStore(ulong member) => Planner.Observe().CanStore(member);
 
     /// <summary>
     /// Returns whether this member's disk has space for a temporary file. It may use the reserve of a disk that is full already, because a
@@ -261,22 +255,16 @@ public sealed class PartitionReplica
     /// has ended. A change without effect is also committed, which proves that this replica is still the leader. The result is <see
     /// cref="ProposalEnd.TooManyRequests"/> during another change and before the leader has committed an entry in its term, <see
     /// cref="ProposalEnd.Refused"/> if the change contradicts the current members, and <see cref="ProposalEnd.NotCaughtUp"/> if a learner
-    /// cannot be promoted yet, or the new voters would have no working majority. A leader that removes itself steps down afterwards, and
-    /// the most up-to-date member starts an election immediately.
+    /// cannot be promoted yet. A leader that removes itself steps down afterwards, and the most up-to-date member starts an election
+    /// immediately. For tests: it lacks the safety check of <see cref="ReplicaPlanner.Reconcile"/>.
     /// </summary>
     /// <param name="change">The change.</param>
     /// <param name="cancellationToken">Cancels the wait, not the change.</param>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public Task<ProposalEnd> ChangeMembersAsync(MembersChange change, CancellationToken cancellationToken)
+    internal Task<ProposalEnd> ChangeMembersAsync(MembersChange change, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(change);
-        var group = GetMembers();
-        ulong[] voters = [.. group.Voters.Union(change.Promote).Except(change.Demote).Except(change.Remove)];
-        var isUnsafe = IsLeader && voters.Length > 0 && !voters.ToHashSet().SetEquals(group.Voters)
-            && (!change.Promote.Intersect(group.Learners).All(CanStore) || FindWorking(voters).Length <= voters.Length / 2);
-        return isUnsafe && change.Promote.Except(group.Voters).All(group.Learners.Contains)
-            ? Task.FromResult(ProposalEnd.NotCaughtUp)
-            : _loop.Members.ChangeAsync(change).WaitAsync(cancellationToken);
+        return _loop.Members.ChangeAsync(change).WaitAsync(cancellationToken);
     }
 
     /// <summary>Gets the members of the partition, as known by this replica at the last tick.</summary>
@@ -309,20 +297,16 @@ public sealed class PartitionReplica
     public Task<LeadershipTransferEnd> TransferLeadershipAsync(ulong target) => _transfer.ToAsync(target);
 
     /// <summary>
-    /// Transfers leadership to the most up-to-date voter before this replica stops, to avoid an election. Best effort, within two election
+    /// Transfers leadership to the best other voter before this replica stops, to avoid an election. Best effort, within two election
     /// timeouts.
     /// </summary>
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
-    public Task HandOverLeadershipAsync() => _transfer.ToAnyoneAsync(static _ => true);
+    public Task HandOverLeadershipAsync() => _transfer.ToBestAsync(isLeaving: true, []);
 
-    /// <summary>Transfers leadership like <see cref="HandOverLeadershipAsync()"/>, to one of the members that a filter accepts.</summary>
+    /// <summary>Transfers leadership to a preferred member, unless that is a worse leader. Best effort, like a handover.</summary>
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
-    internal Task HandOverLeadershipAsync(Func<ulong, bool> accepts) => _transfer.ToAnyoneAsync(accepts);
+    public Task ReturnLeadershipAsync(ulong preferred) => _transfer.ToBestAsync(isLeaving: false, [preferred]);
 
     /// <inheritdoc cref="ReplicaLoop.HaltAsync"/>
     internal Task HaltAsync() => _loop.HaltAsync();
-
-    /// <summary>Returns whether another member leads, and it and a majority without this member have disk space.</summary>
-    internal bool CanOthersContinue() => _loop.Published is { IsLeader: false, Leader: not 0 and var leader }
-        && _disks?.CanOthersContinue(leader, GetMembers().Voters) == true;
 }

@@ -195,7 +195,7 @@ internal sealed class ClusterService(
         async Task<bool> HasMajorityAsync(IReadOnlySet<ulong> asked)
         {
             var applying = await FindApplyingAsync([.. voters.Where(id => id != removed && asked.Contains(id))]).ConfigureAwait(false);
-            return applying.Length > (voters.Count - 1) / 2;
+            return applying.Length >= Majority.Of(voters.Count - 1);
         }
     }
 

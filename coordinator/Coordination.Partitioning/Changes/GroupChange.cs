@@ -17,9 +17,6 @@ internal sealed partial class GroupChange(
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>How far a learner may be behind to get a vote: the entries that come while it is given one.</summary>
-    private const ulong LagMax = 1000;
-
     /// <summary>Runs until the group matches the map, or until another member leads it.</summary>
     /// <exception cref="RefusedException">A member did not respond; run it again.</exception>
     public async Task RunAsync(uint partition)
@@ -30,32 +27,13 @@ internal sealed partial class GroupChange(
             return;
         }
 
-        var members = replica.GetMembers();
-        ulong[] unknown = [.. entry.Voters.Except(members.Voters).Except(members.Learners)];
-        if (unknown.Length > 0)
+        var wanted = new WantedMembers([.. entry.Voters.Order()], [])
         {
-            LogLearners(partition, Names(unknown));
-            var addition = new MembersChange { AddLearners = unknown, Witnesses = entry.Witness is { } witness ? [witness] : [] };
-            if (!await ChangeAsync(replica, addition).ConfigureAwait(false))
-            {
-                return;
-            }
-        }
-
-        if (!await AwaitLearnersAsync(replica, entry).ConfigureAwait(false))
-        {
-            return;
-        }
-
-        // When nothing is left to do, that is confirmed through the log: this leader's time may be over, and so may what it knows.
-        members = replica.GetMembers();
-        var rest = new MembersChange
-        {
-            Promote = [.. entry.Voters.Except(members.Voters)],
-            Remove = [.. members.Voters.Concat(members.Learners).Except(entry.Voters)],
+            Witnesses = entry.Witness is { } witness ? [witness] : [],
+            IsMove = true,
+            RequiredIndex = replica.GetMembers().CommitIndex,
         };
-        var isConfirmed = await ChangeAsync(replica, rest).ConfigureAwait(false);
-        if (isConfirmed && IsDone(replica.GetMembers(), entry) && await editor.ReplaceAsync(
+        if (await ReachAsync(replica, wanted).ConfigureAwait(false) && await editor.ReplaceAsync(
             partition, current => current.IsChanging && current.Voters.Order().SequenceEqual(entry.Voters.Order())
                 ? current.WithGroupChanged()
                 : null).ConfigureAwait(false))
@@ -64,55 +42,36 @@ internal sealed partial class GroupChange(
         }
     }
 
-    private static bool IsDone(ReplicaMembers members, PartitionEntry entry) =>
-        members is { IsCommitted: true, IsJoint: false, Learners: [] } && members.Voters.Order().SequenceEqual(entry.Voters.Order());
-
     private static string Names(IEnumerable<ulong> members) => string.Join(", ", members.Order().Select(PartitionRefusals.NameOf));
 
-    /// <summary>
-    /// Returns false if the state has to be read again: the leader, the progress of the learners, or a change in progress.
-    /// </summary>
-    private async Task<bool> ChangeAsync(PartitionReplica replica, MembersChange change)
+    /// <summary>Returns false after a while or a failed step, so that the caller checks the leader and the map again.</summary>
+    private async Task<bool> ReachAsync(PartitionReplica replica, WantedMembers wanted)
     {
-        var end = await replica.ChangeMembersAsync(change, CancellationToken.None).ConfigureAwait(false);
-        if (end != ProposalEnd.Applied)
+        var (began, term) = (time.GetTimestamp(), replica.Term);
+        while (replica.IsLeader && replica.Term == term && time.GetElapsedTime(began) <= options.RequestTimeout)
         {
-            LogPostponed(replica.Partition, end);
-        }
-
-        return end == ProposalEnd.Applied;
-    }
-
-    /// <summary>
-    /// Waits until the learners, and a majority of the future voters, have the entries that are committed now. Otherwise writes would wait
-    /// for a copy. Returns false after a while, so that the caller checks the leader and the map again.
-    /// </summary>
-    private async Task<bool> AwaitLearnersAsync(PartitionReplica replica, PartitionEntry entry)
-    {
-        var began = time.GetTimestamp();
-        var committed = replica.GetMembers().CommitIndex;
-        while (true)
-        {
-            var members = replica.GetMembers();
-            if (!replica.IsLeader || time.GetElapsedTime(began) > options.RequestTimeout)
+            if (replica.Planner.Reconcile(wanted) is not var (step, ending))
             {
+                await Task.Delay(LookInterval, time).ConfigureAwait(false);
+            }
+            else if (await ending.ConfigureAwait(false) is not ProposalEnd.Applied and var end)
+            {
+                LogPostponed(replica.Partition, end);
                 return false;
             }
-
-            var current = members.Progress.Where(one => one.MatchIndex >= committed).Select(static one => one.Member).ToList();
-            if (entry.Voters.All(member => members.Voters.Contains(member) || (HasCaughtUp(members, member) && current.Contains(member)))
-                && MajorityNeeds.HasMajority(entry with { Leaving = null }, current))
+            else if (step.AddLearners.Count > 0)
             {
-                return true;
+                LogLearners(replica.Partition, Names(step.AddLearners));
             }
-
-            await Task.Delay(LookInterval, time).ConfigureAwait(false);
+            else
+            {
+                // The last step goes through the log even if it is empty, because this leader may have been deposed.
+                return wanted.AreReached(replica.GetMembers());
+            }
         }
-    }
 
-    private static bool HasCaughtUp(ReplicaMembers members, ulong member) => members.Progress.Any(progress =>
-        progress.Member == member && progress is { IsRecentlyActive: true, MatchIndex: > 0 }
-        && progress.MatchIndex + LagMax >= members.CommitIndex);
+        return false;
+    }
 
     [LoggerMessage(3043, LogLevel.Information, "partition {Partition}: {Members} begin to learn it")]
     private partial void LogLearners(uint partition, string members);

@@ -47,7 +47,7 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
             }
 
             bool IsDue() => preferred != replica.Id && replica.Term == term && maps.Current is var now && IsNeeded(replica, now)
-                && now.Find(replica.Partition)!.Replicas[0] == named && replica.IsFitToLead(preferred);
+                && now.Find(replica.Partition)!.Replicas[0] == named && replica.Planner.FindPreferred([preferred]) == preferred;
         }
     }
 
@@ -74,9 +74,7 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
         {
             if (isDue() && await IsReadyAsync(replica, preferred).ConfigureAwait(false))
             {
-                var self = new ReplicaAddress(replica.Partition, replica.Id);
-                var end = await replicas.TransferLeadershipAsync(self, preferred).ConfigureAwait(false);
-                LogHandedOver(replica.Partition, preferred, end);
+                await replica.ReturnLeadershipAsync(preferred).ConfigureAwait(false);
                 await Task.Delay(Interval, time, stopping).ConfigureAwait(false);
             }
         }
@@ -98,7 +96,7 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
         }
 
         _missingZone = missing;
-        var fit = replica.GetMembers().Voters.Where(id => steady.Contains(id) && replica.IsFitToLead(id));
+        var fit = replica.GetMembers().Voters.Where(id => steady.Contains(id) && replica.Planner.FindPreferred([id]) == id);
         return LeaderPlan.ChooseForDefault(replica.Id, fit, hosts);
     }
 
@@ -118,9 +116,6 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
             return false;
         }
     }
-
-    [LoggerMessage(3038, LogLevel.Information, "partition {Partition}: member {Member:x16} is to lead it ({End})")]
-    private partial void LogHandedOver(uint partition, ulong member, LeadershipMove end);
 
     [LoggerMessage(
         7701, LogLevel.Warning, "--leader-zone has no effect, because no member with data is in the zone '{Zone}'; compare it with --zone")]

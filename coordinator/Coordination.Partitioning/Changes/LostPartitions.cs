@@ -193,7 +193,7 @@ internal sealed class LostPartitions(
                 .Where(other => other != host.MemberId && stores.IsConnected(other) && members.ReportsConnections(other));
             var answers = await Task.WhenAll(others.Select(other => stores.IsConnectedAsync(other, member))).ConfigureAwait(false);
             return Array.TrueForAll(answers, static isConnected => isConnected == false)
-                && !stores.IsConnected(member) && !host.Default.IsHeardByAnyone(member);
+                && !stores.IsConnected(member) && !host.Default.Planner.Observe().IsHeardByAnyone(member);
         }
 
         try

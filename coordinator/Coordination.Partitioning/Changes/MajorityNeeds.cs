@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Maps;
+using Coordination.Replication.Members;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -26,7 +27,7 @@ internal static class MajorityNeeds
         IEnumerable<ulong> voters, ulong removed, IReadOnlySet<ulong> responding, Func<IEnumerable<ulong>, ulong[]> findWorking)
     {
         ulong[] remaining = [.. voters.Where(member => member != removed)];
-        return findWorking(remaining.Where(responding.Contains)).Length > remaining.Length / 2;
+        return findWorking(remaining.Where(responding.Contains)).Length >= Majority.Of(remaining.Length);
     }
 
     /// <summary>Returns whether some members are enough for a partition to accept writes.</summary>
@@ -37,6 +38,6 @@ internal static class MajorityNeeds
         // One of the replicas may be new, and have no vote yet.
         var copies = entry.IsChanging ? replicas - 1 : replicas;
         var voters = entry.Witness is { } witness && members.Contains(witness) ? copies + 1 : copies;
-        return copies >= 1 && voters >= (entry.Voters.Count / 2) + 1;
+        return copies >= 1 && voters >= Majority.Of(entry.Voters.Count);
     }
 }

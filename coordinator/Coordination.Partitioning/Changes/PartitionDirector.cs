@@ -1,84 +1,43 @@
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
-using Coordination.Replication;
-using Coordination.Replication.Hosting;
+using Coordination.StateMachine.Metadata;
 
 namespace Coordination.Partitioning.Changes;
 
 /// <summary>
-/// Decides which replicas move (<see cref="ReplicaPlan"/>) and which should lead (<see cref="LeaderPlan"/>), and writes that to the map. It
-/// runs on the leader of partition 0, because that one hears from all members; a new leader starts its observations again. The leaders of
-/// the partitions carry out the moves (<see cref="GroupChange"/>). If two members act as director at the same time, the map accepts the
-/// moves of only one. Runs from its creation until it is disposed.
+/// Decides which replicas move (<see cref="ReplicaPlan"/>) and which should lead (<see cref="LeaderPlan"/>), and writes that to the map.
+/// The leaders of the partitions carry out the moves (<see cref="GroupChange"/>). If two members act as director at the same time, the map
+/// accepts the moves of only one.
 /// </summary>
-internal sealed partial class PartitionDirector : IAsyncDisposable
+internal sealed partial class PartitionDirector(
+    PartitionMaps maps, PartitionMapEditor editor, ReplicaRoom room, EtcdServiceOptions options, ILogger<PartitionDirector> logger)
+    : IDirectorRule
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-
     /// <summary>How long all members have to be up before replicas are balanced. A rolling restart thus moves nothing.</summary>
     private static readonly TimeSpan CalmAtLeast = TimeSpan.FromSeconds(10);
 
-    private readonly PartitionHost _host;
-    private readonly PartitionMaps _maps;
-    private readonly PartitionMapEditor _editor;
-    private readonly ReplicaRoom _room;
-    private readonly EtcdServiceOptions _options;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly MemberPresence _presence;
-    private readonly BackgroundTask _task;
     private IReadOnlySet<(uint Partition, ulong Member)> _unfit = new HashSet<(uint, ulong)>();
     private volatile int _withoutRoom;
 
     /// <summary>The last input for which the plans had nothing to do.</summary>
     private (long MapVersion, MemberStates Members)? _settled;
 
-    public PartitionDirector(
-        PartitionHost host, PartitionMaps maps, PartitionMapEditor editor, ReplicaRoom room, EtcdServiceOptions options, TimeProvider time,
-        ILogger<PartitionDirector> logger)
-    {
-        _host = host;
-        _maps = maps;
-        _editor = editor;
-        _room = room;
-        _options = options;
-        _time = time;
-        _logger = logger;
-        _presence = new MemberPresence(time);
-        _task = BackgroundTask.Start("directing partitions", RunAsync, time, logger);
-    }
+    public TimeSpan Interval { get; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Gets the number of partitions that cannot leave a removed or lost member, because no target has room.</summary>
     public int WithoutRoom => _withoutRoom;
 
-    /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _task.DisposeAsync();
+    public bool IsNeeded(MetadataSnapshot known) => maps.Of(known).WasEverSplit;
 
-    private async Task RunAsync(CancellationToken stopping)
+    public void Reset() => _withoutRoom = 0;
+
+    public async Task RunAsync(Observation seen, CancellationToken stopping)
     {
-        var known = _maps.Current;
-        if (!known.WasEverSplit)
-        {
-            await _maps.WaitForChangeAsync(known, stopping).ConfigureAwait(false);
-            return;
-        }
-
-        await Task.Delay(Interval, _time, stopping).ConfigureAwait(false);
-        if (!_host.Default.IsLeader)
-        {
-            _presence.Forget();
-            _withoutRoom = 0;
-            return;
-        }
-
-        var heard = _host.Default.GetMembers().Progress.Where(static progress => progress.IsRecentlyActive);
-        var hosts = _maps.Current.Hosts;
-        ulong[] witnesses = hosts.Witness is { } witness ? [witness] : [];
-        _presence.Note(
-            [.. hosts.All, .. hosts.Draining, .. witnesses], [.. heard.Select(static progress => progress.Member), _host.MemberId]);
-        var gone = _options.ReplaceReplicasAfter is { } patience ? _presence.SilentFor(patience) : new HashSet<ulong>();
-        var present = _presence.PresentFor(TimeSpan.Zero);
-        var steady = _presence.PresentFor(CalmAtLeast);
+        var hosts = maps.Of(seen.Metadata).Hosts;
+        var gone = options.ReplaceReplicasAfter is { } patience ? seen.Presence.SilentFor(patience) : new HashSet<ulong>();
+        var present = seen.Presence.PresentFor(TimeSpan.Zero);
+        var steady = seen.Presence.PresentFor(CalmAtLeast);
         var members = new MemberStates(hosts.All, present, gone)
         {
             AreCalm = hosts.All.All(steady.Contains),
@@ -88,11 +47,11 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
             Witness = hosts.Witness,
 
             // Before the members ever changed, each partition has the number of replicas that it was created with.
-            ReplicaCount = _maps.HaveMembersChanged ? ReplicaPlan.UsualCount : 0,
+            ReplicaCount = maps.HaveMembersChanged ? ReplicaPlan.UsualCount : 0,
         };
 
         // The plans are pure functions, and take time for each partition.
-        var map = _maps.Current;
+        var map = maps.Current;
         if (_settled is { } settled && settled.MapVersion == map.CounterVersion && settled.Members.IsSameAs(members))
         {
             return;
@@ -111,12 +70,12 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
 
         // A move that only balances can wait forever.
         _withoutRoom = _unfit.DistinctBy(static unfit => unfit.Partition)
-            .Count(unfit => _maps.Current.Find(unfit.Partition) is { IsChanging: false } entry && entry.Replicas.Any(IsLeaving));
+            .Count(unfit => maps.Current.Find(unfit.Partition) is { IsChanging: false } entry && entry.Replicas.Any(IsLeaving));
 
         bool IsLeaving(ulong member) => hosts.Draining.Contains(member) || gone.Contains(member);
 
-        await Task.WhenAll(LeaderPlan.Decide(_maps.Current, members)
-            .Select(change => _editor.ReplaceAsync(change.Partition, entry => entry.WithLeader(change.Leader)))).ConfigureAwait(false);
+        await Task.WhenAll(LeaderPlan.Decide(maps.Current, members)
+            .Select(change => editor.ReplaceAsync(change.Partition, entry => entry.WithLeader(change.Leader)))).ConfigureAwait(false);
     }
 
     /// <summary>Plans each move on the current map, because other members may have changed it since the last one.</summary>
@@ -127,21 +86,21 @@ internal sealed partial class PartitionDirector : IAsyncDisposable
         for (var i = 0; i < ReplicaPlan.ChangesMax + unfit.Count; i++)
         {
             stopping.ThrowIfCancellationRequested();
-            var map = await _editor.ReadAsync().ConfigureAwait(false);
+            var map = await editor.ReadAsync().ConfigureAwait(false);
             if (ReplicaPlan.Decide(map, members) is not [var move, ..] || map.Find(move.Partition) is not { } entry)
             {
                 return;
             }
 
             if (move is { IsOfWitness: false, To: { } target } && !entry.IsHeldBy(target)
-                && await _room.FindShortageAsync(map, entry, target).WaitAsync(stopping).ConfigureAwait(false) is { } shortage)
+                && await room.FindShortageAsync(map, entry, target).WaitAsync(stopping).ConfigureAwait(false) is { } shortage)
             {
                 if (unfit.Add((entry.Id, target)) && !logged.Contains((entry.Id, target)))
                 {
                     LogUnfit(entry.Id, target, shortage);
                 }
             }
-            else if (await _editor.TryReplaceAsync(map, move.ApplyTo(entry)).ConfigureAwait(false))
+            else if (await editor.TryReplaceAsync(map, move.ApplyTo(entry)).ConfigureAwait(false))
             {
                 LogMove(move, members);
             }

@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Maps;
+using Coordination.Replication.Members;
 
 namespace Coordination.Partitioning.Changes;
 
@@ -151,7 +152,7 @@ internal static class ReplicaPlan
     private static bool CanShrink(PartitionEntry entry, ulong removed, Dictionary<ulong, int> load, MemberStates members) =>
         !load.ContainsKey(removed) && entry.Replicas.Count > 1
         && (!members.Draining.Contains(removed)
-            || entry.Replicas.Count(member => member != removed && members.Present.Contains(member)) > (entry.Replicas.Count - 1) / 2);
+            || Majority.Exists<ulong>([.. entry.Replicas.Except([removed])], members.Present.Contains));
 
     private static void Count(Dictionary<ulong, int> load, ReplicaMove move)
     {

@@ -20,9 +20,6 @@ internal sealed partial class ClusterGroup : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly BackgroundTask _task;
 
-    /// <summary>The learner whose promotion has just failed. It is skipped once, so that it does not block the other steps.</summary>
-    private ulong _lagging;
-
     public ClusterGroup(PartitionHost host, ClusterMembers members, TimeProvider time, ILogger<ClusterGroup> logger)
     {
         _host = host;
@@ -60,41 +57,18 @@ internal sealed partial class ClusterGroup : IAsyncDisposable
     private async Task ChangeAsync(PartitionReplica replica, CancellationToken stopping)
     {
         var read = await replica.Metadata.ReadAsync().WaitAsync(stopping).ConfigureAwait(false);
-        var group = replica.GetMembers();
-        MemberProgress[] progress =
-        [
-            .. group.Progress.Select(
-                one => one with { IsRecentlyActive = one.IsRecentlyActive && one.Member != _lagging && replica.CanStore(one.Member) }),
-        ];
-        _lagging = 0;
-        if (!read.IsConfirmed || WantedOf(_members.Read(read.Snapshot)).FindStep(group with { Progress = progress }) is not { } step)
+        if (read.IsConfirmed && replica.Planner.Reconcile(WantedOf(_members.Read(read.Snapshot))) is var (step, ending)
+            && await ending.WaitAsync(stopping).ConfigureAwait(false) is not ProposalEnd.NotCaughtUp and var end)
         {
-            return;
+            LogChanged(Names(step.AddLearners), Names(step.Promote), Names(step.Demote), Names(step.Remove), end);
         }
-
-        if (step.Remove.Concat(step.Demote).Contains(_host.MemberId))
-        {
-            // Another leader removes or demotes this member, so that writes do not wait for an election.
-            await replica.HandOverLeadershipAsync().WaitAsync(stopping).ConfigureAwait(false);
-            return;
-        }
-
-        var end = await replica.ChangeMembersAsync(step, stopping).ConfigureAwait(false);
-        if (end == ProposalEnd.NotCaughtUp)
-        {
-            _lagging = step.Promote is [var learner] ? learner : 0;
-            return;
-        }
-
-        LogChanged(Names(step.AddLearners), Names(step.Promote), Names(step.Demote), Names(step.Remove), end);
     }
 
-    private WantedMembers WantedOf(IReadOnlyList<ClusterMember> members) => new(
+    private static WantedMembers WantedOf(IReadOnlyList<ClusterMember> members) => new(
         [.. members.Where(static member => member.IsVoter).Select(static member => member.Id).Order()],
         [.. members.Where(static member => !member.IsVoter).Select(static member => member.Id).Order()])
     {
         Witnesses = [.. members.Where(static member => member.IsWitness).Select(static member => member.Id)],
-        Leader = _host.MemberId,
     };
 
     private static string Names(IReadOnlyList<ulong> members) => string.Join(", ", members.Select(static member => $"{member:x}"));

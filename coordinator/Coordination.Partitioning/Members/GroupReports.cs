@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Maps;
+using Coordination.Replication.Members;
 using Coordination.Silo.Partitions;
 
 namespace Coordination.Partitioning.Members;
@@ -44,13 +45,13 @@ internal sealed record GroupReports(PartitionEntry Entry, IReadOnlyDictionary<ul
     public bool CanDoWithout(ulong removed, ulong index)
     {
         var current = Voters.Where(member => member != removed && ByMember[member].CommittedIndex >= index).ToList();
-        return FindLeader() is { } leader && current.Intersect(FullVoters).Any() && current.Count > CountVoters(leader) / 2;
+        return FindLeader() is { } leader && current.Intersect(FullVoters).Any() && current.Count >= Majority.Of(CountVoters(leader));
     }
 
     /// <summary>Returns whether the group leads or can elect a leader. During a move, only a leader proves that.</summary>
     public bool HasMajority() => FindLeader() is { } leader
-        ? Voters.Count() > CountVoters(leader) / 2
-        : !Entry.IsChanging && FullVoters.Count() > Entry.Voters.Count / 2;
+        ? Voters.Count() >= Majority.Of(CountVoters(leader))
+        : !Entry.IsChanging && FullVoters.Count() >= Majority.Of(Entry.Voters.Count);
 
     private static ulong TermOf(ReplicaReport report) => report.Term;
 

@@ -1,4 +1,5 @@
 using Coordination.Partitioning.Requests;
+using Coordination.Replication.Members;
 
 namespace Coordination.Partitioning.Members;
 
@@ -31,13 +32,13 @@ internal sealed record MemberRules(bool IsStrict, int LearnersMax)
         ClusterMember[] voters = [.. current.Where(static member => member.IsVoter)];
         var started = voters.Count(static member => member.HasStarted);
         var isOnly = started == 1 && voters.Length == 1;
-        if (IsStrict && !added.IsLearner && !isOnly && started < MajorityOf(voters.Length + 1))
+        if (IsStrict && !added.IsLearner && !isOnly && started < Majority.Of(voters.Length + 1))
         {
             throw new RefusedException(MemberRefusals.NotEnoughStarted);
         }
 
         // The new member may not start, so the others must be able to form the larger majority without it.
-        if (IsStrict && voters.Length > 1 && voters.Count(member => connected.Contains(member.Id)) < MajorityOf(voters.Length + 1))
+        if (IsStrict && voters.Length > 1 && voters.Count(member => connected.Contains(member.Id)) < Majority.Of(voters.Length + 1))
         {
             throw new RefusedException(MemberRefusals.Unhealthy);
         }
@@ -63,7 +64,7 @@ internal sealed record MemberRules(bool IsStrict, int LearnersMax)
             throw new RefusedException(MemberRefusals.OnlyWitnessLeft);
         }
 
-        if (rest.Length == 0 || (IsStrict && rest.Count(static other => other.HasStarted) < MajorityOf(rest.Length)))
+        if (rest.Length == 0 || (IsStrict && rest.Count(static other => other.HasStarted) < Majority.Of(rest.Length)))
         {
             throw new RefusedException(MemberRefusals.NotEnoughStarted);
         }
@@ -71,7 +72,7 @@ internal sealed record MemberRules(bool IsStrict, int LearnersMax)
         // The removal of a member that is down, or has no vote, does not make the majority smaller.
         var isUp = responds || connected.Contains(removed);
         ClusterMember[] voters = [.. rest.Where(static other => other.IsVoter)];
-        var hasMajority = voters.Count(other => connected.Contains(other.Id)) >= MajorityOf(voters.Length);
+        var hasMajority = voters.Count(other => connected.Contains(other.Id)) >= Majority.Of(voters.Length);
         if (member.IsVoter && (voters.All(static other => other.IsWitness) || (IsStrict && isUp && !hasMajority)))
         {
             throw new RefusedException(MemberRefusals.Unhealthy);
@@ -130,6 +131,4 @@ internal sealed record MemberRules(bool IsStrict, int LearnersMax)
     /// <exception cref="RefusedException">No member has this id.</exception>
     public static ClusterMember Get(IReadOnlyList<ClusterMember> current, ulong id) =>
         current.FirstOrDefault(member => member.Id == id) ?? throw new RefusedException(MemberRefusals.MemberNotFound);
-
-    private static int MajorityOf(int voters) => (voters / 2) + 1;
 }

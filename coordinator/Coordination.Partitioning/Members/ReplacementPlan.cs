@@ -8,9 +8,6 @@ namespace Coordination.Partitioning.Members;
 /// <param name="Standby">The learner.</param>
 internal sealed record ReplacementPlan(ClusterMember Lost, ClusterMember Standby)
 {
-    /// <summary>The number of entries that the learner can lack.</summary>
-    private const ulong LagMax = 1000;
-
     /// <summary>
     /// Returns the next replacement, or null if none is possible. It is safe only if a majority of the voters responds before and after
     /// each step, and if no partition loses its majority with the member. A witness is never replaced, because a standby has data.
@@ -19,22 +16,21 @@ internal sealed record ReplacementPlan(ClusterMember Lost, ClusterMember Standby
     /// <param name="group">The group of partition 0, as its leader knows it.</param>
     /// <param name="map">The partitions.</param>
     /// <param name="silent">The members that have not responded for the configured time.</param>
-    /// <param name="present">The members that respond.</param>
+    /// <param name="present">The members that respond, can store entries, and have caught up.</param>
     public static ReplacementPlan? Find(
         IReadOnlyList<ClusterMember> members, ReplicaMembers group, PartitionMap map, IReadOnlySet<ulong> silent,
         IReadOnlySet<ulong> present)
     {
         ulong[] voters = [.. members.Where(static member => member.IsVoter).Select(static member => member.Id)];
-        var isSettled = group is { IsCommitted: true, IsJoint: false } && group.Voters.Order().SequenceEqual(voters.Order());
+        var isSettled = group.IsSettled && group.Voters.Order().SequenceEqual(voters.Order());
 
         // The group has one more voter for a moment, and the standby responds, too.
-        var isSafe = voters.Count(present.Contains) + 1 >= MajorityOf(voters.Length + 1);
+        var isSafe = voters.Count(present.Contains) + 1 >= Majority.Of(voters.Length + 1);
         var lost = members.Where(member =>
             member is { IsLearner: false, IsWitness: false } && silent.Contains(member.Id)
             && map.All.All(entry => entry.Id == 0 || SurvivesWithout(entry, member.Id, present)));
         var standbys = members.Where(member =>
-            member is { IsLearner: true, IsWitness: false, HasStarted: true } && present.Contains(member.Id)
-            && HasCaughtUp(group, member.Id));
+            member is { IsLearner: true, IsWitness: false, HasStarted: true } && present.Contains(member.Id));
         var plans =
             from member in lost
             from standby in standbys
@@ -64,10 +60,5 @@ internal sealed record ReplacementPlan(ClusterMember Lost, ClusterMember Standby
     private static bool SurvivesWithout(PartitionEntry entry, ulong lost, IReadOnlySet<ulong> present) =>
         !entry.Voters.Contains(lost)
         || (entry.Replicas.Any(member => member != lost && present.Contains(member))
-            && entry.Voters.Count(member => member != lost && present.Contains(member)) >= MajorityOf(entry.Voters.Count));
-
-    private static bool HasCaughtUp(ReplicaMembers group, ulong member) => group.Progress.Any(progress =>
-        progress.Member == member && progress.MatchIndex > 0 && progress.MatchIndex + LagMax >= group.CommitIndex);
-
-    private static int MajorityOf(int voters) => (voters / 2) + 1;
+            && entry.Voters.Count(member => member != lost && present.Contains(member)) >= Majority.Of(entry.Voters.Count));
 }

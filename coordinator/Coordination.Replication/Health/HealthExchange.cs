@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Coordination.Raft.Identity;
+using Coordination.Replication.Planning;
 
 namespace Coordination.Replication.Health;
 
@@ -24,7 +25,7 @@ internal sealed class HealthExchange(ulong self, Func<ReplicaId, bool> isConnect
     /// <summary>Runs a round.</summary>
     /// <param name="peers">The other members.</param>
     /// <param name="own">The report of this member, without its connections.</param>
-    public HealthView Run(ulong[] peers, HealthReport own)
+    public ClusterView Run(ulong[] peers, HealthReport own)
     {
         Interlocked.Increment(ref _round);
         var disconnected = Array.FindAll(peers, peer => !isConnected(new ReplicaId(peer)));
@@ -53,14 +54,15 @@ internal sealed class HealthExchange(ulong self, Func<ReplicaId, bool> isConnect
             Peers = Array.FindAll(peers, reports.ContainsKey),
         };
         reports[self] = own;
-        var view = new HealthView(
-            self,
-            reports,
-            KeepLasting(ref _disconnectedSince, [.. disconnected.Union(unheard)]),
-            KeepLasting(ref _detachedSince, [.. own.Peers.Where(peer => own.HasLeader && !reports[peer].HasLeader)]));
+        var view = new ClusterView(self)
+        {
+            Reports = reports,
+            Disconnected = KeepLasting(ref _disconnectedSince, [.. disconnected.Union(unheard)]),
+            Detached = KeepLasting(ref _detachedSince, [.. own.Peers.Where(peer => own.HasLeader && !reports[peer].HasLeader)]),
+        };
         if (!reports.Values.Any(static report => report.HasProblem || report.RelaysProblem))
         {
-            return HealthView.Empty;
+            return new ClusterView(self);
         }
 
         foreach (var peer in peers)

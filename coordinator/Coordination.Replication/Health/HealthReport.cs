@@ -11,7 +11,6 @@ namespace Coordination.Replication.Health;
 public sealed record HealthReport(bool HasProblem, bool HasLeader, bool WasBypassed, TimeSpan DiskLatency, IReadOnlyList<ulong> Peers)
 {
     private const int CountOffset = 1 + sizeof(uint);
-    private const int PeersOffset = CountOffset + sizeof(ushort);
 
     /// <summary>Gets a value that indicates whether it asks for reports in the name of a member that has a problem.</summary>
     public bool RelaysProblem { get; init; }
@@ -25,19 +24,15 @@ public sealed record HealthReport(bool HasProblem, bool HasLeader, bool WasBypas
     /// <summary>Gets a value that indicates whether the data of another member have been arriving slowly for some time.</summary>
     public bool HasSlowSenders { get; init; }
 
+    /// <summary>Gets its peers with a full or stalled disk, for members that lack a link to them. Earlier releases name none.</summary>
+    public IReadOnlyList<ulong> BadDisks { get; init; } = [];
+
     /// <summary>Decodes a report; null if it is invalid. Further flags and bytes are left to later releases.</summary>
     internal static HealthReport? Decode(ReadOnlySpan<byte> bytes)
     {
-        var count = bytes.Length < PeersOffset ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(bytes[CountOffset..]);
-        if (bytes.Length < PeersOffset + (count * sizeof(ulong)))
+        if (bytes.Length < CountOffset || ReadList(bytes[CountOffset..]) is not { } peers)
         {
             return null;
-        }
-
-        var peers = new ulong[count];
-        for (var i = 0; i < count; i++)
-        {
-            peers[i] = BinaryPrimitives.ReadUInt64LittleEndian(bytes[(PeersOffset + (i * sizeof(ulong)))..]);
         }
 
         var latency = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32LittleEndian(bytes[1..]));
@@ -47,21 +42,50 @@ public sealed record HealthReport(bool HasProblem, bool HasLeader, bool WasBypas
             IsCongested = (bytes[0] & 16) != 0,
             IsSlowLeader = (bytes[0] & 32) != 0,
             HasSlowSenders = (bytes[0] & 64) != 0,
+            BadDisks = ReadList(bytes[(CountOffset + SizeOf(peers.Length))..]) ?? [],
         };
     }
 
     internal byte[] Encode()
     {
-        var bytes = new byte[PeersOffset + (Peers.Count * sizeof(ulong))];
+        var disksOffset = CountOffset + SizeOf(Peers.Count);
+        var bytes = new byte[disksOffset + (BadDisks.Count == 0 ? 0 : SizeOf(BadDisks.Count))];
         bytes[0] = (byte)((HasProblem ? 1 : 0) | (HasLeader ? 2 : 0) | (WasBypassed ? 4 : 0)
             | (RelaysProblem ? 8 : 0) | (IsCongested ? 16 : 0) | (IsSlowLeader ? 32 : 0) | (HasSlowSenders ? 64 : 0));
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(1), uint.CreateSaturating(DiskLatency.TotalMilliseconds));
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(CountOffset), (ushort)Peers.Count);
-        for (var i = 0; i < Peers.Count; i++)
+        WriteList(bytes.AsSpan(CountOffset), Peers);
+        if (BadDisks.Count > 0)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(PeersOffset + (i * sizeof(ulong))), Peers[i]);
+            WriteList(bytes.AsSpan(disksOffset), BadDisks);
         }
 
         return bytes;
+    }
+
+    private static int SizeOf(int members) => sizeof(ushort) + (members * sizeof(ulong));
+
+    private static ulong[]? ReadList(ReadOnlySpan<byte> bytes)
+    {
+        if (!BinaryPrimitives.TryReadUInt16LittleEndian(bytes, out var count) || bytes.Length < SizeOf(count))
+        {
+            return null;
+        }
+
+        var members = new ulong[count];
+        for (var i = 0; i < count; i++)
+        {
+            members[i] = BinaryPrimitives.ReadUInt64LittleEndian(bytes[SizeOf(i)..]);
+        }
+
+        return members;
+    }
+
+    private static void WriteList(Span<byte> bytes, IReadOnlyList<ulong> members)
+    {
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes, (ushort)members.Count);
+        for (var i = 0; i < members.Count; i++)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes[SizeOf(i)..], members[i]);
+        }
     }
 }

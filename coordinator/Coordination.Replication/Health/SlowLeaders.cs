@@ -1,5 +1,5 @@
 using Coordination.Replication.Hosting;
-using Coordination.Replication.Members;
+using Coordination.Replication.Planning;
 
 namespace Coordination.Replication.Health;
 
@@ -8,7 +8,7 @@ namespace Coordination.Replication.Health;
 /// hand over in time either. So the followers leave it. Their own links may be just as slow, so they try that only once in a while. Only
 /// the thread of the ticks uses it.
 /// </summary>
-internal sealed class SlowLeaders(TimeSpan tickInterval, int periodTicks)
+internal sealed class SlowLeaders(int periodTicks)
 {
     /// <summary>The time that an entry may wait for congested links.</summary>
     private const int CommitPeriodsMax = 4;
@@ -29,7 +29,7 @@ internal sealed class SlowLeaders(TimeSpan tickInterval, int periodTicks)
     public bool IsCongested(long tick) => tick < _congestedEndTick;
 
     /// <summary>Returns whether this member is a slow leader. It only measures while its messages arrive slowly somewhere.</summary>
-    public bool IsSlowLeader(IReadOnlyList<HostedPartition> hosted, HealthView view, long tick)
+    public bool IsSlowLeader(IReadOnlyList<HostedPartition> hosted, ClusterView view, long tick)
     {
         if (!view.Reports.Any(one => one.Key != view.Self && one.Value.IsCongested))
         {
@@ -47,11 +47,11 @@ internal sealed class SlowLeaders(TimeSpan tickInterval, int periodTicks)
     }
 
     /// <summary>Returns the slow member that a replica must not follow now; 0 for none.</summary>
-    public ulong FindLeft(ReplicaLoop loop, HealthView view, long tick)
+    public ulong FindLeft(ReplicaLoop loop, GroupView view, long tick)
     {
         var leader = loop.Published.Leader;
         if ((tick >= _nextLeaveTick || (tick < _leaveEndTick && leader == _left)) && leader != view.Self
-            && view.Reports.ContainsKey(leader) && CanReplace(loop.Members.View.Published))
+            && FollowerChoice.CanReplaceSlowLeader(view, leader))
         {
             if (tick >= _nextLeaveTick)
             {
@@ -63,7 +63,5 @@ internal sealed class SlowLeaders(TimeSpan tickInterval, int periodTicks)
         }
 
         return tick < _leaveEndTick && loop.Filter.Detached.Contains(_left) ? _left : 0;
-
-        bool CanReplace(ReplicaMembers group) => view.CanReplaceSlowLeader(group, leader, tickInterval * periodTicks);
     }
 }

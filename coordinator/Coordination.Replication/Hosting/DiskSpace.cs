@@ -46,6 +46,9 @@ internal sealed partial class DiskSpace(Func<long> readFree, Func<long> readUnfl
     private long _nextWarning = long.MinValue;
     private int _state;
 
+    /// <summary>Gets the clock.</summary>
+    public TimeProvider Time => time;
+
     /// <summary>Gets the function that returns whether the log waits for space.</summary>
     public Func<bool> IsLogWaiting { get; init; } = static () => false;
 

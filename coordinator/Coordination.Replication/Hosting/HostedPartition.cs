@@ -1,3 +1,4 @@
+using Coordination.Replication.Planning;
 using Coordination.Replication.Snapshots;
 using Coordination.Storage.Files;
 
@@ -18,11 +19,8 @@ internal sealed record HostedPartition(ReplicaStorage Storage, ReplicaLoop Loop,
     /// <summary>Gets or sets the tick of <see cref="Health.MemberHealth"/> until which requests go to other members.</summary>
     public long BypassEndTick { get; set; }
 
-    /// <summary>Gets or sets its first tick for a transfer to a better connected leader.</summary>
-    public long NextTransferTick { get; set; }
-
-    /// <summary>Gets or sets its first tick for a transfer to a leader with faster incoming links.</summary>
-    public long NextReliefTick { get; set; }
+    /// <summary>Gets the pace of its leadership transfers.</summary>
+    public TransferPace Transfers { get; } = new();
 
     /// <summary>Gets or sets its consecutive rounds in which one side of a cut link lacked disk space.</summary>
     public long StrandedRounds { get; set; }

@@ -23,7 +23,7 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
     private volatile bool _isAnyFull;
     private DiskState _reported;
     private long _nextReport = long.MinValue;
-    private int _isHandingOver;
+    private volatile bool _isApplyPaused;
 
     /// <summary>Gets the function that returns false if no replica waits for disk space, without visiting the replicas.</summary>
     public Func<bool> MayHaveShortage { get; init; } = static () => true;
@@ -110,17 +110,16 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
     public bool CanDelete(long bytes, IReadOnlyList<ulong> voters) => own.CanDelete(
         bytes,
         voters.Select(voter => StateOf(voter) == DiskState.Free ? long.MaxValue : _deletionRoom.GetValueOrDefault(voter, long.MaxValue))
-            .OrderDescending().Skip(voters.Count / 2).DefaultIfEmpty(long.MaxValue).First());
+            .OrderDescending().Skip(Majority.Of(voters.Count) - 1).DefaultIfEmpty(long.MaxValue).First());
 
     /// <summary>Returns whether a majority can store entries of clients.</summary>
     public bool HasFreeMajority(IReadOnlyList<ulong> voters) => HasMajority(voters, DiskState.Free);
 
-    /// <summary>Returns whether a member lacks the space that a majority has.</summary>
-    public bool IsLeftBehind(ulong member, IReadOnlyList<ulong> voters) => !HasSpace(member) && HasFreeMajority(voters);
-
-    /// <summary>Returns whether a leader and a majority without this member have space.</summary>
-    public bool CanOthersContinue(ulong leader, IReadOnlyList<ulong> voters) =>
-        HasSpace(leader) && voters.Count(voter => voter != memberId && HasSpace(voter)) > voters.Count / 2;
+    /// <summary>Returns whether a member lacks disk space, without reading the disk, which may hang.</summary>
+    public bool IsFull(ulong member) => member == memberId
+        ? own.LastState != DiskState.Free || _isApplyPaused
+        : StateOf(member) != DiskState.Free
+            || (_shortages.TryGetValue(member, out var report) && time.GetElapsedTime(report.Received) < ReportAgeMax);
 
     /// <summary>Called at each tick with the replicas of this member.</summary>
     public void OnTick(HostedPartitions hosted)
@@ -144,10 +143,7 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
             FindOthers().ForEach(member => network.ReportShortage(member, shortage));
         }
 
-        if ((own.LastState != DiskState.Free || shortage is { IsForSnapshot: false }) && Interlocked.Exchange(ref _isHandingOver, 1) == 0)
-        {
-            _ = Task.Run(() => HandOverAsync(hosted));
-        }
+        _isApplyPaused = shortage is { IsForSnapshot: false };
     }
 
     /// <summary>Reports the state of this member's disk to all others.</summary>
@@ -170,8 +166,14 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         }
     }
 
-    private bool HasSpace(ulong member) => CanStore(member, DiskState.Free)
-        && !(_shortages.TryGetValue(member, out var report) && time.GetElapsedTime(report.Received) < ReportAgeMax);
+    /// <summary>Reports a full disk ahead of a learner's acknowledgement, which can earn it a vote before the next report.</summary>
+    public void ReportAsLearner(ReplicaId leader)
+    {
+        if (own.State != DiskState.Free)
+        {
+            network?.ReportDisk(leader, own.LastState);
+        }
+    }
 
     private List<ReplicaId> FindOthers()
     {
@@ -180,28 +182,8 @@ internal sealed class MemberDisks(ulong memberId, DiskSpace own, IReplicaNetwork
         return [.. all.Where(member => member != memberId).Select(static member => new ReplicaId(member))];
     }
 
-    /// <summary>Transfers the leadership of partitions to members with space, because a leader has to store all writes.</summary>
-    private async Task HandOverAsync(HostedPartitions hosted)
-    {
-        try
-        {
-            foreach (var replica in hosted.Replicas.Where(static replica => replica.IsLeader))
-            {
-                await replica.HandOverLeadershipAsync(member => StateOf(member) == DiskState.Free).ConfigureAwait(false);
-            }
-        }
-        catch (InvalidOperationException)
-        {
-            // The replica has stopped.
-        }
-        finally
-        {
-            Volatile.Write(ref _isHandingOver, 0);
-        }
-    }
-
     private bool HasMajority(IReadOnlyList<ulong> voters, DiskState worst) =>
-        voters.Count == 0 || voters.Count(voter => CanStore(voter, worst)) > voters.Count / 2;
+        voters.Count == 0 || Majority.Exists(voters, voter => CanStore(voter, worst));
 
     /// <summary>A member that is down reports no full disk, and stores nothing either.</summary>
     private bool CanStore(ulong member, DiskState worst) =>

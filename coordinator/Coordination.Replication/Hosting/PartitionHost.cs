@@ -59,7 +59,7 @@ public sealed class PartitionHost : IAsyncDisposable
         _committer = new GroupCommitter(log, CommitterOptions, failure => _failed.TrySetResult(failure));
         _memory = new StoreMemory(options.StoreMemoryBytes);
         _disk = new HostDisk(options, _committer, _memory, () => _lifecycle!.Hosted, Activity, time, logger);
-        Health = new(options.MemberId, options.Network, options.Replica.TickInterval, DiskSampler.StallTicksOf(options.Replica), logger);
+        Health = new(options.MemberId, options.Network, Disks, options.Replica, DiskSampler.StallTicksOf(options.Replica), logger);
         options = options with
         {
             Replica = options.Replica with
@@ -207,7 +207,7 @@ public sealed class PartitionHost : IAsyncDisposable
 
     /// <summary>
     /// Creates an empty replica of an existing partition, so that the leader can add it to the group (<see
-    /// cref="PartitionReplica.ChangeMembersAsync"/>) and send it the data. Does nothing if the replica exists. Completes when the replica
+    /// cref="Planning.ReplicaPlanner.Reconcile"/>) and send it the data. Does nothing if the replica exists. Completes when the replica
     /// is durable and running.
     /// </summary>
     /// <param name="partition">The partition's number.</param>

@@ -87,7 +87,7 @@ internal sealed class ReplicaFactory(
         };
         firstView = null;
         var loop = new ReplicaLoop(node, applier, storage, host.Network, options, logger);
-        var replica = new PartitionReplica(loop, applier.MetadataChanges, host.Network, options, time);
+        var replica = new PartitionReplica(loop, applier.MetadataChanges, host.Network, options, time, logger);
         var hosted = new HostedPartition(storage, loop, replica);
         loop.Activity = new ReplicaActivity(Activity, hosted);
         _ = ReportAsync(hosted, loop.Failed);

@@ -33,6 +33,9 @@ internal sealed class MembersView
     /// <summary>Gets the members. Thread-safe.</summary>
     public ReplicaMembers Published => _published with { CommitIndex = Volatile.Read(ref _committedIndex) };
 
+    /// <summary>Gets the members with the commit index at which their progress was read, so that both compare. Thread-safe.</summary>
+    public ReplicaMembers Sampled => _published;
+
     /// <summary>Returns whether a member is the only voter. Thread-safe.</summary>
     public bool IsOnlyVoter(ulong member) => _published is { Voters: [var only], OutgoingVoters.Count: 0 } && only == member;
 
@@ -71,9 +74,10 @@ internal sealed class MembersView
         Publish();
     }
 
-    private static ulong[] ValuesOf(IReadOnlyList<ReplicaId> ids) => [.. ids.Select(static id => id.Value)];
+    /// <summary>Publishes the current progress.</summary>
+    public void Publish() => _published = Describe();
 
-    private void Publish() => _published = Describe();
+    private static ulong[] ValuesOf(IReadOnlyList<ReplicaId> ids) => [.. ids.Select(static id => id.Value)];
 
     private ReplicaMembers Describe() => new()
     {

@@ -31,6 +31,13 @@ public sealed record ReplicaMembers
     /// <summary>Gets the progress of all members as of the last tick, by id. Empty on replicas that are not the leader.</summary>
     public required IReadOnlyList<MemberProgress> Progress { get; init; }
 
+    /// <summary>Gets a value that indicates whether no change is in progress.</summary>
+    public bool IsSettled => IsCommitted && !IsJoint;
+
+    /// <summary>Returns whether a majority of the voters meets a condition; in a joint membership, of the previous ones too.</summary>
+    public bool HasMajority(Func<ulong, bool> counts) =>
+        Majority.Exists(Voters, counts) && (!IsJoint || Majority.Exists(OutgoingVoters, counts));
+
     /// <summary>
     /// Returns whether the group does not need a member any more. While a change can still be rolled back, previous voters still vote, or a
     /// new replica knows no members yet, it may need any member.

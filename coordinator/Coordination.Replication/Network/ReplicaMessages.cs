@@ -74,6 +74,11 @@ internal sealed class ReplicaMessages(
             }
             else if (Filter.CanSend(messages[i]))
             {
+                if (messages[i] is AppendAccepted && !node.Membership.IsVoter(node.Id))
+                {
+                    options.Disks?.ReportAsLearner(messages[i].To);
+                }
+
                 network!.Send(storage.Partition, messages[i]);
             }
         }

@@ -189,6 +189,7 @@ internal sealed class ReplicaSnapshots(
         _staged = null;
         _room.OnInstalling();
         storage.Install(staged.Index);
+        options.Disk?.OnFreed();
         applier.Replace(storage.OpenState(options.MemoryShare?.Invoke() ?? options.CachedValueBytes));
         ReplicaLog.SnapshotInstalled(logger, storage.Partition.Value, staged.Index.Value, applier.View.Revision);
         return staged.Index;

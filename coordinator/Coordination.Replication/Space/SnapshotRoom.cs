@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Coordination.Raft;
 using Coordination.Raft.Messages;
 using Coordination.Replication.Snapshots;
@@ -30,7 +29,9 @@ internal sealed partial class SnapshotRoom(
     /// <summary>Gets the missing space; null if no snapshot waits for it. Thread-safe.</summary>
     public DiskShortage? Shortage => Recent?.Shortage;
 
-    private Refusal? Recent => _last is { } last && Stopwatch.GetElapsedTime(last.Timestamp) < OfferAgeMax ? last : null;
+    private TimeProvider Time => options.Disk!.Time;
+
+    private Refusal? Recent => _last is { } last && Time.GetElapsedTime(last.Timestamp) < OfferAgeMax ? last : null;
 
     /// <summary>Called when a snapshot fits on the disk.</summary>
     public void OnAccepted() => _last = null;
@@ -39,7 +40,7 @@ internal sealed partial class SnapshotRoom(
     public void OnRefused(InstallSnapshot offer, long totalBytes, long missingBytes)
     {
         var count = (Recent?.Count ?? 0) + 1;
-        _last = new Refusal(new DiskShortage(applier.Partition, IsForSnapshot: true, missingBytes), count, Stopwatch.GetTimestamp());
+        _last = new Refusal(new DiskShortage(applier.Partition, IsForSnapshot: true, missingBytes), count, Time.GetTimestamp());
         maintenance.ReleaseLog(node, applier);
         if (count < RefusalsMin || !_freeing.IsCompleted)
         {

@@ -287,7 +287,8 @@ internal sealed partial class ElasticMember : IAsyncDisposable
         await using var running = node;
         _cluster.Members.KeepTo(node.Foundation.Directory.Identity.Incarnation);
         _folder.DeletePermit();
-        await using var director = new VoterDirector(node, _reports, _locator.Locations, _options);
+        node.Services.GetRequiredService<ClusterDirector>()
+            .AddHostRule(new VoterDirector(node, _reports, _locator.Locations, _options, _stopping.Token));
         _locator.Owner = node.Foundation.Directory.Identity;
         _endpoints.Attach(node);
         _attach(node);

@@ -3,19 +3,18 @@ using Coordination.Partitioning.Maps;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
+using Coordination.StateMachine.Metadata;
 using Coordination.Transport;
 using ClusterMember = Coordination.Partitioning.Members.ClusterMember;
 
 namespace Coordination.Server.Elastic;
 
 /// <summary>
-/// Applies the steps of <see cref="VoterPlan"/> on the leader of partition 0. A new leader starts with no observations. A change commits
-/// only if the membership is unchanged since the plan was made, so two directors cannot conflict. Runs until it is disposed.
+/// Applies the steps of <see cref="VoterPlan"/> as a rule of the <see cref="ClusterDirector"/>. A change commits only if the membership is
+/// unchanged since the plan was made, so two directors cannot conflict.
 /// </summary>
-internal sealed partial class VoterDirector : IAsyncDisposable
+internal sealed partial class VoterDirector : IDirectorRule
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
-
     private static readonly Refusal Outdated = new(RefusalKind.Unavailable, "the members have changed");
 
     private readonly PartitionReplica _home;
@@ -29,10 +28,11 @@ internal sealed partial class VoterDirector : IAsyncDisposable
     private readonly ElasticOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly BackgroundTask _task;
+    private readonly CancellationToken _hostStopping;
     private Dictionary<ulong, long> _silentSince = [];
 
-    public VoterDirector(CoordinatorNode node, ProcessReports reports, MemberLocations locations, ElasticOptions options)
+    public VoterDirector(
+        CoordinatorNode node, ProcessReports reports, MemberLocations locations, ElasticOptions options, CancellationToken hostStopping)
     {
         _home = node.Foundation.Store.Default;
         _members = node.Foundation.Members;
@@ -45,32 +45,18 @@ internal sealed partial class VoterDirector : IAsyncDisposable
         _options = options;
         _time = node.Services.GetRequiredService<TimeProvider>();
         _logger = node.Foundation.Loggers.CreateLogger<VoterDirector>();
-        _task = BackgroundTask.Start("choosing the members", RunAsync, _time, _logger);
+        _hostStopping = hostStopping;
     }
 
-    /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _task.DisposeAsync();
+    public TimeSpan Interval { get; } = TimeSpan.FromMilliseconds(200);
 
-    private static void CheckUnchanged(IReadOnlyList<ClusterMember> seen, IReadOnlyList<ClusterMember> current)
+    public bool IsNeeded(MetadataSnapshot known) => !_hostStopping.IsCancellationRequested;
+
+    public void Reset() => _silentSince.Clear();
+
+    public async Task RunAsync(Observation seen, CancellationToken stopping)
     {
-        if (!seen.Select(RoleOf).SequenceEqual(current.Select(RoleOf)))
-        {
-            throw new RefusedException(Outdated);
-        }
-
-        static (ulong, bool, bool) RoleOf(ClusterMember member) => (member.Id, member.IsLearner, member.IsDraining);
-    }
-
-    private async Task RunAsync(CancellationToken stopping)
-    {
-        await Task.Delay(Interval, _time, stopping);
-        if (!_home.IsLeader)
-        {
-            _silentSince.Clear();
-            return;
-        }
-
-        var members = _members.All;
+        var members = seen.Members;
         foreach (var member in members)
         {
             // Reports are kept by address, so each member must have its own before the plan is made.
@@ -83,8 +69,8 @@ internal sealed partial class VoterDirector : IAsyncDisposable
         }
 
         // A member with a full or hung disk responds, but stores nothing.
-        var responding = (await _responding.FindAsync().WaitAsync(stopping)).Where(id => id == _members.SelfId || _home.CanStore(id))
-            .ToHashSet();
+        var responding = (await _responding.FindAsync().WaitAsync(stopping))
+            .Where(id => id == _members.SelfId || seen.Group.CanStore(id)).ToHashSet();
         _silentSince = members.Select(static member => member.Id).Where(id => !responding.Contains(id))
             .ToDictionary(static id => id, id => _silentSince.GetValueOrDefault(id, _time.GetTimestamp()));
         var group = _home.GetMembers();
@@ -102,6 +88,16 @@ internal sealed partial class VoterDirector : IAsyncDisposable
         {
             await TakeAsync(step, members, seats).WaitAsync(stopping);
         }
+    }
+
+    private static void CheckUnchanged(IReadOnlyList<ClusterMember> seen, IReadOnlyList<ClusterMember> current)
+    {
+        if (!seen.Select(RoleOf).SequenceEqual(current.Select(RoleOf)))
+        {
+            throw new RefusedException(Outdated);
+        }
+
+        static (ulong, bool, bool) RoleOf(ClusterMember member) => (member.Id, member.IsLearner, member.IsDraining);
     }
 
     private Seat[] Describe(IReadOnlyList<ClusterMember> members, IReadOnlyList<ulong> voters)

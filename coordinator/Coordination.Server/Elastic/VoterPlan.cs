@@ -1,3 +1,5 @@
+using Coordination.Replication.Members;
+
 namespace Coordination.Server.Elastic;
 
 /// <summary>
@@ -46,8 +48,6 @@ internal sealed class VoterPlan(
 
         return FindSurplus() ?? (learner is not null ? null : (isShort ? FindAddition() : FindBetterPlace()) ?? FindDeparture());
     }
-
-    private static int MajorityOf(int voters) => (voters / 2) + 1;
 
     private IEnumerable<Standby> GetFreeStandbys() => standbys.Where(standby => seats.All(seat => seat.Address != standby.Address))
         .OrderBy(standby => standby.Place.CountShared(_voters.Where(Stays).Select(static seat => seat.Place)));
@@ -101,7 +101,7 @@ internal sealed class VoterPlan(
             return null;
         }
 
-        var hasMajority = healthy >= MajorityOf(_voters.Length);
+        var hasMajority = healthy >= Majority.Of(_voters.Length);
         if (healthy == 0 || (hasMajority && !first.IsNeeded))
         {
             return new VoterStep.Release(first);
@@ -123,7 +123,7 @@ internal sealed class VoterPlan(
     private VoterStep.Remove? FindRemoval(IEnumerable<Seat> candidates) => candidates
         .OrderBy(static seat => seat.IsPresent).ThenByDescending(static seat => seat.StateDuration)
         .Where(removed => _voters.Count(seat => seat != removed && seat is { IsPresent: true, HasVote: true })
-            >= MajorityOf(_voters.Length - 1))
+            >= Majority.Of(_voters.Length - 1))
         .Select(static seat => new VoterStep.Remove(seat))
         .FirstOrDefault();
 

@@ -170,6 +170,7 @@ internal static class NodeServices
         services.AddSingleton<ReplicaRoom>();
         services.AddSingleton<RespondingMembers>();
         services.AddSingleton<ClusterGroup>();
+        services.AddSingleton<ClusterDirector>();
         services.AddSingleton<VoterKeeper>();
         services.AddSingleton<MemberDrain>();
         services.AddSingleton<MemberReplacement>();
@@ -355,10 +356,8 @@ internal static class NodeServices
         }
 
         provider.GetRequiredService<LeaseRevocations>();
-        provider.GetRequiredService<PartitionDirector>();
+        provider.GetRequiredService<ClusterDirector>();
         provider.GetRequiredService<ClusterGroup>();
-        provider.GetRequiredService<VoterKeeper>();
-        provider.GetRequiredService<MemberDrain>();
         provider.GetRequiredService<CorruptionChecks>();
     }
 

@@ -1,14 +1,12 @@
 using Coordination.Replication.Health;
-using Coordination.Replication.Members;
+using Coordination.Replication.Planning;
+using Coordination.Replication.Tests.Planning;
 
 namespace Coordination.Replication.Tests.Health;
 
 public sealed class HealthExchangeTests
 {
     private static readonly HealthReport Healthy = new(HasProblem: false, HasLeader: true, WasBypassed: false, TimeSpan.Zero, []);
-
-    private static readonly ReplicaMembers Group =
-        new() { Voters = [1, 2, 3], OutgoingVoters = [], Learners = [], IsCommitted = true, CommitIndex = 0, Progress = [] };
 
     private readonly Dictionary<ulong, HealthExchange> _members = [];
     private (ulong From, ulong To) _blocked;
@@ -17,7 +15,7 @@ public sealed class HealthExchangeTests
 
     public HealthExchangeTests()
     {
-        foreach (var self in Group.Voters)
+        foreach (var self in Views.Three.Voters)
         {
             _members[self] = new HealthExchange(self, peer => _staysConnected || _blocked != (self, peer.Value), (peer, report) =>
             {
@@ -41,8 +39,8 @@ public sealed class HealthExchangeTests
 
         var views = Run();
 
-        Assert.Equal([3UL], views[1].FindBetterConnectedLeaders(Group));
-        Assert.Empty(views[3].FindBetterConnectedLeaders(Group));
+        Assert.Equal(new(3, Reason.CutLink), Decide(views[1]));
+        Assert.Null(Decide(views[3]));
     }
 
     [Fact]
@@ -53,7 +51,7 @@ public sealed class HealthExchangeTests
 
         var reports = view.Reports.ToDictionary(static one => one.Key, static one => one.Value with { WasBypassed = one.Key == 1 });
 
-        Assert.Equal([3UL], (view with { Reports = reports }).FindBetterConnectedLeaders(Group));
+        Assert.Equal(new(3, Reason.CutLink), Decide(view with { Reports = reports }));
     }
 
     [Fact]
@@ -65,19 +63,21 @@ public sealed class HealthExchangeTests
         Run();
         _sent = 0;
 
-        Assert.All(Run().Values, static view => Assert.Same(HealthView.Empty, view));
+        Assert.All(Run().Values, static view => Assert.True(view.IsCalm));
         Assert.Equal(0, _sent);
     }
 
-    private Dictionary<ulong, HealthView> Run()
+    private static LeaderMove? Decide(ClusterView view) => new LeaderChoice(new(view, Views.Three)).Decide();
+
+    private Dictionary<ulong, ClusterView> Run()
     {
-        Dictionary<ulong, HealthView> views = [];
+        Dictionary<ulong, ClusterView> views = [];
         for (var round = 0; round < 5 * HealthExchange.RoundsPerPeriod; round++)
         {
             foreach (var (self, exchange) in _members)
             {
                 views[self] = exchange.Run(
-                    [.. Group.Voters.Where(peer => peer != self)], Healthy with { HasProblem = self == _blocked.From });
+                    [.. Views.Three.Voters.Where(peer => peer != self)], Healthy with { HasProblem = self == _blocked.From });
             }
         }
 

@@ -38,7 +38,7 @@ public sealed class HungDiskTests
 
             var successor = await cluster.LeaderAsync(healthy);
             await Eventually.Holds(() => healthy.Any(member => idle[member - 1].IsLeader));
-            await Eventually.Holds(() => cluster[hung].LacksEntries && !cluster[successor].IsFitToLead(hung));
+            await Eventually.Holds(() => cluster[hung].LacksEntries && cluster[successor].Planner.FindPreferred([hung]) is null);
             await Eventually.Holds(() => !cluster[successor].CanStore(hung));
             Assert.EndsWith("wal", cluster[hung].DiskStall?.Folder, StringComparison.Ordinal);
             await RenewEverywhereAsync(cluster);

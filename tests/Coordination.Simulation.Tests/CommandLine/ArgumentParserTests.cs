@@ -26,7 +26,7 @@ public sealed class ArgumentParserTests
         ]);
         Assert.Equal(5UL, arguments.FirstSeed);
         Assert.Equal(9UL, arguments.LastSeed);
-        Assert.Equal(new WorldOverrides(7, 2, FaultProfile.Disks, null, StateMachineKind.Store), arguments.Overrides);
+        Assert.Equal(new(7, 2, FaultProfile.Disks, null, StateMachineKind.Store, ReplicaKind.Production), arguments.Overrides);
         Assert.Equal(3, arguments.Threads);
         Assert.Equal(TimeSpan.FromSeconds(1.5), arguments.MaxTime);
         Assert.True(arguments.PrintsTrace);

@@ -91,6 +91,12 @@ internal static class Rules
     /// <summary>Liveness: healthy members do not serve all partitions during a partial failure.</summary>
     public const string MajorityServes = "MajorityServes";
 
+    /// <summary>A member with a bad disk gets or keeps the leadership, although a healthy one could lead.</summary>
+    public const string HealthyLeader = "HealthyLeader";
+
+    /// <summary>A membership change gives a vote to a failed member, or ends a healthy majority.</summary>
+    public const string SafeChange = "SafeChange";
+
     /// <summary>Liveness: a new write is not committed.</summary>
     public const string NoCommit = "NoCommit";
 

@@ -18,15 +18,17 @@ internal static class ArgumentParser
         --nodes N          1 to 7 nodes instead of what the seed says
         --partitions P     1 to 8 partitions instead of what the seed says
         --profile NAME     calm, lossy, partitions, crashes, disks, churn, everything or failover instead of what the seed says
-        --state NAME       registers or store, what is replicated, instead of what the seed says
-        --replicas NAME    core or production, what drives the cores (default core)
+        --state NAME       registers or store, what the replicas "core" replicate, instead of what the seed says
+        --replicas NAME    core or production, what drives the cores (default production)
         --witness          partitions begin with two full voters and a witness
         --sites            partitions begin with two full voters in each of two sites and a witness, and whole sites fail
         --failed-allocations
                            allocations of the product's code fail, with production replicas
         --partial-failures a healthy majority must serve while disks hang or links are cut or slow, with production replicas
+        --fault-pairs      a healthy majority must serve during a membership change with two faults, with production replicas
         --steps K          steps of the phase with faults instead of what the seed says
         --threads T        run T seeds side by side (default 1)
+        --keep-going       continue after a violation, and print a line for each
         --list             print a line for each seed
         --trace            print everything that happens (best with --seed)
         --help             this text
@@ -55,6 +57,8 @@ internal static class ArgumentParser
                 {
                     Overrides = result.Overrides with { HasPartialFailures = true, Replicas = ReplicaKind.Production },
                 },
+                "--fault-pairs" => result with { Overrides = result.Overrides with { HasFaultPair = true } },
+                "--keep-going" => result with { KeepsGoing = true },
                 "--list" => result with { PrintsSeeds = true },
                 _ => WithValue(result, arguments[i], i + 1 < arguments.Count ? arguments[++i] : null),
             };

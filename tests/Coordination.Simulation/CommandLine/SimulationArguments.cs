@@ -15,7 +15,7 @@ internal sealed record SimulationArguments
     public TimeSpan? MaxTime { get; init; }
 
     /// <summary>Gets the options that are the same in all worlds.</summary>
-    public WorldOverrides Overrides { get; init; } = new();
+    public WorldOverrides Overrides { get; init; } = new(Replicas: ReplicaKind.Production);
 
     /// <summary>Gets the number of worlds that run concurrently.</summary>
     public int Threads { get; init; } = 1;
@@ -25,6 +25,9 @@ internal sealed record SimulationArguments
 
     /// <summary>Gets a value that indicates whether a line is printed for each seed.</summary>
     public bool PrintsSeeds { get; init; }
+
+    /// <summary>Gets a value that indicates whether the run continues after a violation.</summary>
+    public bool KeepsGoing { get; init; }
 
     /// <summary>Gets a value that indicates whether only the help text is printed.</summary>
     public bool ShowsHelp { get; init; }

@@ -10,6 +10,7 @@ namespace Coordination.Simulation.Faults;
 /// </summary>
 internal sealed class FaultInjector(WorldServices world, IPopulation population, MachinePower power)
 {
+    private const int SpacePerMille = 400;
     private const int SitePerMille = 250;
 
     private static readonly FaultKind[] Partitions =
@@ -34,6 +35,11 @@ internal sealed class FaultInjector(WorldServices world, IPopulation population,
     /// <summary>Injects one fault.</summary>
     public void Inject()
     {
+        if (world.Options is { WatchesHealth: true, HasPartialFailures: false } && world.FaultRandom.Chance(SpacePerMille))
+        {
+            ChangeSpace();
+        }
+
         if (world.Options.HasSites && world.FaultRandom.Chance(SitePerMille))
         {
             FailSite();
@@ -56,6 +62,14 @@ internal sealed class FaultInjector(WorldServices world, IPopulation population,
             world.Statistics.Count(kind);
             world.Trace?.Add(world.Now, $"fault {kind}");
         }
+    }
+
+    private void ChangeSpace()
+    {
+        var (random, levels) = (world.FaultRandom, Enum.GetValues<FreeSpace>());
+        var node = population.Machines[random.Next(population.Machines.Count)];
+        node.Space = node.Space < FreeSpace.Tight ? FreeSpace.Tight : levels[random.Next(levels.Length)];
+        world.Trace?.Add(world.Now, $"n{node.Index} has the free space {node.Space}");
     }
 
     private bool TryInject(FaultKind kind)

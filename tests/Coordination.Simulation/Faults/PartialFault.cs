@@ -102,9 +102,6 @@ internal sealed class PartialFault(
         }
     }
 
-    /// <summary>Ends what <see cref="MachinePower.Heal"/> does not.</summary>
-    public void End() => population.Machines.ToList().ForEach(static machine => (machine.HasHungDisk, machine.SyncLag) = (false, 0));
-
     public override string ToString() => $"{kind} at n{_victim.Index}";
 
     private void Cut()

@@ -39,6 +39,9 @@ internal abstract class Machine
     /// <summary>Gets or sets a value that indicates whether syncs of the log do not complete.</summary>
     public bool HasHungDisk { get; set; }
 
+    /// <summary>Gets or sets the free space while all replicas have their keys.</summary>
+    public FreeSpace Space { get; set; } = FreeSpace.Plenty;
+
     /// <summary>Gets or sets the additional duration of each sync.</summary>
     public int SyncLag { get; set; }
 

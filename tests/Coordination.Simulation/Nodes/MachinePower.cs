@@ -78,6 +78,7 @@ internal sealed class MachinePower(WorldServices world)
         foreach (var machine in machines)
         {
             machine.HasSlowDisk = false;
+            (machine.HasHungDisk, machine.SyncLag, machine.Space) = (false, 0, FreeSpace.Plenty);
             machine.PausedUntil = 0;
             machine.Files.Faults.Clear();
             machine.Files.Faults.CapacityBytes = long.MaxValue;

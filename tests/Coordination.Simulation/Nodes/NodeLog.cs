@@ -148,7 +148,7 @@ internal sealed class NodeLog(WorldServices world, Machine node, WriteAheadLog l
     public void Purge()
     {
         // This takes no simulated time, so it would complete the syncs that a partial failure delays.
-        if (world.Options.HasPartialFailures && (node.HasHungDisk || node.SyncLag > 0))
+        if (world.Options.WatchesHealth && (node.HasHungDisk || node.SyncLag > 0))
         {
             return;
         }

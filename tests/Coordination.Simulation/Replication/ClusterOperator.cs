@@ -167,17 +167,8 @@ internal sealed class ClusterOperator(WorldServices world, MachinePower power, I
 
     private Task<ProposalEnd> ChangeAsync(HostedReplica leader, LinearizableRead read)
     {
-        var self = leader.Record.Id.Value;
-        if (!read.IsConfirmed
-            || (Read(read.View.Metadata) with { Leader = self }).FindStep(leader.Replica.GetMembers()) is not { } change)
+        if (!read.IsConfirmed || leader.Replica.Planner.Reconcile(Read(read.View.Metadata)) is not var (change, end))
         {
-            return Task.FromResult(ProposalEnd.Refused);
-        }
-
-        if (change.Remove.Concat(change.Demote).Contains(self))
-        {
-            _ = leader.Loop.QueryCoreAsync(
-                static node => node.TransferLeadership(new(LeadershipTransfer.FindSuccessor(node, static _ => true))));
             return Task.FromResult(ProposalEnd.Refused);
         }
 
@@ -186,7 +177,7 @@ internal sealed class ClusterOperator(WorldServices world, MachinePower power, I
             $"{leader} adds [{string.Join(' ', change.AddLearners)}] promotes [{string.Join(' ', change.Promote)}] demotes "
             + $"[{string.Join(' ', change.Demote)}] removes [{string.Join(' ', change.Remove)}]");
         world.Statistics.MembershipChanges++;
-        return leader.Replica.ChangeMembersAsync(change, CancellationToken.None);
+        return end;
     }
 
     /// <summary>Returns whether a replica knows that a member was removed.</summary>

@@ -60,7 +60,7 @@ internal sealed class ReplicationLiveness(
         }
 
         IsDone = true;
-        foreach (var replica in machines.SelectMany(machine => machine.Replicas).Where(static replica => !replica.IsWitness))
+        foreach (var replica in machines.SelectMany(machine => machine.Replicas).Where(static replica => replica.HasKeys))
         {
             world.Checks[replica.Partition].Canonical.Model.Compare(replica.Record, replica);
         }

@@ -171,8 +171,7 @@ internal sealed class ReplicationPopulation : IPopulation
                 node.Find(item.Partition)?.Loop.Receive(message);
                 break;
             case EventKind.DeliverSnapshot when item.Subject is SnapshotTransfer transfer:
-                node.Find(item.Partition)?.Receive(transfer);
-                _world.Network.EndSnapshot(item.Partition, transfer, isDelivered: node.Find(item.Partition) is not null);
+                _world.Network.EndSnapshot(item.Partition, transfer, isDelivered: node.Find(item.Partition)?.TryReceive(transfer) == true);
                 break;
             case EventKind.SnapshotTransferDone when item.Subject is SnapshotTransfer transfer:
                 node.Network?.EndTransfer(transfer, isDelivered: true);

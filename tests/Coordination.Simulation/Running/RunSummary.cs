@@ -19,7 +19,7 @@ internal sealed class RunSummary(WorldStatistics total, TimeSpan elapsed, int th
             + $"reads={total.ReadsAnswered} snapshots={total.SnapshotsInstalled} changes={total.MembershipChanges} "
             + $"drops={total.ReplicasDropped} transfers={total.Transfers} recoveries={total.Recoveries} failstops={total.FailStops} "
             + $"damage={total.DamageDetected} sleeps={total.Quiesced} comparisons={total.Comparisons} lost={total.CommitsLost} "
-            + $"failovers={total.Failovers} slowest={total.SlowestFailover:F1} "
+            + $"discards={total.Discards} failovers={total.Failovers} slowest={total.SlowestFailover:F1} "
             + $"faults={total.Faults} ({string.Join(' ', DescribeFaults())})"));
         if (AllocationFaults.Points.Count > 0)
         {

@@ -83,7 +83,8 @@ internal sealed class SimulationRunner(SimulationArguments arguments, TextWriter
         lock (_lock)
         {
             seed = _next;
-            var isOver = _isExhausted || _failed is not null || (arguments.MaxTime is { } time && _watch.Elapsed >= time);
+            var isOver = _isExhausted || (_failed is not null && !arguments.KeepsGoing)
+                || (arguments.MaxTime is { } time && _watch.Elapsed >= time);
             if (isOver)
             {
                 return false;
@@ -107,6 +108,11 @@ internal sealed class SimulationRunner(SimulationArguments arguments, TextWriter
                     $"{result.Options} commits={figures.Commits} elections={figures.Elections} acks={figures.WritesAcknowledged} "
                     + $"reads={figures.ReadsAnswered} changes={figures.MembershipChanges} snapshots={figures.SnapshotsInstalled} "
                     + $"recoveries={figures.Recoveries} faults={figures.Faults} steps={figures.Steps} {result.Violation?.Rule ?? "ok"}");
+            }
+
+            if (arguments.KeepsGoing && result.Violation is { } violation)
+            {
+                output.WriteLine($"failed seed={result.Options.Seed} {violation.Rule}: {violation.Message.Split('\n')[0]}");
             }
 
             // If several seeds fail concurrently, report the lowest one, so that the same arguments have the same result.

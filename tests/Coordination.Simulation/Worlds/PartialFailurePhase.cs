@@ -118,7 +118,6 @@ internal sealed class PartialFailurePhase : ILivenessPhase
             throw new ViolationException(Rules.NeedlessElections, $"There were {elections} needless elections during {_fault}.");
         }
 
-        _fault.End();
         IsDone = true;
     }
 }

@@ -1,6 +1,7 @@
 using Coordination.Simulation.Allocations;
 using Coordination.Simulation.Checkers;
 using Coordination.Simulation.Events;
+using Coordination.Simulation.FaultPairs;
 using Coordination.Simulation.Faults;
 using Coordination.Simulation.Nodes;
 using Coordination.Simulation.Replication;
@@ -47,6 +48,11 @@ internal sealed class World
     /// <summary>Runs the world to its end, or to the first violated rule.</summary>
     public WorldResult Run() => Run(() =>
     {
+        if (_options.HasFaultPair)
+        {
+            new PairScenario(this).Run();
+        }
+
         RunFaults();
         RunLiveness();
         RunFailovers();
@@ -121,7 +127,7 @@ internal sealed class World
         _isHealing = true;
         AllocationFaults.Use(null);
         var random = new SimulationRandom(_options.Seed ^ OutageSeed);
-        for (var i = 0; i < Outages && _options.HasSites; i++)
+        for (var i = 0; i < Outages && _options is { HasSites: true, HasFaultPair: false }; i++)
         {
             RunToEnd(new OutagePhase(_services, _population, _power, random));
         }

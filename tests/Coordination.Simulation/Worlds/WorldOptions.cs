@@ -31,10 +31,16 @@ internal sealed record WorldOptions
     /// <summary>Gets a value that indicates whether the nodes are in <see cref="Sites"/>, which fail as a whole.</summary>
     public bool HasSites { get; init; }
 
-    /// <summary>Gets a value that indicates whether members watch their health, and partial failures follow the other faults.</summary>
+    /// <summary>Gets a value that indicates whether partial failures follow the other faults.</summary>
     public bool HasPartialFailures { get; init; }
 
-    /// <summary>Returns whether all replicas of a node are witnesses. With production replicas, the members do not change then.</summary>
+    /// <summary>Gets a value that indicates whether the run is one membership change with a pair of faults.</summary>
+    public bool HasFaultPair { get; init; }
+
+    /// <summary>Gets a value that indicates whether members watch their health and their disk space, and act on both.</summary>
+    public bool WatchesHealth { get; init; }
+
+    /// <summary>Returns whether all replicas of a node are witnesses.</summary>
     public bool IsWitness(int node) => HasWitness && Replicas == ReplicaKind.Production && node == InitialVoters - 1;
 
     /// <summary>Gets the kind of faults.</summary>
@@ -141,5 +147,6 @@ internal sealed record WorldOptions
         + $"steps={Steps} election={Core.ElectionTimeoutTicks} reads={Core.ReadConfirmation} quiesce={Core.QuiesceAfterTicks} "
         + $"news={ReportsGoneLeaders} {(HasWitness ? "witness " : string.Empty)}{(ChangesLikeClusters ? "members=cluster " : string.Empty)}"
         + $"{(HasSites ? "sites " : string.Empty)}append={Core.MaxAppendBytes} inflight={Core.MaxInflightAppends} "
-        + $"uncommitted={Core.MaxUncommittedBytes}{(HasPartialFailures ? " partial-failures" : string.Empty)}";
+        + $"uncommitted={Core.MaxUncommittedBytes}{(HasPartialFailures ? " partial-failures" : string.Empty)}"
+        + $"{(WatchesHealth ? " health" : string.Empty)}{(HasFaultPair ? " fault-pairs" : string.Empty)}";
 }

@@ -2,6 +2,7 @@ using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Raft.Reads;
 using Coordination.Replication;
+using Coordination.Simulation.FaultPairs;
 using Coordination.Simulation.Network;
 using Coordination.Simulation.StateMachines;
 
@@ -26,6 +27,11 @@ internal static class WorldOptionsDraw
     /// <summary>Returns the options for a seed.</summary>
     public static WorldOptions Draw(ulong seed, WorldOverrides overrides)
     {
+        if (overrides.HasFaultPair)
+        {
+            return PairScenario.Describe(seed, overrides);
+        }
+
         var random = new SimulationRandom(seed ^ 0x5EED0F0711015);
         var nodes = NodeCounts[random.Next(NodeCounts.Length)];
         nodes = overrides.Nodes ?? nodes;
@@ -75,9 +81,19 @@ internal static class WorldOptionsDraw
             ? options with { Nodes = voters, InitialVoters = voters, OperatorInterval = 0 }
             : options;
         options = options with { FailsAllocations = overrides.FailsAllocations };
-        options = overrides.HasPartialFailures ? WithPartialFailures(options) : options;
+        options = overrides.HasPartialFailures ? WithPartialFailures(options) : DrawHealth(options);
         return profile == FaultProfile.Failover ? DrawFailover(options) : options;
     }
+
+    /// <summary>
+    /// Half of the worlds with production replicas and faults watch their health. The others try Raft with changes that no planner would
+    /// allow. Members report to those of partition 0, and simulated operators change each partition separately, so they get only one.
+    /// </summary>
+    private static WorldOptions DrawHealth(WorldOptions options) =>
+        options is { Replicas: ReplicaKind.Production, FailsAllocations: false, Profile: not (FaultProfile.Calm or FaultProfile.Failover) }
+        && new SimulationRandom(options.Seed ^ 0x4EA174).NextBool()
+            ? options with { WatchesHealth = true, Partitions = options.OperatorInterval > 0 ? 1 : options.Partitions }
+            : options;
 
     /// <summary>At least three voters, which do not change, and the server's ratio of request timeout to election timeout.</summary>
     private static WorldOptions WithPartialFailures(WorldOptions options) => options with
@@ -85,6 +101,7 @@ internal static class WorldOptionsDraw
         // A calm world allows only one election.
         Profile = options.Profile == FaultProfile.Calm ? FaultProfile.Lossy : options.Profile,
         HasPartialFailures = true,
+        WatchesHealth = true,
         Nodes = Math.Max(3, options.Nodes),
         InitialVoters = Math.Max(3, options.Nodes),
         OperatorInterval = 0,

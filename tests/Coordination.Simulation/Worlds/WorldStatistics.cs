@@ -33,6 +33,9 @@ internal sealed class WorldStatistics
     /// <summary>Gets the number of installed snapshots.</summary>
     public long SnapshotsInstalled { get; set; }
 
+    /// <summary>Gets the number of times that a replica discarded its keys to make room for a snapshot.</summary>
+    public long Discards { get; set; }
+
     /// <summary>Gets the number of committed membership changes.</summary>
     public long MembershipChanges { get; set; }
 
@@ -117,6 +120,7 @@ internal sealed class WorldStatistics
         SnapshotsInstalled += other.SnapshotsInstalled;
         MembershipChanges += other.MembershipChanges;
         ReplicasDropped += other.ReplicasDropped;
+        Discards += other.Discards;
         Transfers += other.Transfers;
         Recoveries += other.Recoveries;
         FailStops += other.FailStops;

@@ -63,7 +63,7 @@ internal sealed class SessionCluster(World world)
         InitialVoters = size,
         Replicas = ReplicaKind.Production,
         State = StateMachineKind.Store,
-        HasPartialFailures = true,
+        WatchesHealth = true,
         TickMicroseconds = 100_000,
         DriftPercent = 3,
         ClientInterval = 0,
@@ -80,11 +80,7 @@ internal sealed class SessionCluster(World world)
     public bool TryReach(ulong[] voters)
     {
         var wanted = new WantedMembers([.. voters.Order()], []);
-        if (Leader?.Replica is { } leader && wanted.FindStep(leader.GetMembers()) is { } step)
-        {
-            _ = leader.ChangeMembersAsync(step, CancellationToken.None);
-        }
-
+        Leader?.Replica.Planner.Reconcile(wanted);
         return Leader?.Replica is { } current && wanted.AreReached(current.GetMembers()) && voters.Contains(current.Id);
     }
 

@@ -95,7 +95,7 @@ internal sealed class ReplicaCalls(WorldServices world, Machine machine, Partiti
             {
                 _reads.RemoveAt(i--);
                 world.Trace?.Add(world.Now, $"{replica} ends a read: {read.Result.End}");
-                if (read.Result.IsConfirmed)
+                if (read.Result.IsConfirmed && !read.Result.View.IsUnloaded)
                 {
                     history.OnRead(replica, floor, read.Result.View, range);
                     LastRead = floor;

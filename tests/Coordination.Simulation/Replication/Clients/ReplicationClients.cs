@@ -23,7 +23,7 @@ internal sealed class ReplicationClients(WorldServices world, MachinePower power
         var random = world.ClientRandom;
         var partition = random.Next(world.Options.Partitions);
         var machine = machines[random.Next(machines.Count)];
-        if (!power.IsResponsive(machine) || machine.Find(partition) is not { IsWitness: false } replica)
+        if (!power.IsResponsive(machine) || machine.Find(partition) is not { HasKeys: true } replica)
         {
             return;
         }

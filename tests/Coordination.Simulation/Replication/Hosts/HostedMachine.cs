@@ -1,6 +1,7 @@
 using Coordination.Raft;
 using Coordination.Raft.Identity;
 using Coordination.Replication.Health;
+using Coordination.Replication.Hosting;
 using Coordination.Replication.Snapshots;
 using Coordination.Simulation.Checkers;
 using Coordination.Simulation.Events;
@@ -53,8 +54,17 @@ internal sealed class HostedMachine : Machine
     /// <summary>Gets the network of the running replicas.</summary>
     public HostedNetwork? Network { get; private set; }
 
-    /// <summary>Gets the handling of partial failures; null in other worlds, whose seeds must keep their runs.</summary>
+    /// <summary>Gets the handling of partial failures; null unless <see cref="WorldOptions.WatchesHealth"/>.</summary>
     public MemberHealth? Health { get; private set; }
+
+    /// <summary>Gets the disk space of all members; null like <see cref="Health"/>.</summary>
+    public MemberDisks? Disks { get; private set; }
+
+    /// <summary>Gets the id of the member.</summary>
+    public ulong Id => (ulong)Index + 1;
+
+    /// <summary>Gets or sets the observer of the cores' output.</summary>
+    public Action<HostedReplica, Ready>? ReadyTaken { get; set; }
 
     /// <summary>Returns the running replica of a partition, or null.</summary>
     public HostedReplica? Find(int partition) => _replicas.GetValueOrDefault(partition);
@@ -70,9 +80,14 @@ internal sealed class HostedMachine : Machine
         _log = new NodeLog(_world, this, log, _model);
         _scheduler = new SimulatedScheduler(_world, this);
         Network = new HostedNetwork(_world, this, _scheduler);
-        Health = _world.Options is { HasPartialFailures: true, Replica: var timing }
-            ? new MemberHealth((ulong)Index + 1, Network, timing.TickInterval, timing.ElectionTimeoutTicks, NullLogger.Instance)
-            : null;
+        if (_world.Options is { WatchesHealth: true, Replica: var timing })
+        {
+            var clock = new SimulatedClock(_world, this, _scheduler);
+            Disks = new MemberDisks(Id, new DiskSpace(ReadFreeBytes, static () => 0, clock, NullLogger.Instance), Network, clock);
+            Disks.Own.Changed = Disks.Report;
+            Health = new MemberHealth(Id, Network, Disks, timing, timing.ElectionTimeoutTicks, NullLogger.Instance);
+        }
+
         foreach (var (partition, recovered) in _hasBegun || recovery.Partitions.Count > 0 ? recovery.Partitions : Begin())
         {
             Open((int)partition.Value, recovered);
@@ -112,9 +127,14 @@ internal sealed class HostedMachine : Machine
             replica.Loop.Tick();
         }
 
-        Health?.OnTick(
-            [.. _replicas.Values.Select(static replica => replica.Hosted)],
-            new DiskSample(TimeSpan.FromMicroseconds(Log.Waited), LogDirectory, TimeSpan.FromMicroseconds(Log.LastSyncDuration)));
+        if (Health is not null && Find(0) is { Loop.IsStopped: false })
+        {
+            var hosted = Replicas.Aggregate(HostedPartitions.None, static (all, replica) => all.With(replica.Hosted));
+            Health.OnTick(
+                hosted.All,
+                new DiskSample(TimeSpan.FromMicroseconds(Log.Waited), LogDirectory, TimeSpan.FromMicroseconds(Log.LastSyncDuration)));
+            Disks!.OnTick(hosted);
+        }
     }
 
     /// <inheritdoc/>
@@ -176,6 +196,9 @@ internal sealed class HostedMachine : Machine
             _replicas.GetValueAtIndex(i).AfterWork(item);
         }
     }
+
+    private long ReadFreeBytes() =>
+        ((long)Space << 10) + (SimulatedDurableStore.NominalBytes * Replicas.Count(static replica => !replica.Content.HasKeys));
 
     private void Open(int partition, RecoveredPartition recovered)
     {

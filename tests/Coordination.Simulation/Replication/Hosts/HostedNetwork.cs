@@ -5,6 +5,7 @@ using Coordination.Replication.Hosting;
 using Coordination.Replication.Leases;
 using Coordination.Replication.Network;
 using Coordination.Replication.Reads;
+using Coordination.Replication.Space;
 using Coordination.Simulation.Allocations;
 using Coordination.Simulation.Events;
 using Coordination.Simulation.Network;
@@ -43,20 +44,15 @@ internal sealed class HostedNetwork(WorldServices world, HostedMachine machine, 
         return sent.Task;
     }
 
-    /// <summary>The space of simulated disks is not limited for replicas.</summary>
-    public void ReportDisk(ReplicaId member, DiskState state)
-    {
-    }
+    /// <inheritdoc/>
+    public void ReportDisk(ReplicaId member, DiskState state) => Report(member, target => target.Disks?.Receive(machine.Id, state));
 
     /// <inheritdoc/>
-    public void ReportHealth(ReplicaId member, HealthReport report)
-    {
-        var target = machine.Peers[NodeOf(member)];
-        if (IsConnected(member) && world.Network.TryPass(machine.Index, target.Index, out var delay))
-        {
-            scheduler.After(delay, () => target.Health?.Receive((ulong)machine.Index + 1, report));
-        }
-    }
+    public void ReportShortage(ReplicaId member, DiskShortage shortage) =>
+        Report(member, target => target.Disks?.ReceiveShortage(machine.Id, shortage));
+
+    /// <inheritdoc/>
+    public void ReportHealth(ReplicaId member, HealthReport report) => Report(member, target => target.Health?.Receive(machine.Id, report));
 
     /// <inheritdoc/>
     public bool IsConnected(ReplicaId member) =>
@@ -114,6 +110,15 @@ internal sealed class HostedNetwork(WorldServices world, HostedMachine machine, 
         CallAsync(leader, partition, theirs => theirs.AnswerAsync(leases, canWait), []);
 
     private static int NodeOf(ReplicaId id) => (int)id.Value - 1;
+
+    private void Report(ReplicaId member, Action<HostedMachine> receive)
+    {
+        var target = machine.Peers[NodeOf(member)];
+        if (IsConnected(member) && world.Network.TryPass(machine.Index, target.Index, out var delay))
+        {
+            scheduler.After(delay, () => receive(target));
+        }
+    }
 
     private void After(long delay, Action action) => scheduler.After(delay, action);
 

@@ -40,6 +40,7 @@ internal sealed class HostedReplica : ILogClient, IStoreState
     private readonly Applier _applier;
     private readonly List<(Forward Forward, Task<ForwardPosition> Answer)> _accepted = [];
     private ulong _compared;
+    private bool _neededSnapshot;
 
     /// <summary>Starts a replica from its log and its store.</summary>
     public HostedReplica(
@@ -56,14 +57,17 @@ internal sealed class HostedReplica : ILogClient, IStoreState
         _storage = ReplicaStorage.Open(machine.Directories, "/node/state", PartitionId, recovered.Snapshot.Index, committer);
         IsWitness = world.Options.IsWitness(machine.Index);
         var options = world.Options.Replica with { Scheduler = scheduler, ReadyTaken = OnReady, IsWitness = IsWitness };
-        var state = new PartitionState(_storage.Store, options.CachedValueBytes);
+        options = options with { Health = machine.Health, Disks = machine.Disks };
+        var state = Content.HasKeys ? new PartitionState(_storage.Store, options.CachedValueBytes) : _storage.OpenUnloadedState();
         var restored = new RestoredState
         {
             HardState = recovered.HardState,
             Snapshot = recovered.Snapshot,
             Entries = recovered.Entries,
             Applied = new LogIndex(state.AppliedIndex),
+            NeedsSnapshot = !Content.HasKeys,
         };
+        _neededSnapshot = restored.NeedsSnapshot;
         _checks.OnStart(Record, restored);
         Node = new RaftNode(
             world.Options.Core with
@@ -85,11 +89,11 @@ internal sealed class HostedReplica : ILogClient, IStoreState
         };
         _applier = applier = new Applier(state, leases, Watches, options, NullLogger.Instance);
         Loop = new ReplicaLoop(Node, applier, _storage, machine.Network, options, NullLogger.Instance);
-        Replica = new PartitionReplica(Loop, applier.MetadataChanges, machine.Network, options, clock);
+        Replica = new PartitionReplica(Loop, applier.MetadataChanges, machine.Network, options, clock, NullLogger.Instance);
         Hosted = new HostedPartition(_storage, Loop, Replica);
         Calls = new ReplicaCalls(world, machine, history, this);
         Watchers = new ReplicaWatchers(world, history, this);
-        if (!IsWitness)
+        if (HasKeys)
         {
             _checks.OnApplied(Record, this);
             _checks.Canonical.Model.Compare(Record, this);
@@ -98,6 +102,9 @@ internal sealed class HostedReplica : ILogClient, IStoreState
 
     /// <summary>Gets a value that indicates whether the replica has no keys, and no clients.</summary>
     public bool IsWitness { get; }
+
+    /// <summary>Gets a value that indicates whether the replica can serve clients. A member forwards their calls otherwise.</summary>
+    public bool HasKeys => !IsWitness && !State.View.IsUnloaded;
 
     /// <summary>Gets the machine.</summary>
     public Machine Machine => _machine;
@@ -159,12 +166,20 @@ internal sealed class HostedReplica : ILogClient, IStoreState
     /// <inheritdoc/>
     public void OnPersisted(long sequence) => Loop.Persisted(PartitionId, sequence);
 
-    /// <summary>Called when a complete snapshot has arrived.</summary>
-    public void Receive(SnapshotTransfer transfer)
+    /// <summary>Called when a complete snapshot has arrived. Returns false if the disk has no space for it.</summary>
+    public bool TryReceive(SnapshotTransfer transfer)
     {
+        var bytes = IsWitness ? 0 : SimulatedDurableStore.NominalBytes;
+        if (_machine.Disks?.Own.FindMissingToReceive(bytes) is long missing and > 0)
+        {
+            Loop.Refused(transfer.Announcement, bytes, missing);
+            return false;
+        }
+
         var directory = Loop.NewSnapshotDirectory();
         _machine.Directories.Receive(directory, ((StoreImage)transfer.Image).Content);
         Loop.Receive(transfer.Announcement, directory);
+        return true;
     }
 
     /// <summary>Deletes the store of a stopped replica after the log has dropped it.</summary>
@@ -264,13 +279,19 @@ internal sealed class HostedReplica : ILogClient, IStoreState
             _checks.OnSend(Record, message);
         }
 
+        _machine.ReadyTaken?.Invoke(this, ready);
         _history.OnCommitted();
         _checks.OnEntriesTaken(Record, ready.Committed.Span);
     }
 
     private void CheckState()
     {
-        if (State.AppliedIndex == _compared || IsWitness)
+        _world.Statistics.Discards += Node.NeedsSnapshot && !_neededSnapshot ? 1 : 0;
+        _neededSnapshot = Node.NeedsSnapshot;
+
+        // The core hands out the entries again that did not fit on the disk.
+        Record.HandedOut = Node.IsApplyPaused ? Applied : Record.HandedOut;
+        if (State.AppliedIndex == _compared || !HasKeys)
         {
             return;
         }

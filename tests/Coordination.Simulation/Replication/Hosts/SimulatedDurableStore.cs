@@ -10,6 +10,9 @@ namespace Coordination.Simulation.Replication.Hosts;
 /// <summary>An open state store in a directory of <see cref="SimulatedDirectories"/>.</summary>
 internal sealed class SimulatedDurableStore(SimulatedDirectories directories, string directory, StoreDisk disk) : IDurableStateStore
 {
+    /// <summary>The size of every store with keys, and of every snapshot. The reserves of a disk are of this order.</summary>
+    public const long NominalBytes = 32L << 20;
+
     private readonly SimulatedStateStore _store = new(disk);
     private readonly TaskCompletionSource<Exception> _failed = new();
 
@@ -20,10 +23,13 @@ internal sealed class SimulatedDurableStore(SimulatedDirectories directories, st
     public Task<Exception> Failed => _failed.Task;
 
     /// <inheritdoc/>
-    public long SizeBytes => Content.Versions.Count;
+    public long SizeBytes => HasKeys ? NominalBytes : 0;
 
     /// <inheritdoc/>
-    public long SizeInUseBytes => Content.Versions.Count;
+    public bool HasKeys => Content.HasKeys;
+
+    /// <inheritdoc/>
+    public long SizeInUseBytes => SizeBytes;
 
     /// <inheritdoc/>
     public StoreMetadata LoadMetadata() => _store.LoadMetadata();
@@ -67,10 +73,21 @@ internal sealed class SimulatedDurableStore(SimulatedDirectories directories, st
     }
 
     /// <inheritdoc/>
-    public void Defragment() => RequireFiles();
+    public void Defragment()
+    {
+        RequireFiles();
+        if (!HasKeys)
+        {
+            disk.DiscardKeys(isFlush: true);
+        }
+    }
 
     /// <inheritdoc/>
-    public void DiscardKeys() => throw new NotSupportedException("Simulated replicas do not measure their disks.");
+    public void DiscardKeys()
+    {
+        Content.DiscardKeys();
+        disk.DiscardKeys(isFlush: false);
+    }
 
     /// <inheritdoc/>
     public void Dispose() => _failed.TrySetCanceled();

@@ -37,6 +37,9 @@ internal sealed class StoreContent
     /// <summary>Gets the metadata of the last commit.</summary>
     public StoreMetadata Metadata { get; private set; }
 
+    /// <summary>Gets a value that is false if the keys were discarded.</summary>
+    public bool HasKeys { get; private set; } = true;
+
     /// <summary>Gets the changes in order of revision.</summary>
     public IReadOnlyList<StoredVersion> Versions => _versions;
 
@@ -48,7 +51,17 @@ internal sealed class StoreContent
 
     /// <summary>Creates an independent copy.</summary>
     public StoreContent Clone() => new(
-        [.. _versions], new SortedDictionary<long, StoredLease>(_leases), new(_partitionRows), ClusterMetadata, Metadata);
+        [.. _versions], new SortedDictionary<long, StoredLease>(_leases), new(_partitionRows), ClusterMetadata, Metadata)
+    {
+        HasKeys = HasKeys,
+    };
+
+    /// <summary>Deletes all keys, and marks the store.</summary>
+    public void DiscardKeys()
+    {
+        _versions.Clear();
+        HasKeys = false;
+    }
 
     /// <summary>Returns the position of the first change from a revision on.</summary>
     public int IndexOf(Revision revision)

@@ -52,6 +52,16 @@ internal sealed class StoreDisk(WorldServices world, StoreContent start) : IStat
     /// <summary>Called when the store committed.</summary>
     public void Add(StoreCommit commit) => _unflushed.Add(commit);
 
+    /// <summary>Called when the store discards its keys. Until a flush, a crash may undo that.</summary>
+    public void DiscardKeys(bool isFlush)
+    {
+        if (isFlush || world.StateRandom.NextBool())
+        {
+            Flush();
+            _durable.DiscardKeys();
+        }
+    }
+
     /// <summary>Makes all commits durable.</summary>
     public void Flush()
     {
