@@ -63,4 +63,5 @@ internal enum Problem
     ProxiesAreEvicted,
     ClientMemoryIsShort,
     SeveralClusters,
+    MemberChangeWaits,
 }

@@ -21,13 +21,13 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
             $"Members that respond: {cluster.Responding.Count()} of {cluster.Members.Count}."
             + string.Concat(cluster.Responding.Where(static member => member.Now.Find("etcd_server_is_leader") > 0)
                 .Select(static leader => $" The leader is {leader.Name}.")),
-            .. ZoneChecks.Describe(cluster),
+            .. ZoneChecks.Describe(cluster), .. PlannerChecks.Describe(cluster),
         ],
         [
             .. SplitChecks.Run(cluster),
             .. MemberChecks.Run(cluster), .. SpaceChecks.Run(cluster), .. ClockChecks.Run(cluster), .. SecurityChecks.Run(cluster),
             .. SpeedChecks.Run(cluster), .. BackupChecks.Run(cluster), .. RegistryChecks.Run(cluster), .. ZoneChecks.Run(cluster),
-            .. FindInWorkload(cluster),
+            .. PlannerChecks.Run(cluster), .. FindInWorkload(cluster),
         ]) with
     {
         NotChecked = cluster.Workload.NotChecked,

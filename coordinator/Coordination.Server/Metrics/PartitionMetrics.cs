@@ -3,6 +3,7 @@ using System.Globalization;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Members;
+using Coordination.Replication.Planning;
 using Coordination.Server.Http;
 using Coordination.StateMachine.Commands;
 using Coordination.Transport;
@@ -34,7 +35,22 @@ internal static class PartitionMetrics
         meter.CreateObservableGauge(
             "coordination_partition_lag_entries", () => store.Partitions.SelectMany(MeasureLag), null,
             "Log entries of the partition's leader that are not on another member's disk yet.");
+        meter.CreateObservableGauge(
+            "coordination_partition_change_waiting", () => store.Partitions.SelectMany(MeasureObstacle), null,
+            "1 while a membership change waits for a member.");
+        meter.CreateObservableGauge(
+            "coordination_leadership_yielded", () => MeasureFault(store.Default), null,
+            "1 for 30 election timeouts after a fault made this member hand over.");
     }
+
+    private static IEnumerable<Measurement<long>> MeasureObstacle(PartitionReplica replica) => replica.Planner.Obstacle is { } obstacle
+        ? [new(1, LabelOf(replica), new("member", new MemberId(obstacle.Member).ToString()), LabelOf(obstacle.Reason))]
+        : [];
+
+    private static IEnumerable<Measurement<long>> MeasureFault(PartitionReplica replica) =>
+        replica.Planner.RecentFault is { } reason ? [new(1, LabelOf(reason))] : [];
+
+    private static KeyValuePair<string, object?> LabelOf(Reason reason) => new("reason", reason.Describe());
 
     private static IEnumerable<Measurement<long>> MeasureAlarms(PartitionReplica replica)
     {

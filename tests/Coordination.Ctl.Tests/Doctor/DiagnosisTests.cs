@@ -130,6 +130,12 @@ public sealed partial class DiagnosisTests
         Assert.Equal(isNamed ? [Problem.CoordinatorMemberIsSlow] : [], ProblemsOf(leader, Member(2, $"{Applied} {applied}"), Member(3)));
     }
 
+    [Theory]
+    [InlineData("""coordination_leadership_yielded{reason="has a full disk"} 1""", "Its reason: it has a full disk.")]
+    [InlineData("""coordination_partition_change_waiting{partition="2",member="3",reason="has a full disk"} 1""", "2, because c has a")]
+    public void The_reasons_of_the_planner_are_shown(string metric, string text) =>
+        Assert.Contains(text, Print(Member(1, metric), Member(2), Member(3)), StringComparison.Ordinal);
+
     [Fact]
     public void A_stalled_disk_is_named() => Assert.Contains(
         "The disk of a is stalled", Print(Member(1, "coordination_disk_stalled 1"), Member(2), Member(3)), StringComparison.Ordinal);
