@@ -40,7 +40,12 @@ internal sealed class MemberChoice(GroupView view, WantedMembers wanted)
         }
 
         var after = view with { Members = _group with { Voters = voters } };
-        var canCommit = voters.Contains(view.Self) ? after.ReachesMajority(view.Self, IsReady) : after.FindLeaders(IsReady).Length > 0;
+        var leaders = voters.Contains(view.Self) ? [view.Self] : after.Candidates.Where(IsReady);
+
+        // Each of two members is a majority with their witness, so the core shrinks to them only when both have the log (ADR 0017).
+        var needsBoth = voters.Any(_group.Witnesses.Contains) && after.Candidates.Count() == 2 && view.Candidates.Count() > 2;
+        var canCommit = leaders.Any(leader => after.ReachesMajority(leader, IsReady)
+            && (!needsBoth || after.Candidates.All(one => IsReady(one) && view.Cluster.AreLinked(leader, one))));
         return FindFirstProblem(step.Promote)
             ?? (canCommit ? null : FindFirstProblem(voters) ?? new Obstacle(voters.FirstOrDefault(view.Self), Reason.CutLink));
     }

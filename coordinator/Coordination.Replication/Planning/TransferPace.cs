@@ -9,14 +9,14 @@ internal sealed class TransferPace
     private const int DiskPausePeriods = 2;
     private const int LinkPausePeriods = 5;
 
-    private (long First, long Last)? _wanted;
+    private (ulong Term, long First, long Last)? _wanted;
     private (ulong Term, long Tick)? _attempt;
 
     /// <summary>Called with each choice of the leader, several times per period. Returns whether to start the transfer now.</summary>
     public bool TryStart(LeaderMove? move, ulong term, long tick, int periodTicks)
     {
-        var since = _wanted is var (first, last) && tick - last <= periodTicks ? first : tick;
-        _wanted = move is null ? null : (since, tick);
+        var since = _wanted is var (wantedTerm, first, last) && wantedTerm == term && tick - last <= periodTicks ? first : tick;
+        _wanted = move is null ? null : (term, since, tick);
         var isForDisk = move?.Reason is Reason.StalledDisk or Reason.FullDisk;
         var pauseTicks = (long)periodTicks * (isForDisk ? DiskPausePeriods : LinkPausePeriods);
         if (move is null || (!isForDisk && tick - since < periodTicks) || (_attempt?.Term == term && tick - _attempt?.Tick < pauseTicks))

@@ -26,6 +26,7 @@ internal static class ArgumentParser
                            allocations of the product's code fail, with production replicas
         --partial-failures a healthy majority must serve while disks hang or links are cut or slow, with production replicas
         --fault-pairs      a healthy majority must serve during a membership change with two faults, with production replicas
+        --fault NAME       the first of these two faults, such as CutLink, instead of what the seed says
         --steps K          steps of the phase with faults instead of what the seed says
         --threads T        run T seeds side by side (default 1)
         --keep-going       continue after a violation, and print a line for each
@@ -81,6 +82,7 @@ internal static class ArgumentParser
             "--profile" => result with { Overrides = overrides with { Profile = Named<FaultProfile>(name, value) } },
             "--state" => result with { Overrides = overrides with { State = Named<StateMachineKind>(name, value) } },
             "--replicas" => result with { Overrides = overrides with { Replicas = Named<ReplicaKind>(name, value) } },
+            "--fault" => result with { Overrides = overrides with { FirstFault = Named<FaultPairs.LastingFaultKind>(name, value) } },
             "--steps" => result with { Overrides = overrides with { Steps = Count(name, value, int.MaxValue) } },
             "--threads" => result with { Threads = Count(name, value, 256) },
             _ => throw new FormatException($"There is no option {name}; --help lists them."),

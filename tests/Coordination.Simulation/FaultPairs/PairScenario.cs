@@ -42,6 +42,7 @@ internal sealed class PairScenario(World world)
     {
         var random = new SimulationRandom(seed ^ 0xFA17);
         var voters = overrides.HasSites || (!overrides.HasWitness && random.Chance(600)) ? 5 : 3;
+        voters = overrides.Nodes is { } nodes && !overrides.HasSites ? (nodes <= 4 ? 3 : 5) : voters;
         var hasWitness = overrides.HasSites || overrides.HasWitness || random.Chance(300);
         return new WorldOptions
         {
@@ -55,6 +56,7 @@ internal sealed class PairScenario(World world)
             State = StateMachineKind.Store,
             Profile = FaultProfile.Churn,
             HasFaultPair = true,
+            FirstFault = overrides.FirstFault,
             WatchesHealth = true,
             Steps = 0,
             TickMicroseconds = 100_000,
@@ -70,7 +72,8 @@ internal sealed class PairScenario(World world)
     {
         Prepare();
         var (pair, change) = ((int)(_services.Options.Seed % (ulong)PairCount), DrawChange());
-        LastingFault[] faults = [DrawFault(Kinds[pair % Kinds.Length]), DrawFault(Kinds[pair / Kinds.Length])];
+        LastingFault[] faults =
+            [DrawFault(_services.Options.FirstFault ?? Kinds[pair % Kinds.Length]), DrawFault(Kinds[pair / Kinds.Length])];
         var checker = new PairChecker(_services, _machines, faults);
         Array.ForEach(_machines, machine => machine.ReadyTaken = checker.OnReady);
         for (; checker.Tick < ChangeTick + QuietTicks || FindMissing(checker, faults) is not null; checker.Tick++)
@@ -80,7 +83,7 @@ internal sealed class PairScenario(World world)
                 throw checker.Violation(rule, text);
             }
 
-            _wanted[Changed] = checker.Tick == ChangeTick ? change : _wanted[Changed];
+            _wanted[Changed] = checker.Tick == ChangeTick ? change() : _wanted[Changed];
             _floors = checker.Tick % QuietTicks == 0 ? [.. _services.Checks.Select(static checks => checks.Canonical.LastIndex)] : _floors;
             Array.ForEach(faults, fault => fault.OnTick(checker.Tick));
             Step();
@@ -102,31 +105,38 @@ internal sealed class PairScenario(World world)
         }
     }
 
-    private WantedMembers DrawChange()
+    /// <summary>The change often removes the leader of its time, which the faults may have made the only good one.</summary>
+    private Func<WantedMembers> DrawChange()
     {
         var (voters, added) = (_wanted[Changed]!.Voters, _machines[^1].Id);
-        var leaving = _random.Chance(400) ? FindLeader(Changed)!.Node.Id.Value : voters[_random.Next(voters.Count - 1)];
-        ulong[] staying = [.. voters.Except([leaving])];
-        WantedMembers change = (Changed > 0 || _services.Options.HasWitness ? 0 : _random.Next(4)) switch
+        ulong? drawn = _random.Chance(400) ? null : voters[_random.Next(voters.Count - 1)];
+        var kind = Changed > 0 || _services.Options.HasWitness ? 0 : _random.Next(4);
+        return () =>
         {
-            0 => new([.. staying, added], []) { IsMove = Changed > 0 },
-            1 => new([.. staying, added], [leaving]),
-            2 => new([.. voters, added], []),
-            _ => new(staying, []),
+            var leaving = drawn ?? FindLeader(Changed)?.Node.Id.Value ?? voters[0];
+            ulong[] staying = [.. voters.Except([leaving])];
+            return kind switch
+            {
+                0 => new([.. staying, added], []) { IsMove = Changed > 0 },
+                1 => new([.. staying, added], [leaving]),
+                2 => new([.. voters, added], []),
+                _ => new(staying, []),
+            };
         };
-        _services.Trace?.Add(_services.Now, $"operator will want [{string.Join(' ', change.Voters)}]");
-        return change;
     }
 
     /// <summary>A fault begins long before the change, shortly before it, or between its steps.</summary>
     private LastingFault DrawFault(LastingFaultKind kind) => new(
-        world, kind, _machines[_random.Chance(300) ? FindLeader(Changed)!.Machine.Index : _random.Next(_machines.Length)],
+        world, kind,
+        _machines[_random.Chance(kind == LastingFaultKind.CleanStop ? 800 : 300)
+            ? FindLeader(Changed)!.Machine.Index
+            : _random.Next(_machines.Length)],
         _random.Chance(700) ? _random.Next(ChangeTick - (6 * TimeoutTicks)) : ChangeTick - TimeoutTicks + _random.Next(2 * TimeoutTicks));
 
     private (string Rule, string Text)? FindMissing(PairChecker checker, LastingFault[] faults)
     {
         var mustServe = Enumerable.Range(0, _wanted.Length).All(checker.MustServe);
-        if (mustServe && !_machines.Any(machine => checker.IsHealthy(new(machine.Id)) && machine.Replicas.All(HasServed)))
+        if (mustServe && !HaveHealthyMembersServed(checker))
         {
             return (Rules.MajorityServes, "No healthy member serves all partitions");
         }
@@ -139,7 +149,8 @@ internal sealed class PairScenario(World world)
 
         var voters = _wanted[Changed]!.Voters.Select(static id => new ReplicaId(id)).ToList();
         if (mustServe && voters.All(one => checker.IsHealthy(one) && voters.All(other => checker.AreLinked(one, other)))
-            && !IsReached(Changed))
+            && !IsReached(Changed)
+            && CanLeaderReach(Changed, voters.Where(id => !_services.Options.IsWitness((int)id.Value - 1)), checker))
         {
             return (Rules.MembersNotReached, $"The healthy members [{string.Join(' ', voters)}] are not the voters");
         }
@@ -152,6 +163,18 @@ internal sealed class PairScenario(World world)
         var isRestless = faults.Any(static fault => fault.Kind == LastingFaultKind.CrashLoop) && !mustServe;
         return checker.Tick - checker.LastMoveTick < QuietTicks && !isRestless ? (Rules.NeedlessElections, "Leadership still moves") : null;
     }
+
+    /// <summary>One member must serve all partitions, unless the only majority of one is beyond a cut link from partition 0.</summary>
+    private bool HaveHealthyMembersServed(PairChecker checker)
+    {
+        var healthy = Array.FindAll(_machines, machine => checker.IsHealthy(new(machine.Id)));
+        return CanLeaderReach(0, checker.FindLeaders(_services.Checks[Changed].Canonical.Membership), checker)
+            ? healthy.Any(machine => machine.Replicas.All(HasServed))
+            : Enumerable.Range(0, _wanted.Length).All(partition => healthy.Any(machine => HasServed(machine.Find(partition)!)));
+    }
+
+    private bool CanLeaderReach(int partition, IEnumerable<ReplicaId> members, PairChecker checker) =>
+        FindLeader(partition) is not { } leader || members.Any(member => checker.AreLinked(leader.Node.Id, member));
 
     /// <summary>A member that lacks space must make room for a snapshot if that is safe, or leave its clients to others.</summary>
     private bool HoldsUpClients(LastingFault fault, PairChecker checker) =>

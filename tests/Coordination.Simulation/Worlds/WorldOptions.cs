@@ -37,6 +37,9 @@ internal sealed record WorldOptions
     /// <summary>Gets a value that indicates whether the run is one membership change with a pair of faults.</summary>
     public bool HasFaultPair { get; init; }
 
+    /// <summary>Gets the first fault of that pair; null if the seed decides.</summary>
+    public FaultPairs.LastingFaultKind? FirstFault { get; init; }
+
     /// <summary>Gets a value that indicates whether members watch their health and their disk space, and act on both.</summary>
     public bool WatchesHealth { get; init; }
 

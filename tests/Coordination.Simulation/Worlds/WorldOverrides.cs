@@ -14,7 +14,8 @@ namespace Coordination.Simulation.Worlds;
 /// <param name="HasSites">Whether each partition begins with two full voters in each of two sites, and a witness.</param>
 /// <param name="HasPartialFailures">Whether each <see cref="Faults.PartialFailure"/> follows the other faults.</param>
 /// <param name="HasFaultPair">Whether the run is one membership change with a pair of faults.</param>
+/// <param name="FirstFault">The first fault of that pair.</param>
 internal sealed record WorldOverrides(
     int? Nodes = null, int? Partitions = null, FaultProfile? Profile = null, long? Steps = null, StateMachineKind? State = null,
     ReplicaKind Replicas = ReplicaKind.Core, bool HasWitness = false, bool FailsAllocations = false, bool HasSites = false,
-    bool HasPartialFailures = false, bool HasFaultPair = false);
+    bool HasPartialFailures = false, bool HasFaultPair = false, FaultPairs.LastingFaultKind? FirstFault = null);
