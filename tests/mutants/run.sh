@@ -41,8 +41,8 @@ while [ $# -gt 0 ]; do
 done
 
 patches=()
-for patch in "$here"/[0-9][0-9]-*.patch; do
-    number=$(basename "$patch" | cut -c1-2)
+for patch in "$here"/[0-9][0-9]-*.patch "$here"/[0-9][0-9][0-9]-*.patch; do
+    number=$(basename "$patch" | cut -d- -f1)
     if [ -z "$only" ] || [[ ",$only," == *",$number,"* ]]; then
         patches+=("$patch")
     fi
@@ -110,7 +110,7 @@ simulate() {
     local status=0 log=$1 seconds=$2
     shift 2
     timeout $((seconds + 60)) dotnet "$work/simulator/Coordination.Simulation.dll" \
-        --seeds "1..$max_seeds" --max-seconds "$seconds" "$@" >"$log" 2>&1 || status=$?
+        --replicas core --seeds "1..$max_seeds" --max-seconds "$seconds" "$@" >"$log" 2>&1 || status=$?
     result=$(grep '^RESULT ' "$log" | tail -n 1 || true)
     if [ "$status" -eq 124 ]; then
         result="hung"

@@ -32,11 +32,13 @@ part site-upgrade 'build previous' 'members and clients of the previous release'
     SITE_EARLIER_SERVER=$(tests/previous-release.sh) SITE_MIXED_CLIENTS=1 SITE_PATIENCE=180 SITE_STEPS=2 explicit Site LongRunTests'
 part simulator build 'new seeds for each kind of world' '
     simulate
-    simulate --replicas production
-    for world in witness sites partial-failures failed-allocations; do simulate "--$world"; done'
+    for world in "" --witness --sites; do simulate --replicas core $world; done
+    for world in witness sites partial-failures fault-pairs failed-allocations; do simulate "--$world"; done'
 part mutants-1 '' 'the first half of the planted bugs of the store' 'tests/mutants/run.sh --only "$(seq -w -s , 1 42)"'
 part mutants-2 '' 'the second half' 'tests/mutants/run.sh --only "$(seq -s , 43 84)"'
-part mutants-3 '' 'the planted bugs of sessions and locks' 'tests/mutants/run.sh --no-control --only "$(seq -s , 85 99)"'
+part mutants-3 '' 'the planted bugs of sessions and locks' 'tests/mutants/run.sh --no-control --only "$(seq -s , 85 92)"'
+part mutants-4 '' 'the planted bugs of health, space and membership' 'tests/mutants/run.sh --no-control --only "$(seq -s , 93 199)"'
+part fault-pairs build '10,000 membership changes with two faults each' 'simulate --fault-pairs --max-seconds 3600 --seeds 1..10000'
 part long-faults build 'random faults, membership changes and memory limits' \
     'FAULT_ROUNDS=30 MEMORY_RUNS=3 explicit Faults LongRunTests MemberChangeTests MemoryEndTests'
 part long-locks build 'locks under faults' 'explicit Recipes LockTortureTests'
