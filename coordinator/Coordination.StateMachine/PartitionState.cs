@@ -479,7 +479,8 @@ public sealed class PartitionState
     /// must still be able to start, nor are commands that move keys or leases, which may free space.
     /// </summary>
     private static bool NeedsSpace(Command command) =>
-        command is PutCommand or LeaseGrantCommand || (command is TxnCommand { IgnoresQuota: false } txn && HasPut(txn.Txn));
+        command is PutCommand or LeaseGrantCommand { IgnoresQuota: false }
+        || (command is TxnCommand { IgnoresQuota: false } txn && HasPut(txn.Txn));
 
     private static bool HasPut(TxnOperation txn) => HasPut(txn.Success) || HasPut(txn.Failure);
 

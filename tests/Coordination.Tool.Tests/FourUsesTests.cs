@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Threading.Channels;
 using Coordination.Client;
 using Coordination.Client.Hosting;
@@ -44,6 +45,34 @@ public sealed class FourUsesTests
         Assert.Equal(("a", "b"), (before.Id, after.Id));
         Assert.True(after.Token > before.Token);
         await SellAsync(http, firstNumber: 11);
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task Registration_routing_locks_and_elections_begin_in_a_store_that_is_full_of_data()
+    {
+        await using var cluster = new ServerCluster(new ServerCommand(CoordinatorExecutable.Find()), size: 3)
+        {
+            FlagsOf = static _ => ["--quota-backend-bytes=4000000"],
+        };
+        await cluster.StartAllSteady(Token);
+        await using var client = new CoordinationClient(cluster.Urls[0]);
+        await Assert.ThrowsAnyAsync<RequestRefusedException>(async () =>
+        {
+            for (var key = 0; key < 200; key++)
+            {
+                await client.KeyValues.PutAsync($"data/{key}", RandomNumberGenerator.GetBytes(100_000), cancellationToken: Token);
+            }
+        });
+
+        await using var handle = await client.Locks.AcquireAsync("tickets", cancellationToken: Token);
+        await using var proxy = await StartProxyAsync(cluster.Urls[1]);
+        await using var instance = await StartInstanceAsync("a", cluster.Urls[2]);
+
+        using var http = new HttpClient { BaseAddress = new Uri($"{proxy.Urls.Single()}/tickets/") };
+        await Eventually.Equal("a", () => http.GetStringAsync("id", Token), options: WaitOptions.Despite<HttpRequestException>());
+        Assert.Equal("a", (await _leaders.Reader.ReadAsync(Token)).Id);
+        await Assert.ThrowsAnyAsync<RequestRefusedException>(() => handle.PutAsync("data/more", "v", Token));
     }
 
     /// <summary>Without the lock, concurrent requests would get the same number.</summary>

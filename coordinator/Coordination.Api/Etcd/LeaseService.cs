@@ -12,6 +12,7 @@ using Coordination.Partitioning.Requests;
 using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication.Capacity;
 using Coordination.Replication.Leases;
 using Coordination.StateMachine;
 using Coordination.StateMachine.Commands;
@@ -30,23 +31,15 @@ internal sealed class LeaseService(
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, Caller caller)
     {
         await bypass.WaitForShortStallAsync().ConfigureAwait(false);
-        await partition.Space.UseAsync(SpaceCost.LeaseBytes).ConfigureAwait(false);
-        if (request.TTL > LeaseTimers.TtlSecondsMax)
+        try
         {
-            throw EtcdErrors.Refuse(EtcdErrors.LeaseTtlTooLarge);
+            return await GrantAsync(request, caller, SpaceUse.Data).ConfigureAwait(false);
         }
-
-        if (request.ID != 0)
+        catch (RefusedException refusal)
+            when (refusal.Refusal == Refusals.NoSpace && partition.Uses.Classify(request, partition.Replica.View) == SpaceUse.Lease)
         {
-            // The last lease with the id may still have keys in other partitions, and then the id is taken.
-            await revocations.AwaitAsync(request.ID, options.RequestTimeout).ConfigureAwait(false);
+            return await GrantAsync(request, caller, SpaceUse.Lease).ConfigureAwait(false);
         }
-
-        var id = request.ID == 0 ? NewId() : request.ID;
-        var ttl = Math.Max(request.TTL, partition.Replica.Leases.MinTtlSeconds);
-        var outcome = await budgets.GrantAsync(new LeaseGrantCommand(id, ttl), caller).ConfigureAwait(false);
-        metrics.OnLeaseGranted(ttl);
-        return new LeaseGrantResponse { Header = partition.Header(outcome), ID = id, TTL = ttl };
     }
 
     public async ValueTask<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, Caller caller)
@@ -134,6 +127,28 @@ internal sealed class LeaseService(
         }
 
         return response;
+    }
+
+    private async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, Caller caller, SpaceUse use)
+    {
+        await partition.Space.UseAsync(SpaceCost.LeaseBytes, use).ConfigureAwait(false);
+        if (request.TTL > LeaseTimers.TtlSecondsMax)
+        {
+            throw EtcdErrors.Refuse(EtcdErrors.LeaseTtlTooLarge);
+        }
+
+        if (request.ID != 0)
+        {
+            // The last lease with the id may still have keys in other partitions, and then the id is taken.
+            await revocations.AwaitAsync(request.ID, options.RequestTimeout).ConfigureAwait(false);
+        }
+
+        var id = request.ID == 0 ? NewId() : request.ID;
+        var ttl = Math.Max(request.TTL, partition.Replica.Leases.MinTtlSeconds);
+        var grant = new LeaseGrantCommand(id, ttl) { IgnoresQuota = use != SpaceUse.Data };
+        var outcome = await budgets.GrantAsync(grant, caller).ConfigureAwait(false);
+        metrics.OnLeaseGranted(ttl);
+        return new LeaseGrantResponse { Header = partition.Header(outcome), ID = id, TTL = ttl };
     }
 
     private async Task<LeaseTimeToLiveResponse> FindUnconfirmedAsync(LeaseTimeToLiveRequest request)

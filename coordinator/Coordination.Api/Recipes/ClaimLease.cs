@@ -17,7 +17,7 @@ internal sealed class ClaimLease(LeaseClient leases, long named, TimeSpan timeTo
     {
         if (Id == LeaseId.None)
         {
-            Id = (await leases.GrantAsync(timeToLive, cancellationToken: cancellationToken).ConfigureAwait(false)).Id;
+            Id = (await leases.GrantReservedAsync(timeToLive, cancellationToken).ConfigureAwait(false)).Id;
         }
 
         return Id;

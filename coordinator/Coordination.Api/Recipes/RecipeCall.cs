@@ -34,7 +34,7 @@ internal static class RecipeCall
     public static async Task<LeaseId> GetLeaseAsync(CoordinationClient client, long lease, CancellationToken cancellationToken) =>
         lease != 0
             ? new LeaseId(lease)
-            : (await client.Leases.GrantAsync(OwnLeaseTimeToLive, cancellationToken: cancellationToken).ConfigureAwait(false)).Id;
+            : (await client.Leases.GrantReservedAsync(OwnLeaseTimeToLive, cancellationToken).ConfigureAwait(false)).Id;
 
     /// <summary>The name of a recipe. etcd would take an empty one, whose keys are those of everything that begins with a slash.</summary>
     public static Key CheckName(ReadOnlyMemory<byte> name) => name.IsEmpty ? throw EtcdErrors.Refuse(EtcdErrors.KeyNotProvided) : name;

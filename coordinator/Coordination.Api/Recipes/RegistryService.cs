@@ -252,7 +252,7 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
     /// <summary>Returns a lease with its full time to live: the caller's after a renewal, or a new one.</summary>
     private async Task<LeaseGrant> GetLeaseAsync(long named, TimeSpan ttl) => named != 0
         ? new LeaseGrant(new LeaseId(named), await client.Leases.RenewAsync(new LeaseId(named)).ConfigureAwait(false))
-        : await client.Leases.GrantAsync(ttl).ConfigureAwait(false);
+        : await client.Leases.GrantReservedAsync(ttl).ConfigureAwait(false);
 
     private async Task<TimeSpan> RenewAsync(LeaseId lease)
     {

@@ -17,7 +17,7 @@ internal sealed class SessionService(CoordinationClient client, LocalPartition h
     {
         var ttl = RequestField.FindTime(request.Ttl, "ttl", TtlMin, TtlMax) ?? TtlDefault;
         RefuseIfLagging();
-        var lease = await RecipeErrors.RunAsync(() => client.Leases.GrantAsync(ttl)).ConfigureAwait(false);
+        var lease = await RecipeErrors.RunAsync(() => client.Leases.GrantReservedAsync(ttl)).ConfigureAwait(false);
         return new SessionResponse { LeaseId = lease.Id.Value, Ttl = Duration.FromTimeSpan(lease.TimeToLive) };
     }
 

@@ -13,6 +13,7 @@ using Coordination.Partitioning.Routing;
 using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
+using Coordination.Replication.Capacity;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine;
 using Coordination.StateMachine.Access;
@@ -35,7 +36,7 @@ namespace Coordination.Api.Requests;
 /// <param name="identity">The cluster and the member, for the headers of responses.</param>
 /// <param name="space">The quota.</param>
 /// <param name="budgets">The budgets of applications for bytes.</param>
-/// <param name="exemption">Selects the transactions that the quota does not stop.</param>
+/// <param name="uses">Selects the writes that a full store accepts.</param>
 /// <param name="pending">Limits the memory of large writes until they are applied, in all partitions together.</param>
 /// <param name="shown">The revisions that clients have seen.</param>
 /// <param name="reads">Executes reads.</param>
@@ -44,7 +45,7 @@ namespace Coordination.Api.Requests;
 /// <param name="options">The limits of requests.</param>
 internal sealed class LocalPartition(
     PartitionReplica replica, PartitionReplica first, NodeIdentity identity, SpaceGuard space, ByteBudgets budgets,
-    QuotaExemption exemption, RequestMemory pending, ShownRevisions shown, BoundedReads reads, WriteChecks checks, ClientMemory memory,
+    SpaceUses uses, RequestMemory pending, ShownRevisions shown, BoundedReads reads, WriteChecks checks, ClientMemory memory,
     EtcdServiceOptions options) : ILocalPartition
 {
     private const int PartKeysMax = 1000;
@@ -61,6 +62,8 @@ internal sealed class LocalPartition(
     public NodeIdentity Identity => identity;
 
     public SpaceGuard Space => space;
+
+    public SpaceUses Uses => uses;
 
     /// <summary>Gets the term that clients see.</summary>
     public ulong Term => _term.Of(replica.Term);
@@ -98,16 +101,25 @@ internal sealed class LocalPartition(
     /// <inheritdoc/>
     public async ValueTask<PutResponse> PutAsync(PutRequest request, CommandCaller? caller)
     {
-        await space.UseAsync(SpaceCost.Of(request, replica.View)).ConfigureAwait(false);
-        RequestChecks.Check(request);
-        var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
-        var operation = RequestTranslation.ToOperation(request);
-        ForeignLeases.Check(first, caller?.User, operation);
-        using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
-        using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
-        using var permit = request.PrevKv || request.IgnoreValue ? await AdmitAsync(operation).ConfigureAwait(false) : null;
-        var outcome = await WriteAsync(new PutCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
-        return ResponseTranslation.ToResponse(ResultOf<PutResult>(outcome), Header(outcome));
+        try
+        {
+            await space.UseAsync(SpaceCost.Of(request, replica.View)).ConfigureAwait(false);
+            RequestChecks.Check(request);
+            var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
+            var operation = RequestTranslation.ToOperation(request);
+            ForeignLeases.Check(first, caller?.User, operation);
+            using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
+            using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
+            using var permit = request.PrevKv || request.IgnoreValue ? await AdmitAsync(operation).ConfigureAwait(false) : null;
+            var outcome = await WriteAsync(new PutCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false);
+            return ResponseTranslation.ToResponse(ResultOf<PutResult>(outcome), Header(outcome));
+        }
+        catch (RefusedException refusal) when (refusal.Refusal == Refusals.NoSpace && (request.Lease != 0 || request.IgnoreLease))
+        {
+            // Only a transaction can use the reserve.
+            var txn = await TxnAsync(new TxnRequest { Success = { new RequestOp { RequestPut = request } } }, caller).ConfigureAwait(false);
+            return new PutResponse { Header = txn.Header, PrevKv = txn.Responses[0].ResponsePut.PrevKv };
+        }
     }
 
     /// <inheritdoc/>
@@ -123,14 +135,13 @@ internal sealed class LocalPartition(
     }
 
     /// <inheritdoc/>
-    /// <remarks>An exemption from the quota is used only after a refusal, because earlier releases cannot read its log entry.</remarks>
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CommandCaller? caller)
     {
-        for (var ignoresQuota = false; ; ignoresQuota = true)
+        for (var use = SpaceUse.Data; ;)
         {
             try
             {
-                await space.UseAsync(ignoresQuota ? 0 : SpaceCost.Of(request, replica.View)).ConfigureAwait(false);
+                await space.UseAsync(SpaceCost.Of(request, replica.View), use).ConfigureAwait(false);
                 RequestChecks.Check(request, options.MaxTransactionOperations);
                 if (RequestChecks.IsReadOnly(request, out var isSerializable))
                 {
@@ -142,15 +153,17 @@ internal sealed class LocalPartition(
                 var operation = RequestTranslation.ToOperation(request);
                 ForeignLeases.Check(first, caller?.User, operation);
                 using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
-                using var turn = await _copies.AdmitAsync(request).ConfigureAwait(false);
+                using var turn = await _copies.AdmitAsync(request, use).ConfigureAwait(false);
                 using var permit = await AdmitAsync(operation).ConfigureAwait(false);
-                var command = new TxnCommand(operation) { Caller = caller, IgnoresQuota = ignoresQuota };
+                var command = new TxnCommand(operation) { Caller = caller, IgnoresQuota = use != SpaceUse.Data };
                 var outcome = await WriteAsync(command, bytes).ConfigureAwait(false);
                 return ResponseTranslation.ToResponse(ResultOf<TxnResult>(outcome), Header(outcome));
             }
-            catch (RefusedException refusal) when (refusal.Refusal == Refusals.NoSpace && !ignoresQuota && exemption.Covers(request))
+            catch (RefusedException refusal) when (refusal.Refusal == Refusals.NoSpace && use == SpaceUse.Data)
             {
                 // The refused attempt has changed nothing.
+                var found = await UnlessStoppedAsync(uses.ClassifyAsync(request, replica.View, first)).ConfigureAwait(false);
+                use = found != SpaceUse.Data ? found : throw new RefusedException(Refusals.NoSpace);
             }
         }
     }
@@ -171,10 +184,18 @@ internal sealed class LocalPartition(
 
         // The writes scan no range and load no value, so they need no check of their work.
         var operation = new TxnOperation([], writes, []);
-        await space.UseAsync(cost).ConfigureAwait(false);
-        ForeignLeases.Check(first, caller?.User, operation);
-        using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
-        return ResultOf<TxnResult>(await WriteAsync(new TxnCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false));
+        try
+        {
+            await space.UseAsync(cost).ConfigureAwait(false);
+            ForeignLeases.Check(first, caller?.User, operation);
+            using var budget = await budgets.AdmitAsync(caller, operation, this).ConfigureAwait(false);
+            return ResultOf<TxnResult>(await WriteAsync(new TxnCommand(operation) { Caller = caller }, bytes).ConfigureAwait(false));
+        }
+        catch (RefusedException refusal) when (refusal.Refusal == Refusals.NoSpace)
+        {
+            // The caller sends a general transaction, which can use the reserve.
+            return null;
+        }
     }
 
     /// <inheritdoc/>

@@ -19,7 +19,7 @@ internal sealed class LocalPartitions(
     private readonly RequestMemory _pending = new(options.PendingRequestBytesMax);
     private readonly BoundedReads _reads = new(memory, options);
     private readonly WriteChecks _checks = new(options);
-    private readonly QuotaExemption _exemption = new(options, members);
+    private readonly SpaceUses _uses = new(options, members);
 
     /// <inheritdoc/>
     public ILocalPartition Create(PartitionReplica replica, ShownRevisions shown)
@@ -27,6 +27,6 @@ internal sealed class LocalPartitions(
         var quota = new SpaceQuota(options.QuotaBytes, () => replica.SizeBytes, time);
         var space = new SpaceGuard(replica, quota, host, time, logger);
         return new LocalPartition(
-            replica, host.Default, identity, space, budgets, _exemption, _pending, shown, _reads, _checks, memory, options);
+            replica, host.Default, identity, space, budgets, _uses, _pending, shown, _reads, _checks, memory, options);
     }
 }

@@ -59,7 +59,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>The feature number from which a member stores the owners of leases, and enforces budgets.</summary>
     private const byte LeaseOwners = 14;
 
-    private const byte Latest = LeaseOwners;
+    /// <summary>The feature number from which a member applies grants that ignore the alarm NOSPACE, and closes its reserve.</summary>
+    private const byte SpaceReserves = 15;
+
+    private const byte Latest = SpaceReserves;
 
     private static readonly TimeSpan PublishRetry = TimeSpan.FromMilliseconds(500);
 
@@ -248,6 +251,10 @@ internal sealed partial class ClusterMembers(
     /// <summary>Returns whether all members can apply and store leases with an owner.</summary>
     public bool CanOwnLeases() => _metadata?.Current is { } known
         && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= LeaseOwners);
+
+    /// <summary>Returns whether all members keep a reserve of space for sessions.</summary>
+    public bool CanUseReserves() => _metadata?.Current is { } known
+        && Read(known).All(member => !member.HasStarted || MemberRows.FindFeatures(known, member.Id) >= SpaceReserves);
 
     /// <summary>Returns whether a member reports what applications use.</summary>
     public bool KnowsBudgets(ulong member) =>

@@ -116,8 +116,8 @@ public sealed class PartitionHost : IAsyncDisposable
     /// <summary>Gets the memory that a command can take while it is applied.</summary>
     public long SpareMemoryBytes => Math.Max(0, _options.ChangeMemoryBytesMax - StateMemoryBytes);
 
-    /// <summary>Gets a value that indicates whether the limit is reached, so that writes that need space must be rejected.</summary>
-    public bool IsStateMemoryFull => _stateMemory.IsReached;
+    /// <summary>Gets the ledger of the memory for states. Callers add the store and the disk.</summary>
+    public Capacity.SpaceLedger Ledger => _stateMemory.Ledger;
 
     /// <summary>Gets a value that indicates whether the disk lacks space for clients' writes, or for a replica to continue.</summary>
     public bool IsDiskFull => Disks.Own.State != DiskState.Free || Disks.FindOwnShortage() is not null;
@@ -347,7 +347,7 @@ public sealed class PartitionHost : IAsyncDisposable
     /// <exception cref="IOException">A store cannot be rewritten, for example because the disk is full.</exception>
     public Task DefragmentAsync() => StoreDefragmentation.RunAsync(_lifecycle.Hosted.All, _stores);
 
-    /// <summary>Raises the alarm NOSPACE of this member in a partition, because <see cref="IsStateMemoryFull"/> is true.</summary>
+    /// <summary>Raises the alarm NOSPACE of this member in a partition, because the memory for states is full.</summary>
     public Task RaiseStateMemoryAlarmAsync(PartitionReplica replica)
     {
         ArgumentNullException.ThrowIfNull(replica);

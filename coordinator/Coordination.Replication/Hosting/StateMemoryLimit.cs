@@ -1,3 +1,4 @@
+using Coordination.Replication.Capacity;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine.Commands;
 using Microsoft.Extensions.Logging;
@@ -12,7 +13,6 @@ namespace Coordination.Replication.Hosting;
 internal sealed class StateMemoryLimit(PartitionHostOptions options, PartitionLifecycle lifecycle, HostActivity activity, ILogger logger)
 {
     private readonly Alarm _alarm = new(options.MemberId, AlarmKind.NoSpace);
-    private volatile bool _isFull;
 
     /// <summary>Gets the approximate memory of all states.</summary>
     public long UsedBytes
@@ -29,11 +29,13 @@ internal sealed class StateMemoryLimit(PartitionHostOptions options, PartitionLi
         }
     }
 
-    /// <summary>Gets a value that indicates whether the limit is reached. Space that was made is noticed immediately.</summary>
-    public bool IsReached => _isFull && Check();
+    /// <summary>Gets the ledger of the memory. The running sum lags by a pass, so the states are measured before a refusal.</summary>
+    public SpaceLedger Ledger => Estimate is { IsMemoryFull: false } ledger ? ledger : Estimate with { MemoryBytes = UsedBytes };
 
     /// <summary>Gets a value that indicates whether a state can stay while a snapshot is loaded, which may reach the limit.</summary>
     public bool FitsSecondState => UsedBytes <= options.StateMemoryBytesMax / 4;
+
+    private SpaceLedger Estimate => new() { MemoryBytes = activity.MemoryBytes, MemoryBytesMax = options.StateMemoryBytesMax };
 
     /// <summary>Called at each tick with the replicas that have run since the last one.</summary>
     public void OnTick(IReadOnlyList<HostedPartition> active)
@@ -42,18 +44,14 @@ internal sealed class StateMemoryLimit(PartitionHostOptions options, PartitionLi
         {
             // In this order, the sum includes the growth.
             var bytes = hosted.Replica.Activity.MemoryBytes;
-            if (bytes > hosted.CheckedMemoryBytes && activity.MemoryBytes >= options.StateMemoryBytesMax)
+            if (bytes > hosted.CheckedMemoryBytes && Estimate.IsMemoryFull)
             {
-                _isFull = true;
-
                 // Not on this thread, because a proposal can run a pass of the replica. A failed attempt is repeated with the next write.
-                _ = Task.Run(() => RaiseAsync(hosted.Replica));
+                _ = Task.Run(() => Task.WhenAll(RaiseAsync(hosted.Replica), ReserveMarks.UpdateAsync(hosted.Replica, Ledger)));
             }
 
             hosted.CheckedMemoryBytes = bytes;
         }
-
-        _isFull = activity.MemoryBytes >= options.StateMemoryBytesMax;
     }
 
     /// <summary>Raises the alarm in a partition, unless it is active.</summary>
@@ -70,6 +68,4 @@ internal sealed class StateMemoryLimit(PartitionHostOptions options, PartitionLi
             ReplicaLog.StateMemoryFull(logger, replica.Partition, UsedBytes >> 20, options.StateMemoryBytesMax >> 20);
         }
     }
-
-    private bool Check() => _isFull = UsedBytes >= options.StateMemoryBytesMax;
 }

@@ -1,4 +1,5 @@
 using Coordination.Replication;
+using Coordination.Replication.Capacity;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine.Apply;
 using Coordination.StateMachine.Commands;
@@ -14,15 +15,6 @@ namespace Coordination.Server.Compaction;
 /// </summary>
 internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptions options, TimeProvider time, ILogger logger)
 {
-    /// <summary>The share of a limit from which space is made. Alerts and the doctor begin at 80%.</summary>
-    public const double ShortShare = 0.75;
-
-    /// <summary>The share below which a shortage is over.</summary>
-    public const double RelievedShare = 0.7;
-
-    /// <summary>The share below which writes are accepted again.</summary>
-    private const double WritableShare = 0.9;
-
     /// <summary>A store that stays nearly full is rewritten when it has grown by this share of its limit.</summary>
     private const double GrowthShare = 0.05;
 
@@ -53,71 +45,63 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
     /// <summary>Gets the size of the store as it was last measured.</summary>
     public long SizeBytes { get; private set; }
 
-    /// <summary>Gets or sets the size of the other stores on the disk.</summary>
-    public long OtherStoresBytes { get; set; }
-
-    /// <summary>Gets the share that all stores have of the disk space that they can grow into.</summary>
-    public double DiskShare => (SizeBytes + OtherStoresBytes) / (1.0 + SizeBytes + OtherStoresBytes + replica.UsableDiskBytes);
-
     /// <summary>Gets a value that indicates whether time alone can change the result of a round. Otherwise only a write can.</summary>
-    public bool NeedsRounds => _isUnfinished || _hasHalved || QuotaShare >= RelievedShare || _alarms.IsAnyActive;
+    public bool NeedsRounds => _isUnfinished || _hasHalved || OwnLedger.Share >= SpaceLedger.RelievedShare || _alarms.IsAnyActive;
 
     private bool IsMeasured => _measuredView.TryGetTarget(out var view) && view == replica.View;
 
-    private double QuotaShare => options.QuotaBytes is { } quota ? (double)SizeBytes / quota : 0;
-
-    private double StoreShare => Math.Max(QuotaShare, DiskShare);
+    /// <summary>Gets the ledger without the resources that all replicas share.</summary>
+    private SpaceLedger OwnLedger => new() { StoreBytes = SizeBytes, QuotaBytes = options.QuotaBytes };
 
     /// <summary>Makes space if it is short. Returns whether it was.</summary>
-    /// <param name="memoryShare">The used share of the memory for all partitions.</param>
-    /// <param name="measureMemory">Measures that share again.</param>
+    /// <param name="readShared">Reads the ledger of the member without this replica's store.</param>
     /// <param name="stopping">Ends the waits.</param>
     /// <param name="isChosen">
     /// Whether the replica makes space for the memory and the disk, which all replicas share. Otherwise only its quota counts.
     /// </param>
     /// <exception cref="InvalidOperationException">The replica stopped.</exception>
-    public async Task<bool> KeepAsync(double memoryShare, Func<double> measureMemory, CancellationToken stopping, bool isChosen = true)
+    public async Task<bool> KeepAsync(Func<SpaceLedger> readShared, CancellationToken stopping, bool isChosen = true)
     {
         _isUnfinished = true;
         _recent?.Note(replica.View.Revision);
 
         // Reading the size takes too long for a thousand idle partitions.
-        if (!IsMeasured || StoreShare >= RelievedShare)
+        if (!IsMeasured || Read().StoreShare >= SpaceLedger.RelievedShare)
         {
-            Measure();
+            await MeasureAsync();
         }
 
-        var isShort = (isChosen ? Math.Max(memoryShare, StoreShare) : QuotaShare) >= ShortShare
+        var isShort = (isChosen ? Read() : OwnLedger).Shortage != SpaceReason.None
             && replica.View.Ownership.Phase == PartitionPhase.Serving;
         if (isShort)
         {
-            await MakeSpaceAsync(measureMemory, stopping);
-            memoryShare = measureMemory();
+            await MakeSpaceAsync(Read, stopping);
         }
 
-        // A full disk raises no alarm.
         _startedAt ??= time.GetTimestamp();
         var running = time.GetElapsedTime(_startedAt.Value);
         var isStarting = _recent is null || (_recent.Aged is null && running < StartingMax);
         var isDue = !isStarting
             || (_recent is not null && !replica.HasRaisedNoSpace && replica.View.CompactRevision > 0 && running >= CompactedWait);
-        await _alarms.DisarmAsync(isDue && Math.Max(memoryShare, QuotaShare) < WritableShare, stopping);
-        _hasHalved &= Math.Max(memoryShare, StoreShare) >= RelievedShare;
+        await ReserveMarks.UpdateAsync(replica, Read()).WaitAsync(stopping);
+        await _alarms.DisarmAsync(Read(), isDue, stopping);
+        _hasHalved &= Read().Share >= SpaceLedger.RelievedShare;
         _isUnfinished = false;
         return isShort;
+
+        SpaceLedger Read() => readShared() with { StoreBytes = SizeBytes, QuotaBytes = options.QuotaBytes };
     }
 
-    private async Task MakeSpaceAsync(Func<double> measureMemory, CancellationToken stopping)
+    private async Task MakeSpaceAsync(Func<SpaceLedger> read, CancellationToken stopping)
     {
         // Another member or a client may have compacted enough.
-        await ReclaimAsync(isUrgent: _alarms.IsOwnActive || DiskShare >= WritableShare, stopping);
-        var memoryShare = measureMemory();
+        await ReclaimAsync(read, isUrgent: _alarms.IsOwnActive || read().DiskShare >= SpaceLedger.WritableShare, stopping);
+        var ledger = read();
         var (oldest, newest) = (Math.Max(1, replica.View.CompactRevision), replica.View.Revision);
-        var share = Math.Max(memoryShare, StoreShare);
 
         // Waiting for a partition without a leader would delay the others.
         var canCompact = options.AutoCompaction.CompactsWhenFull && replica.GetStatus().Leader != 0;
-        if (share < ShortShare || !canCompact || _recent?.Aged is not { } aged || aged <= oldest)
+        if (ledger.Shortage == SpaceReason.None || !canCompact || _recent?.Aged is not { } aged || aged <= oldest)
         {
             return;
         }
@@ -133,13 +117,13 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
         }
 
         _hasHalved = true;
-        var resource = memoryShare > StoreShare ? "memory" : DiskShare > QuotaShare ? "disk" : "quota";
-        LogCompacted(logger, replica.Partition, revision, resource, (int)(100 * share));
-        await ReclaimAsync(isUrgent: isFirst, stopping);
+        var resource = ledger.Shortage switch { SpaceReason.Memory => "memory", SpaceReason.Disk => "disk", _ => "quota" };
+        LogCompacted(logger, replica.Partition, revision, resource, (int)(100 * ledger.Share));
+        await ReclaimAsync(read, isUrgent: isFirst, stopping);
     }
 
     /// <summary>Waits until compacted history has left the memory, and the store if that is short of space.</summary>
-    private async Task ReclaimAsync(bool isUrgent, CancellationToken stopping)
+    private async Task ReclaimAsync(Func<SpaceLedger> read, bool isUrgent, CancellationToken stopping)
     {
         // Leases and users have no history, so any change can have freed space.
         var (revision, index) = (replica.View.RemovalRevision, replica.GetStatus().AppliedIndex);
@@ -150,21 +134,22 @@ internal sealed partial class PartitionSpace(PartitionReplica replica, NodeOptio
 
         // A rewrite that lacked disk space is repeated only after the pause.
         await replica.CompactionFinishedAsync().WaitAsync(stopping);
-        var isDue = (isUrgent && revision > _lastReclaim.Revision) || StoreShare >= _lastReclaim.Share + GrowthShare
+        var isDue = (isUrgent && revision > _lastReclaim.Revision) || read().StoreShare >= _lastReclaim.Share + GrowthShare
             || time.GetElapsedTime(_lastReclaim.Timestamp) >= _lastReclaim.Duration * PauseFactor;
-        if (StoreShare >= ShortShare && isDue)
+        if (read().StoreShare >= SpaceLedger.ShortShare && isDue)
         {
             var began = time.GetTimestamp();
             await replica.FreedSpace.RewriteAsync().WaitAsync(stopping);
-            Measure();
-            _lastReclaim = (time.GetTimestamp(), time.GetElapsedTime(began), StoreShare, revision, index);
+            await MeasureAsync();
+            _lastReclaim = (time.GetTimestamp(), time.GetElapsedTime(began), read().StoreShare, revision, index);
         }
     }
 
-    private void Measure()
+    /// <summary>The store reports its size under a lock that a hung disk can hold.</summary>
+    private async Task MeasureAsync()
     {
         _measuredView.SetTarget(replica.View);
-        SizeBytes = replica.SizeBytes;
+        SizeBytes = await Task.Run(() => replica.SizeBytes);
     }
 
     [LoggerMessage(

@@ -1,4 +1,5 @@
 using Coordination.Replication;
+using Coordination.Replication.Capacity;
 using Coordination.Replication.Health;
 using Coordination.Replication.Proposals;
 using Coordination.Replication.Space;
@@ -7,8 +8,8 @@ using Coordination.StateMachine.Commands;
 namespace Coordination.Server.Compaction;
 
 /// <summary>
-/// Disarms the alarms NOSPACE of a partition that have no cause any more: this member's when it has space, and those of members that have
-/// left the partition, are down or keep crashing. Alarms that a client has activated stay. Not thread-safe.
+/// Observes the alarms NOSPACE of a partition and their members, and disarms those that <see cref="SpaceLedger.FindEnd"/> ends. Not
+/// thread-safe.
 /// </summary>
 /// <param name="replica">The replica.</param>
 /// <param name="absenceMax">The time for which the alarm of a member that is down protects it; null for no limit.</param>
@@ -33,42 +34,37 @@ internal sealed partial class SpaceAlarms(PartitionReplica replica, TimeSpan? ab
     public bool IsAnyActive => replica.GetStatus().Alarms.Any(static alarm => alarm.Kind == AlarmKind.NoSpace);
 
     /// <summary>Called in each round.</summary>
-    /// <param name="mayDisarm">Whether this member can accept writes, and has run long enough.</param>
+    /// <param name="ledger">The space of this member.</param>
+    /// <param name="mayDisarm">Whether this member has run long enough.</param>
     /// <param name="stopping">Ends the waits.</param>
-    public async Task DisarmAsync(bool mayDisarm, CancellationToken stopping)
+    public async Task DisarmAsync(SpaceLedger ledger, bool mayDisarm, CancellationToken stopping)
     {
         var status = replica.GetStatus();
         NoteAbsences(status.Alarms, hasLeader: status.Leader != 0);
-        foreach (var alarm in status.Alarms.Where(static alarm => alarm.Kind == AlarmKind.NoSpace))
+        foreach (var (member, kind) in status.Alarms.Where(alarm => alarm.Kind == AlarmKind.NoSpace && mayDisarm && status.Leader != 0))
         {
-            // A member that returns without space raises its alarm again.
-            var isOwn = alarm.Member == replica.Id;
-            var hasLeft = replica.GetMembers().HasLeft(alarm.Member)
-                || (_absences.TryGetValue(alarm.Member, out var absence) && time.GetElapsedTime(absence.First, absence.Last) >= absenceMax);
-            if (mayDisarm && status.Leader != 0 && (isOwn || (hasLeft && replica.IsLeader))
-                && await IsAutomaticAsync(alarm).WaitAsync(stopping))
+            var end = ledger.FindEnd(Describe(member), replica.IsLeader);
+            if (end != AlarmEnd.None && await ConfirmAutomaticAsync(member).WaitAsync(stopping)
+                && await replica.ProposeAsync(new AlarmCommand(AlarmAction.Deactivate, member, kind)).WaitAsync(stopping)
+                    is { End: ProposalEnd.Applied })
             {
-                var command = new AlarmCommand(AlarmAction.Deactivate, alarm.Member, alarm.Kind);
-                if ((await replica.ProposeAsync(command).WaitAsync(stopping)).End == ProposalEnd.Applied)
-                {
-                    LogDisarmed(logger, replica.Partition, isOwn ? "this member" : "a member that is down, left behind or removed");
-                }
+                var owner = end == AlarmEnd.HasSpace ? "this member"
+                    : end == AlarmEnd.MemberRemoved ? "a removed member"
+                    : "a member that is down or left behind";
+                LogDisarmed(logger, replica.Partition, owner);
             }
         }
     }
 
-    private async Task<bool> IsAutomaticAsync(Alarm alarm)
-    {
-        // Clients can activate alarms only in partition 0.
-        if (replica.Partition != 0)
-        {
-            return true;
-        }
+    private ActiveAlarm Describe(ulong member) => new(
+        IsOwn: member == replica.Id,
+        IsManual: ManualAlarms.IsMarked(replica.Metadata.Current, member),
+        IsMemberRemoved: replica.GetMembers().HasLeft(member),
+        IsMemberAbsent: _absences.TryGetValue(member, out var absence) && time.GetElapsedTime(absence.First, absence.Last) >= absenceMax);
 
-        // Confirm with a linearizable read, because the status can show an alarm before the view shows its mark.
-        return !ManualAlarms.IsMarked(replica.Metadata.Current, alarm.Member)
-            && (await replica.Metadata.ReadAsync()).Snapshot is { } metadata && !ManualAlarms.IsMarked(metadata, alarm.Member);
-    }
+    /// <summary>The status can show an alarm before the view shows its mark. Clients can activate alarms only in partition 0.</summary>
+    private async Task<bool> ConfirmAutomaticAsync(ulong member) => replica.Partition != 0
+        || ((await replica.Metadata.ReadAsync()).Snapshot is { } metadata && !ManualAlarms.IsMarked(metadata, member));
 
     private void NoteAbsences(IReadOnlyList<Alarm> alarms, bool hasLeader)
     {

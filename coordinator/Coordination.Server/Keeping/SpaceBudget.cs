@@ -1,4 +1,5 @@
 using Coordination.Replication;
+using Coordination.Replication.Capacity;
 using Coordination.Replication.Hosting;
 using Coordination.Server.Compaction;
 
@@ -21,14 +22,10 @@ internal sealed class SpaceBudget(PartitionHost host, NodeOptions options, ILogg
         (options.AutoCompaction.KeptWhenFull ?? TimeSpan.MaxValue).Ticks / RecentRevisions.Samples, IntervalMin.Ticks, IntervalMax.Ticks));
 
     /// <summary>Gets a value that indicates whether the replicas must make space, or measure their stores again.</summary>
-    public bool IsShort => MemoryShare >= PartitionSpace.ShortShare || DiskShare >= PartitionSpace.RelievedShare;
+    public bool IsShort => Read() is { Shortage: not SpaceReason.None } or { DiskShare: >= SpaceLedger.RelievedShare };
 
     /// <summary>Gets a value that indicates whether the disk is fuller than the memory.</summary>
-    public bool IsDiskScarcer => DiskShare > MemoryShare;
-
-    private double MemoryShare => (double)host.Activity.MemoryBytes / host.StateMemoryBytesMax;
-
-    private double DiskShare => Volatile.Read(ref _storesBytes) is var bytes ? bytes / (1.0 + bytes + host.Default.UsableDiskBytes) : 0;
+    public bool IsDiskScarcer => Read() is var ledger && ledger.DiskShare > ledger.MemoryShare;
 
     /// <summary>Creates the account of a replica.</summary>
     public PartitionSpace Add(PartitionReplica replica) => new(replica, options, options.TimeProvider, logger);
@@ -44,8 +41,7 @@ internal sealed class SpaceBudget(PartitionHost host, NodeOptions options, ILogg
         try
         {
             replica.Activity.ClearWrites();
-            space.OtherStoresBytes = Volatile.Read(ref _storesBytes) - before;
-            await space.KeepAsync(MemoryShare, () => (double)host.StateMemoryBytes / host.StateMemoryBytesMax, stopping, isChosen);
+            await space.KeepAsync(() => Read(ownBytes: before), stopping, isChosen);
         }
         catch (InvalidOperationException failure) when (replica.IsStopped || failure is ObjectDisposedException)
         {
@@ -60,4 +56,7 @@ internal sealed class SpaceBudget(PartitionHost host, NodeOptions options, ILogg
 
     /// <inheritdoc/>
     public void Dispose() => _round.Dispose();
+
+    private SpaceLedger Read(long ownBytes = 0) =>
+        host.Ledger with { OtherStoresBytes = Volatile.Read(ref _storesBytes) - ownBytes, UsableDiskBytes = host.Default.UsableDiskBytes };
 }

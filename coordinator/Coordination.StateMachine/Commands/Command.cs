@@ -39,6 +39,9 @@ public sealed record LeaseGrantCommand(long Id, long TtlSeconds) : Command
 {
     /// <summary>Gets the application that gets the lease; null for none. Earlier releases cannot read a command with one.</summary>
     public LeaseOwner? Owner { get; init; }
+
+    /// <summary>Gets a value that indicates whether the alarm NOSPACE is ignored. Earlier releases cannot read such a command.</summary>
+    public bool IgnoresQuota { get; init; }
 }
 
 /// <summary>The owner of a new lease. The command has the budget, so that replicas need not interpret the application's role.</summary>

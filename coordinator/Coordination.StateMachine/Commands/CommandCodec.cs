@@ -94,11 +94,10 @@ public static class CommandCodec
             CommandKind.Txn => new TxnCommand(ReadTxn(ref reader, 0)),
             CommandKind.TxnIgnoringQuota => new TxnCommand(ReadTxn(ref reader, 0)) { IgnoresQuota = true },
             CommandKind.Compact => new CompactCommand(reader.ReadInt64()),
-            CommandKind.LeaseGrant => new LeaseGrantCommand((long)reader.ReadFixed64(), reader.ReadInt64()),
-            CommandKind.OwnedLeaseGrant => new LeaseGrantCommand((long)reader.ReadFixed64(), reader.ReadInt64())
-            {
-                Owner = new LeaseOwner(Encoding.UTF8.GetString(reader.ReadBytes().Span), reader.ReadInt64()),
-            },
+            CommandKind.LeaseGrant => ReadGrant(ref reader, hasOwner: false),
+            CommandKind.OwnedLeaseGrant => ReadGrant(ref reader, hasOwner: true),
+            CommandKind.LeaseGrantIgnoringQuota => ReadGrant(ref reader, hasOwner: false) with { IgnoresQuota = true },
+            CommandKind.OwnedLeaseGrantIgnoringQuota => ReadGrant(ref reader, hasOwner: true) with { IgnoresQuota = true },
             CommandKind.LeaseRevoke => new LeaseRevokeCommand((long)reader.ReadFixed64()),
             CommandKind.LeaseCheckpoint => ReadCheckpoint(ref reader),
             CommandKind.Alarm => new AlarmCommand((AlarmAction)reader.ReadByte(), reader.ReadFixed64(), (AlarmKind)reader.ReadByte()),
@@ -211,7 +210,13 @@ public static class CommandCodec
 
     private static void Write(ref FieldWriter writer, LeaseGrantCommand grant)
     {
-        writer.WriteByte((byte)(grant.Owner is null ? CommandKind.LeaseGrant : CommandKind.OwnedLeaseGrant));
+        writer.WriteByte((byte)(grant switch
+        {
+            { Owner: null, IgnoresQuota: false } => CommandKind.LeaseGrant,
+            { Owner: null } => CommandKind.LeaseGrantIgnoringQuota,
+            { IgnoresQuota: false } => CommandKind.OwnedLeaseGrant,
+            _ => CommandKind.OwnedLeaseGrantIgnoringQuota,
+        }));
         writer.WriteFixed64((ulong)grant.Id);
         writer.WriteInt64(grant.TtlSeconds);
         if (grant.Owner is { } owner)
@@ -300,6 +305,11 @@ public static class CommandCodec
 
         return operations;
     }
+
+    private static LeaseGrantCommand ReadGrant(ref FieldReader reader, bool hasOwner) => new((long)reader.ReadFixed64(), reader.ReadInt64())
+    {
+        Owner = hasOwner ? new LeaseOwner(Encoding.UTF8.GetString(reader.ReadBytes().Span), reader.ReadInt64()) : null,
+    };
 
     private static LeaseCheckpointCommand ReadCheckpoint(ref FieldReader reader)
     {

@@ -29,4 +29,6 @@ internal enum CommandKind : byte
     TxnIgnoringQuota = 24,
     JoinPart = 25,
     OwnedLeaseGrant = 26,
+    LeaseGrantIgnoringQuota = 27,
+    OwnedLeaseGrantIgnoringQuota = 28,
 }

@@ -141,6 +141,9 @@ public sealed class StoreView
     /// <summary>Returns the length of a key's current value; 0 if the key does not exist.</summary>
     public int GetValueLength(ReadOnlySpan<byte> key) => _index.Find(key) is { IsTombstone: false } newest ? newest.ValueLength : 0;
 
+    /// <summary>Returns the lease of a key: 0 for none, and null if the key does not exist.</summary>
+    public long? FindLease(ReadOnlySpan<byte> key) => _index.Find(key) is { IsTombstone: false } newest ? newest.Lease : null;
+
     /// <summary>Returns the size of a key for the budgets of applications; 0 if the key does not exist.</summary>
     public long MeasureKey(ReadOnlySpan<byte> key) => ResultBudget.SizeOf(_index.Find(key), hasValue: true);
 

@@ -47,7 +47,7 @@ public sealed class LeaseClient
     /// <exception cref="UnavailableException">No server responded in time; nothing was changed.</exception>
     public async Task<LeaseGrant> GrantAsync(TimeSpan timeToLive, LeaseId id = default, CancellationToken cancellationToken = default)
     {
-        var (grant, _, _) = await GrantAsync(Rpc.Grant, timeToLive, () => id, cancellationToken).ConfigureAwait(false);
+        var (grant, _, _) = await GrantAsync(Rpc.Grant, timeToLive, () => id, forSession: false, cancellationToken).ConfigureAwait(false);
         return grant;
     }
 
@@ -187,12 +187,16 @@ public sealed class LeaseClient
         return session;
     }
 
+    /// <summary>Grants a lease for locks, elections or registrations. A full store grants it from its reserve.</summary>
+    internal async Task<LeaseGrant> GrantReservedAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
+        (await GrantAsync(Rpc.Grant, timeToLive, static () => default, forSession: true, cancellationToken).ConfigureAwait(false)).Grant;
+
     /// <summary>Grants the lease of a session. If the caller cancels, the request continues, so that its lease can be revoked.</summary>
     private async Task<(LeaseGrant Grant, long SentAt, Etcd.ResponseHeader? Header)> GrantToSessionAsync(
         TimeSpan timeToLive, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var granting = GrantAsync(Rpc.GrantToSession, timeToLive, _keeper.Crashes.CreateId, CancellationToken.None);
+        var granting = GrantAsync(Rpc.GrantToSession, timeToLive, _keeper.Crashes.CreateId, forSession: true, CancellationToken.None);
         try
         {
             return await granting.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -260,7 +264,7 @@ public sealed class LeaseClient
     }
 
     private async Task<(LeaseGrant Grant, long SentAt, Etcd.ResponseHeader? Header)> GrantAsync(
-        Rpc rpc, TimeSpan timeToLive, Func<LeaseId> createId, CancellationToken cancellationToken)
+        Rpc rpc, TimeSpan timeToLive, Func<LeaseId> createId, bool forSession, CancellationToken cancellationToken)
     {
         Durations.ThrowIfNoTimeToLive(timeToLive, nameof(timeToLive));
         var seconds = (long)Math.Ceiling(timeToLive.TotalSeconds);
@@ -271,7 +275,8 @@ public sealed class LeaseClient
             {
                 // Each attempt grants another lease, so only the last attempt counts.
                 sentAt = _keeper.Time.GetTimestamp();
-                return endpoint.Leases.LeaseGrantAsync(new Etcd.LeaseGrantRequest { TTL = seconds, ID = createId().Value }, call);
+                var request = new Etcd.LeaseGrantRequest { TTL = seconds, ID = createId().Value, ForSession = forSession };
+                return endpoint.Leases.LeaseGrantAsync(request, call);
             },
             cancellationToken).ConfigureAwait(false);
         return (new LeaseGrant(new LeaseId(response.ID), TimeSpan.FromSeconds(response.TTL)), sentAt, response.Header);

@@ -75,7 +75,7 @@ public sealed class ManualAlarmTests
         var space = new PartitionSpace(replica, NodeOptions.Default, time, NullLogger.Instance);
         for (var minute = 0; minute < 10; minute++)
         {
-            await space.KeepAsync(0, static () => 0, Token);
+            await space.KeepAsync(static () => new(), Token);
             time.Advance(TimeSpan.FromMinutes(1));
         }
     }

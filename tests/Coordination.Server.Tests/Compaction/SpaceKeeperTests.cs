@@ -4,6 +4,7 @@ using Coordination.Api.Watching;
 using Coordination.EmbeddedNodes;
 using Coordination.Processes;
 using Coordination.Protocol.Etcd;
+using Coordination.Replication.Capacity;
 using Coordination.Replication.Hosting;
 using Coordination.Server.Compaction;
 using Coordination.StateMachine.Apply;
@@ -96,6 +97,23 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_member_closes_its_full_reserve_and_opens_it_before_the_alarm_ends()
+    {
+        var space = Keep(NodeOptions.Default with { AutoCompaction = new(null, null) { KeptWhenFull = null } });
+        await LockAndReleaseAsync(5_000, 0);
+        await Eventually.Holds(() => ReserveMarks.IsClosed(Host.Default));
+
+        await Host.Default.ProposeAsync(new CompactCommand(Host.Default.View.Revision));
+        await Eventually.Holds(async () =>
+        {
+            await PassAMinuteAsync(space);
+            return !ReserveMarks.IsClosed(Host.Default);
+        });
+
+        Assert.Single(Host.Default.GetStatus().Alarms);
+    }
+
+    [Fact]
     public async Task A_replica_compacts_for_the_shared_memory_only_when_it_is_chosen()
     {
         var space = Keep(NodeOptions.Default);
@@ -103,7 +121,7 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
         for (var minute = 0; minute < 10; minute++)
         {
             _time.Advance(TimeSpan.FromMinutes(1));
-            Assert.False(await space.KeepAsync(MeasureMemory(), MeasureMemory, Token, isChosen: false));
+            Assert.False(await space.KeepAsync(ReadLedger, Token, isChosen: false));
         }
 
         Assert.Equal(-1, Host.Default.View.CompactRevision);
@@ -164,11 +182,11 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
         await (isCompacted ? Host.Default.ProposeAsync(new CompactCommand(Host.Default.View.Revision)) : Task.CompletedTask);
         await Host.Default.ProposeAsync(new AlarmCommand(AlarmAction.Activate, Host.MemberId, AlarmKind.NoSpace));
         var space = Keep(NodeOptions.Default);
-        await space.KeepAsync(MeasureMemory(), MeasureMemory, Token);
+        await space.KeepAsync(ReadLedger, Token);
         Assert.Single(Host.Default.GetStatus().Alarms);
 
         _time.Advance(TimeSpan.FromSeconds(seconds));
-        await space.KeepAsync(MeasureMemory(), MeasureMemory, Token);
+        await space.KeepAsync(ReadLedger, Token);
 
         Assert.Empty(Host.Default.GetStatus().Alarms);
     }
@@ -211,7 +229,7 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
             var isUp = round % 2 == 1;
             await (isUp ? cluster.StartAsync("n3") : round > 0 ? cluster.StopAsync("n3") : Task.CompletedTask);
             await Eventually.Holds(() => leader.GetMembers().Progress.Any(one => (one.Member, one.IsRecentlyActive) == (crashing, isUp)));
-            await space.KeepAsync(0, static () => 0, Token);
+            await space.KeepAsync(static () => new(), Token);
             _time.Advance(TimeSpan.FromSeconds(10));
         }
 
@@ -235,7 +253,7 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
 
         for (var round = 0; round < 4; round++)
         {
-            await space.KeepAsync(0, static () => 0, Token);
+            await space.KeepAsync(static () => new(), Token);
             _time.Advance(TimeSpan.FromSeconds(20));
             await (round > 0 ? cluster.StopAsync("n3") : Task.CompletedTask);
             await cluster.StartAsync("n3");
@@ -247,7 +265,7 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
             await (healthy.Find(static one => one.IsLeader)?.TransferLeadershipAsync(follower.Id) ?? Task.CompletedTask);
             return follower.IsLeader;
         });
-        await space.KeepAsync(0, static () => 0, Token);
+        await space.KeepAsync(static () => new(), Token);
 
         Assert.Empty(follower.GetStatus().Alarms);
     }
@@ -326,12 +344,14 @@ public sealed class SpaceKeeperTests : IAsyncLifetime
 
     private PartitionSpace Keep(NodeOptions options) => new(Host.Default, options with { QuotaBytes = Quota }, _time, _logs);
 
+    private SpaceLedger ReadLedger() => Host.Ledger with { MemoryBytes = Host.StateMemoryBytes };
+
     private double MeasureMemory() => (double)Host.StateMemoryBytes / Host.StateMemoryBytesMax;
 
     private Task<bool> PassAMinuteAsync(PartitionSpace space)
     {
         _time.Advance(TimeSpan.FromMinutes(1));
-        return space.KeepAsync(MeasureMemory(), MeasureMemory, Token);
+        return space.KeepAsync(ReadLedger, Token);
     }
 
     private async Task LockAndReleaseAsync(int count, int valueBytes)

@@ -60,6 +60,37 @@ public sealed class MemoryLimitTests
         await AssertHasAsync(channel, 1);
     }
 
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task Sessions_at_a_larger_member_stop_at_the_reserve_of_the_smallest()
+    {
+        await using var cluster = new ServerCluster(Server, 2)
+        {
+            FlagsOf = static member => [$"--memory-limit-bytes={MemoryLimit.BytesMin * (member == 0 ? 1 : 8)}"],
+        };
+        await cluster.StartAllSteady(Token);
+        using var small = cluster.Ports[0].OpenChannel();
+        using var large = cluster.Ports[1].OpenChannel();
+        await FillAsync(small);
+        var grant = new LeaseGrantRequest { TTL = 600, ForSession = true };
+        var lease = (await new Lease.LeaseClient(large).LeaseGrantAsync(grant, cancellationToken: Token)).ID;
+        var bytes = 0L;
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+        {
+            for (; bytes < 8 * MiB; bytes += 4_000)
+            {
+                await new KV.KVClient(large).PutAsync(new() { Key = SmallDisks.Noise(4_000), Lease = lease }, cancellationToken: Token);
+            }
+        });
+
+        Assert.Equal(NoSpace, refusal.Status.Detail);
+        Assert.InRange(bytes, MiB, 8 * MiB);
+        await cluster.Kill(0, Token);
+        cluster.Start(0);
+        await Eventually.Succeeds(() => new EmbeddedNodes.PartitionClient(small).RevokeAsync(lease), SmallDisks.Unavailable);
+    }
+
     /// <summary>A cached value retains the request that it came in, which is mostly keys here.</summary>
     [Fact]
     public async Task Small_values_of_long_keys_can_be_overwritten_more_often_than_the_memory_would_hold()

@@ -1,6 +1,7 @@
 using Coordination.Api.Requests.Checks;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
+using Coordination.Replication.Capacity;
 using Coordination.Replication.Hosting;
 using Coordination.Replication.Proposals;
 using Coordination.StateMachine.Commands;
@@ -8,8 +9,8 @@ using Coordination.StateMachine.Commands;
 namespace Coordination.Api.Requests.Space;
 
 /// <summary>
-/// Rejects writes that exceed the quota or the memory of this member, and raises the alarm NOSPACE. While the alarm is active, all members
-/// reject writes that need space. Thread-safe.
+/// Rejects writes and raises the alarm NOSPACE as the replica's <see cref="SpaceLedger"/> says. It also limits the memory that a write
+/// needs until it is applied. Thread-safe.
 /// </summary>
 internal sealed partial class SpaceGuard(
     PartitionReplica replica, SpaceQuota quota, PartitionHost host, TimeProvider time, ILogger<SpaceGuard> logger)
@@ -22,9 +23,6 @@ internal sealed partial class SpaceGuard(
 
     /// <summary>The memory for a deletion in the index, in the changes for the store, and in the events for watches.</summary>
     private const long DeletionBytes = 512;
-
-    /// <summary>A larger write that does not fit says little about the store, so it raises no alarm.</summary>
-    private const long AlarmBytesMax = 4L << 20;
 
     /// <summary>Smaller writes, such as those of locks, never wait for the memory of the log.</summary>
     private const long WaitingBytesMin = 1024;
@@ -41,20 +39,13 @@ internal sealed partial class SpaceGuard(
     /// <summary>Size in bytes from which on the store does not grow; null for none.</summary>
     public long? QuotaBytes => quota.QuotaBytes;
 
+    private bool HasAlarm => replica.GetStatus().Alarms.Contains(new Alarm(host.MemberId, AlarmKind.NoSpace));
+
     /// <summary>Takes so many bytes of the quota, or refuses. Deletions take 0 bytes, and need only some space in the log.</summary>
-    public ValueTask UseAsync(long bytes)
+    public ValueTask UseAsync(long bytes, SpaceUse use = SpaceUse.Data)
     {
-        if (!replica.HasDiskSpace(bytes))
-        {
-            throw new RefusedException(Refusals.OfLagging(replica));
-        }
-
-        if (!quota.TryUse(bytes))
-        {
-            return UseFreedAsync(bytes);
-        }
-
-        return CheckStateMemoryAsync(bytes);
+        var ledger = ReadLedger(bytes, use);
+        return ledger.FindRefusal(use, bytes) == SpaceReason.None ? ValueTask.CompletedTask : ReclaimOrRefuseAsync(ledger, bytes, use);
     }
 
     /// <inheritdoc cref="PartitionHost.HasDiskSpaceFor"/>
@@ -138,58 +129,45 @@ internal sealed partial class SpaceGuard(
         }
     }
 
-    /// <summary>Tries again with the space that compactions have freed, before it raises the alarm.</summary>
-    private async ValueTask UseFreedAsync(long bytes)
+    /// <summary>Apply checks the alarms for data, because etcd reports other errors first.</summary>
+    private SpaceLedger ReadLedger(long bytes, SpaceUse use) => host.Ledger with
     {
-        if (!replica.GetStatus().Alarms.Contains(new Alarm(host.MemberId, AlarmKind.NoSpace)))
+        IsDiskFull = !replica.HasDiskSpace(use == SpaceUse.SiloMembership ? 0 : bytes),
+        StoreBytes = quota.Measure(bytes),
+        QuotaBytes = quota.QuotaBytes,
+        IsReserveClosed = use != SpaceUse.Data && ReserveMarks.IsClosed(replica),
+    };
+
+    /// <summary>Tries again with the space that compactions have freed, before it raises the alarm.</summary>
+    private async ValueTask ReclaimOrRefuseAsync(SpaceLedger ledger, long bytes, SpaceUse use)
+    {
+        var isReclaiming = false;
+        if (ledger.FindRefusal(use, bytes) == SpaceReason.Quota && !HasAlarm)
         {
             var reclaiming = replica.FreedSpace.ReclaimAsync();
             await reclaiming.WaitAsync(ReclaimWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            var isReclaimed = reclaiming.IsCompleted;
-            if (quota.TryUse(bytes))
-            {
-                await CheckStateMemoryAsync(bytes).ConfigureAwait(false);
-                return;
-            }
-
-            if (!isReclaimed)
-            {
-                // An alarm would outlast the shortage.
-                throw new RefusedException(Refusals.NoSpace);
-            }
+            (isReclaiming, ledger) = (!reclaiming.IsCompleted, ReadLedger(bytes, use));
         }
 
-        if (bytes > AlarmBytesMax)
+        if (ledger.FindRefusal(use, bytes) is not SpaceReason.None and var reason)
         {
-            throw new RefusedException(Refusals.NoSpace);
+            // During a rewrite, an alarm would outlast the shortage.
+            await RaiseAsync(isReclaiming || HasAlarm ? SpaceReason.None : ledger.FindAlarm(bytes)).ConfigureAwait(false);
+            throw new RefusedException(reason == SpaceReason.Disk ? Refusals.OfLagging(replica) : Refusals.NoSpace);
         }
-
-        await RefuseAsync().ConfigureAwait(false);
     }
 
-    private ValueTask CheckStateMemoryAsync(long bytes) =>
-        bytes > 0 && host.IsStateMemoryFull ? RefuseForMemoryAsync() : ValueTask.CompletedTask;
-
-    private async ValueTask RefuseForMemoryAsync()
+    /// <summary>The next refusal repeats a failed attempt.</summary>
+    private async Task RaiseAsync(SpaceReason reason)
     {
-        await host.RaiseStateMemoryAlarmAsync(replica).ConfigureAwait(false);
-        throw new RefusedException(Refusals.NoSpace);
-    }
-
-    private async ValueTask RefuseAsync()
-    {
-        var alarm = new Alarm(host.MemberId, AlarmKind.NoSpace);
-        if (!replica.GetStatus().Alarms.Contains(alarm))
+        if (reason == SpaceReason.Memory)
         {
-            // However it ends, the request is refused: if the alarm could not be raised, the next request will.
-            var outcome = await replica.RaiseNoSpaceAsync().ConfigureAwait(false);
-            if (outcome.End == ProposalEnd.Applied)
-            {
-                LogRaised(replica.Partition, replica.SizeBytes, quota.QuotaBytes);
-            }
+            await host.RaiseStateMemoryAlarmAsync(replica).ConfigureAwait(false);
         }
-
-        throw new RefusedException(Refusals.NoSpace);
+        else if (reason == SpaceReason.Quota && (await replica.RaiseNoSpaceAsync().ConfigureAwait(false)).End == ProposalEnd.Applied)
+        {
+            LogRaised(replica.Partition, replica.SizeBytes, quota.QuotaBytes);
+        }
     }
 
     [LoggerMessage(3001, LogLevel.Warning,

@@ -1,7 +1,7 @@
 namespace Coordination.Api.Requests.Space;
 
 /// <summary>
-/// Tracks the space that the store may still use. Reading the store's size costs more than a put, so the size is at most
+/// Measures a store for its quota. Reading the store's size costs more than a put, so the size is at most
 /// <see cref="SizeAgeMax"/> old, plus the bytes accepted since. Before a request is rejected, the size is read again. Thread-safe.
 /// </summary>
 internal sealed class SpaceQuota(long? quotaBytes, Func<long> readSize, TimeProvider time)
@@ -16,12 +16,12 @@ internal sealed class SpaceQuota(long? quotaBytes, Func<long> readSize, TimeProv
     /// <summary>Size in bytes from which on the store does not grow; null for none.</summary>
     public long? QuotaBytes => quotaBytes;
 
-    /// <summary>Reserves bytes, if the quota allows them.</summary>
-    public bool TryUse(long bytes)
+    /// <summary>Counts a write, and returns the size of the store before it; 0 if the size does not matter.</summary>
+    public long Measure(long bytes)
     {
         if (quotaBytes is not { } quota || bytes == 0)
         {
-            return true;
+            return 0;
         }
 
         if (time.GetTimestamp() >= Volatile.Read(ref _nextReading))
@@ -29,14 +29,14 @@ internal sealed class SpaceQuota(long? quotaBytes, Func<long> readSize, TimeProv
             ReadSize();
         }
 
-        var accepted = Interlocked.Add(ref _acceptedBytes, bytes);
-        if (Volatile.Read(ref _sizeBytes) + accepted < quota)
+        var estimate = Volatile.Read(ref _sizeBytes) + Interlocked.Add(ref _acceptedBytes, bytes);
+        if (estimate < quota)
         {
-            return true;
+            return estimate - bytes;
         }
 
         ReadSize();
-        return Volatile.Read(ref _sizeBytes) + bytes < quota;
+        return Volatile.Read(ref _sizeBytes);
     }
 
     private void ReadSize()

@@ -1,6 +1,7 @@
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
+using Coordination.Replication.Capacity;
 using Google.Protobuf.Collections;
 
 namespace Coordination.Api.Requests.Space;
@@ -28,9 +29,10 @@ internal sealed class ValueCopies(PartitionReplica replica, SpaceGuard space, Ti
         put.IgnoreValue ? AdmitAsync(new TxnRequest { Success = { new RequestOp { RequestPut = put } } }) : default;
 
     /// <inheritdoc cref="AdmitAsync(PutRequest)"/>
-    public ValueTask<IDisposable?> AdmitAsync(TxnRequest txn) => StripesOf(txn) is > 0 and var stripes ? WaitAsync(txn, stripes) : default;
+    public ValueTask<IDisposable?> AdmitAsync(TxnRequest txn, SpaceUse use = SpaceUse.Data) =>
+        StripesOf(txn) is > 0 and var stripes ? WaitAsync(txn, stripes, use) : default;
 
-    private async ValueTask<IDisposable?> WaitAsync(TxnRequest txn, ulong stripes)
+    private async ValueTask<IDisposable?> WaitAsync(TxnRequest txn, ulong stripes, SpaceUse use)
     {
         var turn = new Turn(this);
         try
@@ -38,7 +40,7 @@ internal sealed class ValueCopies(PartitionReplica replica, SpaceGuard space, Ti
             await turn.LockAsync(stripes, timeout).ConfigureAwait(false);
             var read = await replica.ReadAsync().ConfigureAwait(false);
             var pending = read.IsConfirmed ? turn.Add(SpaceCost.Of(txn, read.View)) : throw new RefusedException(Refusals.Of(read.End));
-            await space.UseAsync(pending).ConfigureAwait(false);
+            await space.UseAsync(pending, use).ConfigureAwait(false);
             return pending < RequestMemory.LargeBytesMin || space.FitsOwnDisk(pending * DiskFactor)
                 ? turn
                 : throw new RefusedException(Refusals.DiskFull);

@@ -52,12 +52,12 @@ public sealed class SpaceGuardTests : IAsyncLifetime
 
         Assert.Equal([new Alarm(12, AlarmKind.NoSpace)], Host.Default.GetStatus().Alarms);
         Assert.Equal(ApplyError.NoSpace, await PutAsync(1));
-        Assert.True(Host.IsStateMemoryFull);
+        Assert.True(Host.Ledger.IsMemoryFull);
 
         await ApplyAsync(new DeleteRangeCommand(new DeleteRangeOperation(KeyRange.OfPrefix("k"u8))));
         await ApplyAsync(new CompactCommand(Host.Default.View.Revision));
         await Host.Default.CompactionFinishedAsync();
-        Assert.False(Host.IsStateMemoryFull);
+        Assert.False(Host.Ledger.IsMemoryFull);
         await ApplyAsync(new AlarmCommand(AlarmAction.Deactivate, 12, AlarmKind.NoSpace));
         Assert.Equal(ApplyError.None, await PutAsync(1));
     }

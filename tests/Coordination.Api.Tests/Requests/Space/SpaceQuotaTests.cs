@@ -1,4 +1,5 @@
 using Coordination.Api.Requests.Space;
+using Coordination.Replication.Capacity;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.Api.Tests.Requests.Space;
@@ -13,13 +14,13 @@ public sealed class SpaceQuotaTests
     public void What_was_let_through_counts_until_the_size_is_read_again()
     {
         var quota = Quota(1000);
-        Assert.True(quota.TryUse(400));
-        Assert.True(quota.TryUse(400));
+        Assert.True(TryUse(quota, 400));
+        Assert.True(TryUse(quota, 400));
         Assert.Equal(1, _readings);
 
         // The store has taken in less than was reckoned: before anything is refused, it is asked.
         _size = 300;
-        Assert.True(quota.TryUse(400));
+        Assert.True(TryUse(quota, 400));
         Assert.Equal(2, _readings);
     }
 
@@ -29,7 +30,7 @@ public sealed class SpaceQuotaTests
         var quota = Quota(1000);
         for (var i = 0; i < 50; i++)
         {
-            Assert.True(quota.TryUse(1));
+            Assert.True(TryUse(quota, 1));
             _time.Advance(TimeSpan.FromMilliseconds(10));
         }
 
@@ -42,9 +43,9 @@ public sealed class SpaceQuotaTests
         _size = 900;
         var quota = Quota(1000);
 
-        Assert.False(quota.TryUse(100));
-        Assert.True(quota.TryUse(99));
-        Assert.True(quota.TryUse(0));
+        Assert.False(TryUse(quota, 100));
+        Assert.True(TryUse(quota, 99));
+        Assert.True(TryUse(quota, 0));
     }
 
     [Fact]
@@ -52,10 +53,10 @@ public sealed class SpaceQuotaTests
     {
         _size = 1000;
         var quota = Quota(1000);
-        Assert.False(quota.TryUse(1));
+        Assert.False(TryUse(quota, 1));
         _size = 10;
 
-        Assert.True(quota.TryUse(1));
+        Assert.True(TryUse(quota, 1));
     }
 
     [Fact]
@@ -63,9 +64,13 @@ public sealed class SpaceQuotaTests
     {
         _size = long.MaxValue;
 
-        Assert.True(Quota(null).TryUse(long.MaxValue));
+        Assert.True(TryUse(Quota(null), long.MaxValue));
         Assert.Equal(0, _readings);
     }
+
+    private static bool TryUse(SpaceQuota quota, long bytes) =>
+        new SpaceLedger { QuotaBytes = quota.QuotaBytes, StoreBytes = quota.Measure(bytes) }.FindRefusal(SpaceUse.Data, bytes)
+        == SpaceReason.None;
 
     private SpaceQuota Quota(long? bytes) => new(
         bytes,
