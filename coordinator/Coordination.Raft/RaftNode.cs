@@ -299,6 +299,10 @@ public sealed class RaftNode
     /// </summary>
     public void Compact(LogIndex index) => _core.Log.Compact(index);
 
+    /// <summary>Returns the entries after <paramref name="previous"/> up to <paramref name="last"/>. They must be in the log.</summary>
+    public ReadOnlyMemory<Entry> GetEntries(LogIndex previous, LogIndex last) =>
+        _core.Log.Slice(previous.Next(), last, long.MaxValue, int.MaxValue);
+
     /// <summary>
     /// Returns the metadata of a snapshot at <paramref name="index"/>, which must be between the last compaction and the last applied
     /// entry.

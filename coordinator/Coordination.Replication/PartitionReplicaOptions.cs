@@ -59,8 +59,8 @@ public sealed record PartitionReplicaOptions
     public long LogBytesMax { get; init; } = 64L << 20;
 
     /// <summary>
-    /// Gets the same limit while a member receives a snapshot. The log of a busy store reaches the other limit before the member has
-    /// installed the snapshot, and the member would never catch up. Default 512 MiB.
+    /// Gets the same limit while a member receives a snapshot. Beyond it, the entries that the member still needs move to a temporary
+    /// file. Default 512 MiB.
     /// </summary>
     public long RetainedLogBytesMax { get; init; } = 512L << 20;
 

@@ -401,7 +401,7 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _reads.TimeOut(_tick);
         Members.OnTick(_tick);
         _pause.OnTick();
-        _maintenance.OnWitnessTick(_node);
+        _maintenance.OnTick(_node);
         if (_leadingTerm != 0)
         {
             _maintenance.OnLeadersTick(_node, _applier, _tick, ticks);

@@ -43,6 +43,9 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     /// <summary>Gets the entries that the log keeps for members that receive a snapshot.</summary>
     public SnapshotRetention Retention { get; } = new(options);
 
+    /// <summary>Gets the entries for those members that no longer fit into the log.</summary>
+    public Backlogs Backlogs => field ??= new(storage.Partition.Value, storage.CreateTemporaryFile, RunAndWakeAsync, options, logger);
+
     /// <summary>Gets the callback that stops the replica with a failure.</summary>
     public required Action<Exception> Fail { get; init; }
 
@@ -94,6 +97,7 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     /// <summary>Fails the calls that wait for a compaction when the replica stops.</summary>
     public void Stop()
     {
+        Backlogs.Close();
         foreach (var waiter in _compactionWaiters)
         {
             waiter.TrySetException(new InvalidOperationException("The replica has stopped."));
@@ -190,8 +194,9 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
     /// Called with each tick. On a witness, removes the entries that all members with a state machine have, and others only if the log is
     /// too large.
     /// </summary>
-    public void OnWitnessTick(RaftNode node)
+    public void OnTick(RaftNode node)
     {
+        Backlogs.OnTick();
         if (!options.IsWitness || _durableIndex <= _cutIndex)
         {
             return;
@@ -239,6 +244,14 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
             (_flushedBytes, _flushedStoredBytes) = (applier.AppliedBytes, applier.StoredBytes);
             _ = FlushAsync().OrFailAsync(Fail);
         }
+    }
+
+    /// <summary>A pass takes its calls after its messages, so the call asks for a further pass.</summary>
+    private Task RunAndWakeAsync(Action work)
+    {
+        var running = _background.RunAsync(work);
+        running.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() => Call(() => Call(static () => { })));
+        return running;
     }
 
     private ulong Flush(IDurableStateStore store)
@@ -304,6 +317,7 @@ internal sealed class ReplicaMaintenance(ReplicaStorage storage, PartitionReplic
 
     private void Cut(RaftNode node, LogIndex target)
     {
+        Backlogs.BeforeCut(node, target, options.IsWitness ? [] : Retention.FindNeeds(node.GetStatus(), new LogIndex(_durableIndex)));
         var snapshot = node.DescribeSnapshot(target);
         node.Compact(snapshot.Index);
         storage.Committer.Compact(storage.Partition, snapshot);

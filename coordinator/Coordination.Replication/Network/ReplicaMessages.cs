@@ -59,7 +59,13 @@ internal sealed class ReplicaMessages(
             {
                 node.Step(message);
                 Links.OnReceived(message);
+                snapshots.Backlogs.OnReceived(message);
             }
+        }
+
+        if (!snapshots.Backlogs.IsEmpty)
+        {
+            snapshots.Backlogs.Advance(node, append => Send([append]));
         }
     }
 

@@ -18,6 +18,9 @@ internal interface IStoreDirectories
     /// <summary>Returns a number that was not returned before, for names that later replicas of a partition must not reuse.</summary>
     int NewNumber();
 
+    /// <summary>Creates a file that lasts until it is closed or the process ends. A simulation keeps it in memory.</summary>
+    Stream CreateTemporaryFile(string path) => new MemoryStream();
+
     /// <summary>Renames a directory.</summary>
     void Move(string from, string to);
 

@@ -30,6 +30,8 @@ internal sealed class ReplicaSnapshots(
     /// <inheritdoc cref="SnapshotRoom.Shortage"/>
     public DiskShortage? Shortage => _room.Shortage;
 
+    public Backlogs Backlogs => maintenance.Backlogs;
+
     /// <summary>Returns a new directory for an incoming snapshot. Thread-safe.</summary>
     public string NewDirectory()
     {
@@ -47,12 +49,15 @@ internal sealed class ReplicaSnapshots(
         }
     }
 
-    /// <summary>Starts to create a snapshot for each of these replicas.</summary>
+    /// <summary>Starts to create a snapshot for each of these replicas, unless a backlog has the entries that it lacks.</summary>
     public void Make(IReadOnlyList<ReplicaId> peers)
     {
         for (var i = 0; i < peers.Count; i++)
         {
-            _ = MakeAsync(peers[i]).OrFailAsync(maintenance.Fail);
+            if (!Backlogs.TryStart(node, peers[i]))
+            {
+                _ = MakeAsync(peers[i]).OrFailAsync(maintenance.Fail);
+            }
         }
     }
 

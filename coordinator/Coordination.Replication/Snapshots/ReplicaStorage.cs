@@ -105,6 +105,9 @@ internal sealed class ReplicaStorage : IDisposable
     /// </summary>
     public string NewDirectory() => Path.Combine(_states, $"{_name}.copy{_directories.NewNumber()}");
 
+    /// <inheritdoc cref="IStoreDirectories.CreateTemporaryFile"/>
+    public Stream CreateTemporaryFile() => _directories.CreateTemporaryFile(Path.Combine(_states, $"backlog{_directories.NewNumber()}"));
+
     /// <summary>Deletes a directory of <see cref="NewDirectory"/> if it exists.</summary>
     public void Discard(string directory)
     {

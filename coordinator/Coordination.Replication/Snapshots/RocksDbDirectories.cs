@@ -67,6 +67,15 @@ internal sealed class RocksDbDirectories(string states, StoreMemory? memory, Fun
     public int NewNumber() => Interlocked.Increment(ref _numbers);
 
     /// <inheritdoc/>
+    public Stream CreateTemporaryFile(string path)
+    {
+        // Without a name, the file leaves no data behind after a crash.
+        var file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
+        File.Delete(path);
+        return file;
+    }
+
+    /// <inheritdoc/>
     public void Move(string from, string to) => Directory.Move(from, to);
 
     /// <inheritdoc/>

@@ -12,7 +12,7 @@ internal sealed class SnapshotRetention(PartitionReplicaOptions options)
     /// <summary>
     /// The time after which a silent member no longer keeps entries. Members do not answer while they load the state of a large snapshot.
     /// </summary>
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<ReplicaId, Receiver> _receivers = [];
 
@@ -29,31 +29,35 @@ internal sealed class SnapshotRetention(PartitionReplicaOptions options)
     public LogIndex Limit(RaftStatus status, LogIndex durable, LogIndex kept)
     {
         var target = status.LogBytes > options.LogBytesMax ? durable : LogIndex.Min(durable, kept);
-        return status.LogBytes > options.RetainedLogBytesMax ? target : Limit(status, target);
+        return status.LogBytes > options.RetainedLogBytesMax ? target : LogIndex.Min(target, Limit(status, durable));
     }
 
     /// <summary>
     /// Returns the index up to which the log can be compacted, at most the target. Members that have reached the target, were removed or
     /// are silent for long no longer keep entries.
     /// </summary>
-    public LogIndex Limit(RaftStatus status, LogIndex target)
+    public LogIndex Limit(RaftStatus status, LogIndex target) => FindNeeds(status, target).Values.Aggregate(target, LogIndex.Min);
+
+    /// <summary>Returns the index after which each member needs entries, until it has its snapshot and has reached the target.</summary>
+    public Dictionary<ReplicaId, LogIndex> FindNeeds(RaftStatus status, LogIndex target)
     {
-        var limit = target;
+        Dictionary<ReplicaId, LogIndex> needs = [];
         foreach (var (id, receiver) in _receivers)
         {
             var peer = status.Peers.FirstOrDefault(peer => peer.Id == id);
             var active = peer.IsRecentlyActive ? Tick : receiver.ActiveTick;
-            if (peer.Id != id || peer.Match >= target || (Tick - active) * options.TickInterval >= SilenceMax)
+            if (peer.Id != id || peer.Match >= LogIndex.Max(target, receiver.Snapshot)
+                || (Tick - active) * options.TickInterval >= SilenceMax)
             {
                 _receivers.Remove(id);
                 continue;
             }
 
             _receivers[id] = receiver with { ActiveTick = active };
-            limit = LogIndex.Min(limit, LogIndex.Max(receiver.Snapshot, peer.Match));
+            needs[id] = LogIndex.Max(receiver.Snapshot, peer.Match);
         }
 
-        return limit;
+        return needs;
     }
 
     private readonly record struct Receiver(LogIndex Snapshot, long ActiveTick);

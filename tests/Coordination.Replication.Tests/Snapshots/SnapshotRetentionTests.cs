@@ -64,6 +64,15 @@ public sealed class SnapshotRetentionTests
         Assert.Equal(90UL, Cut(100, Peer(Fed, match: 5)));
     }
 
+    [Fact]
+    public void Cut_before_the_snapshot_does_not_end_the_retention()
+    {
+        _retention.Retain(Fed, new LogIndex(40));
+        Assert.Equal(3UL, Cut(3, Peer(Fed, match: 5)));
+        Assert.Equal(3UL, _retention.Limit(Leader([Peer(Fed, match: 50)]), durable: new LogIndex(90), kept: new LogIndex(3)).Value);
+        Assert.Equal(50UL, Cut(100, Peer(Fed, match: 50)));
+    }
+
     [Theory]
     [InlineData(0, 30)]
     [InlineData(100, 40)]
