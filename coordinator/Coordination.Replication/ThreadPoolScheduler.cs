@@ -116,8 +116,9 @@ internal sealed class ThreadPoolScheduler : IReplicaScheduler
         {
             _here!.Enqueue(item);
         }
-        else if (canRunHere)
+        else if (canRunHere && SynchronizationContext.Current is null)
         {
+            // A pass can block on a hung disk, so it stays off threads with a context, such as the turn of a keeper.
             // Without memory for the item, the thread must not stay in the state of a delivery.
             _here ??= new Queue<IThreadPoolWorkItem>();
             _here.Enqueue(item);

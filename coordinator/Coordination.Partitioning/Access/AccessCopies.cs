@@ -22,7 +22,7 @@ internal static class AccessCopies
     {
         foreach (var part in Split(AccessRows.Difference(original, replica.View.Metadata)))
         {
-            var outcome = await replica.Metadata.TryWriteAsync(part).ConfigureAwait(false);
+            var outcome = await replica.Metadata.TryWriteAsync(part);
             if (outcome.End != MetadataWriteEnd.Written)
             {
                 // Another leader is faster, or the partition cannot write now. The next round continues.

@@ -33,32 +33,32 @@ internal sealed class PartitionCreation(
 
         // Read before the map: if the partition has come and gone since, its parent has taken back more than that, and refuses.
         var adoptions = parent.View.Ownership.Adoptions;
-        var map = await editor.ReadAsync().ConfigureAwait(false);
+        var map = await editor.ReadAsync();
         if (map.Find(partition) is not { Stage: PartitionStage.Creating } entry || map.ParentOf(entry.Prefix).Id != parent.Partition)
         {
             return;
         }
 
-        if (entry.Replicas.Contains(host.MemberId) && !await AwaitReplicaAsync(partition).ConfigureAwait(false))
+        if (entry.Replicas.Contains(host.MemberId) && !await AwaitReplicaAsync(partition))
         {
             return;
         }
 
         // The new partition has to respond before the parent gives keys away.
         var target = stores.For(entry);
-        await target.ReadProgressAsync().ConfigureAwait(false);
+        await target.ReadProgressAsync();
 
         // After the repair of a creation, the keys can already be delegated to the lost partition.
         var lost = parent.View.Ownership is var ownership && ownership.FindCopy(entry.Prefix) is { } copy && copy.Partition < entry.Id
             ? ownership.Delegations.FirstOrDefault(other => other.Partition == copy.Partition)
             : null;
-        if ((lost is null ? await DelegateAsync(parent, entry, adoptions).ConfigureAwait(false) : new(lost.Revision, lost.Inner))
+        if ((lost is null ? await DelegateAsync(parent, entry, adoptions) : new(lost.Revision, lost.Inner))
             is not { } given)
         {
             return;
         }
 
-        if (!await CopyAsync(parent, entry, target).ConfigureAwait(false))
+        if (!await CopyAsync(parent, entry, target))
         {
             return;
         }
@@ -66,16 +66,15 @@ internal sealed class PartitionCreation(
         // At their home, the leases of keys that were there are attached by the delegation itself.
         var ended = parent.Partition == 0 && lost is null
             ? []
-            : await MoveSteps.AttachLeasesAsync(stores.Default, ReadLeases(parent, entry), entry.Id).ConfigureAwait(false);
+            : await MoveSteps.AttachLeasesAsync(stores.Default, await Task.Run(() => ReadLeases(parent, entry)), entry.Id);
 
         // One revision later than the keys left: the parent deleted them at that revision, and watches that start there must be cancelled.
-        await MoveSteps.ApplyAsync(target, new ServeCommand(given.Revision + 1, given.Inner)).ConfigureAwait(false);
+        await MoveSteps.ApplyAsync(target, new ServeCommand(given.Revision + 1, given.Inner));
 
         // Before clients come, who might create later leases with the same ids.
-        await MoveSteps.EndLeasesAsync(target, ended).ConfigureAwait(false);
+        await MoveSteps.EndLeasesAsync(target, ended);
         await editor.ReplaceAsync(
-            partition, static entry => entry.Stage == PartitionStage.Creating ? entry with { Stage = PartitionStage.Serving } : null)
-            .ConfigureAwait(false);
+            partition, static entry => entry.Stage == PartitionStage.Creating ? entry with { Stage = PartitionStage.Serving } : null);
     }
 
     /// <summary>The history of keys need not be kept any longer for partitions that serve by now.</summary>
@@ -87,14 +86,13 @@ internal sealed class PartitionCreation(
         {
             if (map.Find(copy.Partition) is { IsRouted: true })
             {
-                await ProposeAsync(giver, new DelegationFinishedCommand(copy.Prefix, copy.Partition)).ConfigureAwait(false);
+                await ProposeAsync(giver, new DelegationFinishedCommand(copy.Prefix, copy.Partition));
             }
             else if (map.OwnerOf(copy.Prefix) is var owner && owner.Id > copy.Partition && owner.Prefix.AsSpan().SequenceEqual(copy.Prefix)
                 && giver.View.Ownership.Delegations.FirstOrDefault(other => other.Partition == copy.Partition) is { } lost)
             {
                 // The creation has begun again after a repair.
-                await ProposeAsync(giver, new AdoptPrefixCommand(copy.Prefix, lost.Partition, 0, [lost with { Partition = owner.Id }]))
-                    .ConfigureAwait(false);
+                await ProposeAsync(giver, new AdoptPrefixCommand(copy.Prefix, lost.Partition, 0, [lost with { Partition = owner.Id }]));
             }
         }
     }
@@ -107,7 +105,7 @@ internal sealed class PartitionCreation(
         using var timeout = new CancellationTokenSource(ReplicaTimeout, time);
         try
         {
-            await host.WaitForAsync(partition, timeout.Token).ConfigureAwait(false);
+            await host.WaitForAsync(partition, timeout.Token);
             return true;
         }
         catch (OperationCanceledException)
@@ -118,7 +116,7 @@ internal sealed class PartitionCreation(
 
     private static async Task<DelegateResult?> DelegateAsync(PartitionReplica parent, PartitionEntry entry, long adoptions)
     {
-        var outcome = await ProposeAsync(parent, new DelegatePrefixCommand(entry.Prefix, entry.Id, adoptions)).ConfigureAwait(false);
+        var outcome = await ProposeAsync(parent, new DelegatePrefixCommand(entry.Prefix, entry.Id, adoptions));
 
         // Rejected only if this member's map is outdated. The next pass uses a newer one.
         return outcome.Result.Result as DelegateResult;
@@ -133,21 +131,20 @@ internal sealed class PartitionCreation(
         var size = new ChunkSize(time);
         while (true)
         {
-            var progress = await target.ReadProgressAsync().ConfigureAwait(false);
+            var progress = await target.ReadProgressAsync();
             if (progress.Phase != PartitionPhase.Receiving)
             {
                 return progress.Phase == PartitionPhase.Serving;
             }
 
-            switch (ReadChunk(parent, entry, progress.LastKey, size.Bytes))
+            switch (await Task.Run(() => ReadChunk(parent, entry, progress.LastKey, size.Bytes)))
             {
                 case null:
                     return false;
                 case []:
                     return true;
                 case var keys:
-                    var outcome = await size.SendAsync(() => target.ApplyAsync(new ReceiveCommand(progress.Chunk, keys)))
-                        .ConfigureAwait(false);
+                    var outcome = await size.SendAsync(() => target.ApplyAsync(new ReceiveCommand(progress.Chunk, keys)));
                     MoveSteps.ThrowUnless(outcome.Error is ApplyError.None or ApplyError.WrongPartition, outcome.Error);
                     break;
             }
@@ -179,7 +176,7 @@ internal sealed class PartitionCreation(
 
     private static async Task<ProposalOutcome> ProposeAsync(PartitionReplica replica, Command command)
     {
-        var outcome = await replica.ProposeAsync(command).ConfigureAwait(false);
+        var outcome = await replica.ProposeAsync(command);
         return outcome.End == ProposalEnd.Applied ? outcome : throw new RefusedException(Refusals.Of(outcome.End));
     }
 }

@@ -35,7 +35,7 @@ internal sealed class PartitionJoin(
     /// <exception cref="RefusedException">A member did not respond; run it again.</exception>
     public async Task RunAsync(uint partition)
     {
-        var map = await editor.ReadAsync().ConfigureAwait(false);
+        var map = await editor.ReadAsync();
         if (map.Find(partition) is not { Stage: PartitionStage.Joining } entry || FindRetired(partition) is not { } view)
         {
             return;
@@ -44,28 +44,27 @@ internal sealed class PartitionJoin(
         // Keys are sent only to a parent that has applied everything before. On a slow link, that includes an earlier attempt.
         var parent = map.ParentOf(entry.Prefix);
         var target = stores.For(parent);
-        await MoveSteps.ApplyAsync(target, new LeaseCheckpointCommand([])).ConfigureAwait(false);
-        if (view.ReadPart(KeyRange.OfPrefix([]), view.Revision, [], int.MaxValue, long.MaxValue) is not { } keys)
+        await MoveSteps.ApplyAsync(target, new LeaseCheckpointCommand([]));
+        if (await Task.Run(() => view.ReadPart(KeyRange.OfPrefix([]), view.Revision, [], int.MaxValue, long.MaxValue)) is not { } keys)
         {
             return;
         }
 
         // One revision after the last one: watches that have missed a change of the keys must be cancelled.
-        if (!await OwnsAsync(target, entry.Prefix, access).ConfigureAwait(false))
+        if (!await OwnsAsync(target, entry.Prefix, access))
         {
-            await SendAsync(target, new JoinCommand(entry.Prefix, partition, view.Revision + 1, keys)).ConfigureAwait(false);
+            await SendAsync(target, new JoinCommand(entry.Prefix, partition, view.Revision + 1, keys));
         }
 
         // 1. A lease that ends from now on ends in the parent after the keys have arrived, once the parent is registered for it.
         // 2. The id of one that has ended before is not granted again, because the retired partition does not confirm the revocation.
         long[] leases = [.. keys.Select(static key => key.Lease).Where(static lease => lease != 0).Distinct()];
         var ended = parent.Id == 0
-            ? await FindEndedAsync(leases).ConfigureAwait(false)
-            : await MoveSteps.AttachLeasesAsync(stores.Default, leases, parent.Id).ConfigureAwait(false);
-        await MoveSteps.EndLeasesAsync(target, ended).ConfigureAwait(false);
+            ? await FindEndedAsync(leases)
+            : await MoveSteps.AttachLeasesAsync(stores.Default, leases, parent.Id);
+        await MoveSteps.EndLeasesAsync(target, ended);
         await editor.ReplaceAsync(
-            partition, static entry => entry.Stage == PartitionStage.Joining ? entry with { Stage = PartitionStage.Retired } : null)
-            .ConfigureAwait(false);
+            partition, static entry => entry.Stage == PartitionStage.Joining ? entry with { Stage = PartitionStage.Retired } : null);
     }
 
     /// <summary>Returns whether a partition serves a prefix.</summary>
@@ -102,16 +101,16 @@ internal sealed class PartitionJoin(
     {
         if (join.Keys.Sum(SizeOf) <= ChunkSize.BytesMin || !members.CanJoinInParts())
         {
-            await MoveSteps.ApplyAsync(target, join).ConfigureAwait(false);
+            await MoveSteps.ApplyAsync(target, join);
             return;
         }
 
         var size = new ChunkSize(time);
-        var outcome = await target.ApplyAsync(new JoinPartCommand(join with { Keys = [] }, 0, join.Keys.Count)).ConfigureAwait(false);
+        var outcome = await target.ApplyAsync(new JoinPartCommand(join with { Keys = [] }, 0, join.Keys.Count));
         while (outcome is { Error: ApplyError.None, JoinedKeys: var first } && first < join.Keys.Count)
         {
             var part = new JoinPartCommand(join with { Keys = ReadPart(join.Keys, first, size.Bytes) }, first, join.Keys.Count);
-            outcome = await size.SendAsync(() => target.ApplyAsync(part)).ConfigureAwait(false);
+            outcome = await size.SendAsync(() => target.ApplyAsync(part));
         }
 
         MoveSteps.ThrowUnless(outcome.Error == ApplyError.None, outcome.Error);
@@ -122,8 +121,7 @@ internal sealed class PartitionJoin(
 
     private async Task<IReadOnlyCollection<long>> FindEndedAsync(long[] leases)
     {
-        await stores.Home.ReadAsync().ConfigureAwait(false);
-        return await stores.Home.QueryAsync(state => Array.FindAll(leases, lease => state.FindLeasePartitions(lease) is null))
-            .ConfigureAwait(false);
+        await stores.Home.ReadAsync();
+        return await stores.Home.QueryAsync(state => Array.FindAll(leases, lease => state.FindLeasePartitions(lease) is null));
     }
 }

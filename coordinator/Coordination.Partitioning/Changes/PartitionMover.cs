@@ -47,11 +47,11 @@ internal sealed partial class PartitionMover(
         Task running;
         lock (_gate)
         {
-            running = _isStopping ? Task.CompletedTask : Task.Run(() => TryAsync(partition, step));
+            running = _isStopping ? Task.CompletedTask : TryAsync(partition, step);
             _running.Add(running);
         }
 
-        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         lock (_gate)
         {
             _running.Remove(running);
@@ -76,7 +76,9 @@ internal sealed partial class PartitionMover(
 
     private Func<Task>? FindOwnStep(PartitionEntry entry) => entry.Stage switch
     {
-        PartitionStage.Creating when entry.Repair is { } lost => lost.Member == host.MemberId ? () => repair.RunAsync(entry.Id) : null,
+        // A repair opens, reads and deletes files in most of its steps.
+        PartitionStage.Creating when entry.Repair is { } lost =>
+            lost.Member == host.MemberId ? () => Task.Run(() => repair.RunAsync(entry.Id)) : null,
         PartitionStage.Serving or PartitionStage.Dropping
             when host.Find(entry.Id) is { IsLeader: true } giver && !giver.View.Ownership.Copies.IsEmpty =>
                 () => creation.FinishAsync(giver),
@@ -93,7 +95,9 @@ internal sealed partial class PartitionMover(
     {
         try
         {
-            await step().ConfigureAwait(false);
+            // The caller holds the lock.
+            await Task.Yield();
+            await step();
         }
         catch (Exception) when (_isStopping || host.Failed.IsCompleted)
         {

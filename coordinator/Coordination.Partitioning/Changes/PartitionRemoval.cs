@@ -19,7 +19,7 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
     /// <exception cref="RefusedException">A member did not respond; run it again.</exception>
     public async Task RetireAsync(uint partition)
     {
-        var map = await editor.ReadAsync().ConfigureAwait(false);
+        var map = await editor.ReadAsync();
         if (host.Find(partition) is not { } replica || map.Find(partition) is not { } entry || !IsToRetire(entry, replica))
         {
             return;
@@ -27,8 +27,7 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
 
         // A late command can have retired it with its keys after the join was refused.
         var keepsKeys = entry.KeepsKeys || replica.View is { Ownership.Phase: PartitionPhase.Retired, KeyCount: > 0 };
-        var outcome = await ProposeAsync(replica, keepsKeys ? new RetireWithKeysCommand(PartitionJoin.BytesMax) : new RetireCommand())
-            .ConfigureAwait(false);
+        var outcome = await ProposeAsync(replica, keepsKeys ? new RetireWithKeysCommand(PartitionJoin.BytesMax) : new RetireCommand());
         if (outcome.Result.Result is RetireResult retired)
         {
             // The partition has stopped serving, even if the map has changed in the meantime.
@@ -37,11 +36,11 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
                 partition,
                 current => current.IsRouted
                     ? current with { Stage = stage, Revision = retired.Revision, KeepsKeys = keepsKeys }
-                    : null).ConfigureAwait(false);
+                    : null);
         }
         else if (outcome.Result.Error == ApplyError.NotEmpty && replica.View.KeyCount > 0 && entry.Stage != PartitionStage.Joining)
         {
-            await editor.TryReplaceAsync(map, entry with { Stage = PartitionStage.Serving, KeepsKeys = false }).ConfigureAwait(false);
+            await editor.TryReplaceAsync(map, entry with { Stage = PartitionStage.Serving, KeepsKeys = false });
         }
     }
 
@@ -49,7 +48,7 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
     /// <exception cref="RefusedException">A member did not respond; run it again.</exception>
     public async Task AdoptAsync(uint partition)
     {
-        var map = await editor.ReadAsync().ConfigureAwait(false);
+        var map = await editor.ReadAsync();
         if (map.Find(partition) is not { Stage: PartitionStage.Retired } entry
             || host.Find(map.ParentOf(entry.Prefix).Id) is not { } parent)
         {
@@ -62,14 +61,13 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
             .Select(static other => other.Partition);
         foreach (var lost in named.Append(entry.Repair?.Id ?? partition).Where(other => other < partition).Distinct())
         {
-            await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, lost, entry.Revision + 1, inner)).ConfigureAwait(false);
+            await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, lost, entry.Revision + 1, inner));
         }
 
-        var outcome = await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, partition, entry.Revision + 1, inner))
-            .ConfigureAwait(false);
+        var outcome = await ProposeAsync(parent, new AdoptPrefixCommand(entry.Prefix, partition, entry.Revision + 1, inner));
         if (outcome.Result.Error == ApplyError.None)
         {
-            await editor.RemoveAsync(partition).ConfigureAwait(false);
+            await editor.RemoveAsync(partition);
         }
     }
 
@@ -87,7 +85,7 @@ internal sealed class PartitionRemoval(PartitionHost host, PartitionMapEditor ed
 
     private static async Task<ProposalOutcome> ProposeAsync(PartitionReplica replica, Command command)
     {
-        var outcome = await replica.ProposeAsync(command).ConfigureAwait(false);
+        var outcome = await replica.ProposeAsync(command);
         return outcome.End == ProposalEnd.Applied ? outcome : throw new RefusedException(Refusals.Of(outcome.End));
     }
 }

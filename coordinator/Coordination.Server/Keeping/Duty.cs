@@ -3,8 +3,8 @@ using Coordination.Partitioning.Requests;
 namespace Coordination.Server.Keeping;
 
 /// <summary>
-/// One kind of work for a replica, which runs at most once at a time. The turns of a <see cref="ReplicaKeeper"/> start it. The work itself
-/// runs on the thread pool, so that it ends even if the grain's scheduler does not continue.
+/// One kind of work for a replica, which runs at most once at a time. The turns of a <see cref="ReplicaKeeper"/> start and continue it
+/// (<see cref="DutyContext"/>), so it must hand blocking I/O to another thread.
 /// </summary>
 /// <param name="name">The work, for the log.</param>
 /// <param name="partition">The partition, for the log.</param>
@@ -31,7 +31,7 @@ internal sealed partial class Duty(string name, uint partition, Action ended, Ke
         (_isRunning, _cause) = (true, cause);
         try
         {
-            Last = Task.Run(() => RunAsync(work));
+            Last = RunAsync(work);
         }
         catch
         {

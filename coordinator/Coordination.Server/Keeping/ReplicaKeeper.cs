@@ -9,7 +9,7 @@ namespace Coordination.Server.Keeping;
 /// <summary>
 /// Runs the lifecycle and the housekeeping of one replica: creates and deletes it, moves keys and replicas while it leads, returns the
 /// leadership to the preferred leader, copies users and roles, compacts, and makes space. An event wakes it for a turn, which the replica's
-/// grain runs (<see cref="TurnSchedule"/>). Only turns use its fields.
+/// grain runs (<see cref="TurnSchedule"/>). The duties run in these turns, too. Only turns use its fields.
 /// </summary>
 /// <remarks>
 /// Events carry no data. Each turn compares the replica with the map and starts the duties that are due, so one turn makes up for any
@@ -24,6 +24,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
 
     private readonly uint _partition;
     private readonly KeeperServices _node;
+    private readonly DutyContext _context;
     private readonly Duty _lifecycle;
     private readonly Duty _balance;
     private readonly Duty _access;
@@ -47,7 +48,8 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
         _access = NewDuty("copying users and roles");
         _compaction = NewDuty("compacting");
         _makingSpace = NewDuty("making space");
-        Turns = new TurnSchedule(TakeTurn, () => node.CallGrain(partition), () => ended(this), node.Time);
+        _context = new DutyContext(() => Turns!.TryWake());
+        Turns = new TurnSchedule(() => _context.RunTurn(TakeTurn), () => node.CallGrain(partition), () => ended(this), node.Time);
     }
 
     public TurnSchedule Turns { get; }
@@ -77,6 +79,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Turns.Dispose();
+        _context.Wake();
         await Task.WhenAll(FixedDuties.Select(static duty => duty.Last));
     }
 

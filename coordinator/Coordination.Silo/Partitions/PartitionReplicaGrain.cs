@@ -11,8 +11,8 @@ using Orleans.Runtime;
 namespace Coordination.Silo.Partitions;
 
 /// <summary>
-/// Hosts a replica of this member: runs the turns of its keeper, transfers its leadership, and serves requests. The node has the log, the
-/// data and the keeper's state, so duplicate activations are harmless. The grain is deactivated when its replica is deleted.
+/// Hosts a replica of this member: runs its keeper with all duties, transfers its leadership, and serves requests. The node has the log,
+/// the data and the keeper's state, so duplicate activations are harmless. The grain is deactivated when its replica is deleted.
 /// </summary>
 [Reentrant]
 [KeepAlive]

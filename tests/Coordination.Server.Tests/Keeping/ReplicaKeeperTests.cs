@@ -3,6 +3,7 @@ using Coordination.EmbeddedNodes;
 using Coordination.Server.Keeping;
 using Coordination.Silo.Partitions;
 using Grpc.Net.Client;
+using Microsoft.Extensions.Logging;
 using Orleans;
 using Orleans.Core.Internal;
 
@@ -84,6 +85,23 @@ public sealed class ReplicaKeeperTests
         await Eventually.Holds(async () => await first.TransferLeadershipAsync(other.Id) == Replication.LeadershipTransferEnd.Done);
 
         await Holds(() => first.IsLeader && first.Term > term);
+    }
+
+    [Fact]
+    public async Task A_duty_is_still_on_the_scheduler_of_the_grain_after_its_proposal()
+    {
+        using var compactions = new CompactionLog();
+        using var loggers = new LoggerFactory([compactions]);
+        await using var cluster = EmbeddedCluster.NotStarted(members: 1);
+        cluster.Loggers = loggers;
+        cluster.Configure = static options => options with { RunsSilo = true, AutoCompaction = new(TimeSpan.FromMilliseconds(200), null) };
+        await cluster.StartAsync("n1");
+
+        await Eventually.Holds(async () =>
+        {
+            await new PartitionClient(cluster.Channel("n1")).PutAsync("a");
+            return compactions.Stack.Contains("Orleans.Runtime.Scheduler.WorkItemGroup", StringComparison.Ordinal);
+        });
     }
 
     [Fact]
@@ -169,6 +187,29 @@ public sealed class ReplicaKeeperTests
             var grain = node.Foundation.Silo.GetReplica(new ReplicaAddress(partition, node.MemberId));
             await grain.AsReference<IGrainManagementExtension>().DeactivateOnIdle();
             await Holds(() => KeeperOf(node, partition)!.Turns.Owner != owner);
+        }
+    }
+
+    /// <summary>Records the stack at the end of a compaction. <see cref="TaskScheduler.Current"/> is hidden after a nested await.</summary>
+    private sealed class CompactionLog : ILoggerProvider, ILogger
+    {
+        private const int Compacted = 5201;
+
+        public string Stack { get; private set; } = "";
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Stack = eventId.Id == Compacted ? Environment.StackTrace : Stack;
+
+        public void Dispose()
+        {
         }
     }
 }
