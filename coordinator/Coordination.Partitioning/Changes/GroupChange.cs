@@ -21,7 +21,7 @@ internal sealed partial class GroupChange(
     /// <exception cref="RefusedException">A member did not respond; run it again.</exception>
     public async Task RunAsync(uint partition)
     {
-        var map = await editor.ReadAsync().ConfigureAwait(false);
+        var map = await editor.ReadAsync();
         if (map.Find(partition) is not { IsChanging: true } entry || host.Find(partition) is not { } replica)
         {
             return;
@@ -33,10 +33,10 @@ internal sealed partial class GroupChange(
             IsMove = true,
             RequiredIndex = replica.GetMembers().CommitIndex,
         };
-        if (await ReachAsync(replica, wanted).ConfigureAwait(false) && await editor.ReplaceAsync(
+        if (await ReachAsync(replica, wanted) && await editor.ReplaceAsync(
             partition, current => current.IsChanging && current.Voters.Order().SequenceEqual(entry.Voters.Order())
                 ? current.WithGroupChanged()
-                : null).ConfigureAwait(false))
+                : null))
         {
             LogChanged(partition, Names(entry.Voters));
         }
@@ -52,9 +52,9 @@ internal sealed partial class GroupChange(
         {
             if (replica.Planner.Reconcile(wanted) is not var (step, ending))
             {
-                await Task.Delay(LookInterval, time).ConfigureAwait(false);
+                await Task.Delay(LookInterval, time);
             }
-            else if (await ending.ConfigureAwait(false) is not ProposalEnd.Applied and var end)
+            else if (await ending is not ProposalEnd.Applied and var end)
             {
                 LogPostponed(replica.Partition, end);
                 return false;

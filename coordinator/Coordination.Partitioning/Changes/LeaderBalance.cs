@@ -37,13 +37,13 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
         for (var map = maps.Current; replica.Term == term && IsNeeded(replica, map); map = maps.Current)
         {
             // A client that has just changed the preferred leader transfers the leadership itself (LeaderMoves).
-            await Task.Delay(Interval, time, stopping).ConfigureAwait(false);
+            await Task.Delay(Interval, time, stopping);
             NotePresence(replica, presence, connections);
             var (named, steady) = (map.Find(replica.Partition)!.Replicas[0], presence.PresentFor(LedAtLeast));
             var preferred = replica.Partition == 0 ? ChooseForDefault(replica, map.Hosts, steady) : named;
             if (time.GetElapsedTime(ledSince) >= LedAtLeast && steady.Contains(preferred) && IsDue())
             {
-                await TransferAsync(replica, preferred, IsDue, stopping).ConfigureAwait(false);
+                await TransferAsync(replica, preferred, IsDue, stopping);
             }
 
             bool IsDue() => preferred != replica.Id && replica.Term == term && maps.Current is var now && IsNeeded(replica, now)
@@ -69,13 +69,13 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
 
     private async Task TransferAsync(PartitionReplica replica, ulong preferred, Func<bool> isDue, CancellationToken stopping)
     {
-        await _transfer.WaitAsync(stopping).ConfigureAwait(false);
+        await _transfer.WaitAsync(stopping);
         try
         {
-            if (isDue() && await IsReadyAsync(replica, preferred).ConfigureAwait(false))
+            if (isDue() && await IsReadyAsync(replica, preferred))
             {
-                await replica.ReturnLeadershipAsync(preferred).ConfigureAwait(false);
-                await Task.Delay(Interval, time, stopping).ConfigureAwait(false);
+                await replica.ReturnLeadershipAsync(preferred);
+                await Task.Delay(Interval, time, stopping);
             }
         }
         finally
@@ -106,7 +106,7 @@ internal sealed partial class LeaderBalance(PartitionMaps maps, IReplicaRequests
         var committed = replica.GetStatus().CommittedIndex;
         try
         {
-            var report = await replicas.GetReportAsync(new ReplicaAddress(replica.Partition, member)).ConfigureAwait(false);
+            var report = await replicas.GetReportAsync(new ReplicaAddress(replica.Partition, member));
             return report.Leader == replica.Id && report.Term == replica.Term && report is { IsLearner: false, IsStopping: false }
                 && report.AppliedIndex >= committed;
         }
