@@ -202,7 +202,7 @@ internal static class NodeServices
         {
             var data = foundation.Store.IsWitness ? null : new KeeperServices.ForData(
                 provider.GetRequiredService<PartitionMover>(), provider.GetRequiredService<LeaderBalance>(),
-                provider.GetRequiredService<SpaceBudget>());
+                provider.GetRequiredService<SpaceBudget>(), provider.GetRequiredService<ClusterGroup>());
             return new ReplicaKeepers(new KeeperServices(
                 foundation.Store, foundation.Partitions, foundation.ReplicaLifecycle, data, foundation.Silo.TryCallGrainAsync, options,
                 foundation.Loggers.CreateLogger<ReplicaKeeper>()));
@@ -357,7 +357,6 @@ internal static class NodeServices
 
         provider.GetRequiredService<LeaseRevocations>();
         provider.GetRequiredService<ClusterDirector>();
-        provider.GetRequiredService<ClusterGroup>();
         provider.GetRequiredService<CorruptionChecks>();
     }
 

@@ -1,5 +1,6 @@
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Members;
 using Coordination.Replication.Hosting;
 
 namespace Coordination.Server.Keeping;
@@ -22,5 +23,5 @@ internal sealed record KeeperServices(
     public CancellationToken Stopping { get; init; }
 
     /// <summary>The parts that only a member with data has.</summary>
-    internal sealed record ForData(PartitionMover Mover, LeaderBalance Balance, SpaceBudget Space);
+    internal sealed record ForData(PartitionMover Mover, LeaderBalance Balance, SpaceBudget Space, ClusterGroup Group);
 }

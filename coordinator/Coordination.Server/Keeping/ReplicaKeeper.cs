@@ -27,6 +27,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
     private readonly DutyContext _context;
     private readonly Duty _lifecycle;
     private readonly Duty _balance;
+    private readonly Duty _members;
     private readonly Duty _access;
     private readonly Duty _compaction;
     private readonly Duty _makingSpace;
@@ -45,6 +46,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
         _node = node;
         _lifecycle = NewDuty("creating or deleting the replica");
         _balance = NewDuty("returning the leadership");
+        _members = NewDuty("changing the members of the cluster");
         _access = NewDuty("copying users and roles");
         _compaction = NewDuty("compacting");
         _makingSpace = NewDuty("making space");
@@ -54,7 +56,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
 
     public TurnSchedule Turns { get; }
 
-    private IEnumerable<Duty> FixedDuties => [_lifecycle, _balance, _access, _compaction, _makingSpace];
+    private IEnumerable<Duty> FixedDuties => [_lifecycle, _balance, _members, _access, _compaction, _makingSpace];
 
     /// <summary>Returns how much of the disk or the memory a compaction of the replica can free at most. Thread-safe.</summary>
     public long FindUsedBytes(bool isOfDisk) =>
@@ -101,7 +103,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
             if (_node.Data is { } data)
             {
                 Move(data.Mover, map, replica);
-                Lead(data.Balance, map, replica);
+                Lead(data, map, replica);
                 MakeSpace(data.Space, replica is { IsStopped: false } ? replica : null);
                 if (_isCompactionDue && !_compaction.IsRunning && _kept is { Compactor: { } compactor, Replica.IsStopped: false })
                 {
@@ -144,7 +146,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
         }
     }
 
-    private void Lead(LeaderBalance balance, PartitionMap map, PartitionReplica? replica)
+    private void Lead(KeeperServices.ForData data, PartitionMap map, PartitionReplica? replica)
     {
         if (replica is not { IsLeader: true, IsStopped: false })
         {
@@ -154,7 +156,12 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
         var led = _led = _led.Term == replica.Term ? _led : (replica.Term, _node.Time.GetTimestamp());
         if (LeaderBalance.IsNeeded(replica, map))
         {
-            Run(_balance, StepPause, () => balance.RunAsync(replica, led.Term, led.Since, _node.Stopping));
+            Run(_balance, StepPause, () => data.Balance.RunAsync(replica, led.Term, led.Since, _node.Stopping));
+        }
+
+        if (_partition == 0 && data.Group.IsOutdated(replica))
+        {
+            Run(_members, StepPause, () => data.Group.ChangeAsync(replica, _node.Stopping), map.Version);
         }
 
         var original = _node.Host.Default.View.Metadata;

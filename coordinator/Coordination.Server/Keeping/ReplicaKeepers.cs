@@ -92,6 +92,8 @@ internal sealed class ReplicaKeepers : IAsyncDisposable
         }
         else
         {
+            // Any change of the metadata can concern the members.
+            Wake(0);
             foreach (var partition in map.FindAffectedSince(before))
             {
                 WakeIfConcerned(partition, map);
