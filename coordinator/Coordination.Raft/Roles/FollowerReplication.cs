@@ -7,6 +7,8 @@ namespace Coordination.Raft.Roles;
 /// <summary>Processes appends and snapshots of the leader for a follower. Stateless.</summary>
 internal sealed class FollowerReplication(RaftCore core)
 {
+    private int _ignoredAppends;
+
     private RaftLog Log => core.Log;
 
     /// <summary>Appends the entries of a request, or reports where the logs differ (Raft paper, figure 2, AppendEntries).</summary>
@@ -69,14 +71,16 @@ internal sealed class FollowerReplication(RaftCore core)
     public bool WouldReplaceLog(SnapshotMetadata snapshot) => snapshot.Index > Log.Committed && !Log.Matches(snapshot.Index, snapshot.Term);
 
     /// <summary>
-    /// Answers an append as if the log were empty, so that the leader sends a snapshot. An append that fits the log gets no answer, because
-    /// the leader would repeat it immediately. A leader that still has its first entry sends a snapshot when that one is rejected.
+    /// Answers an append as if the log were empty, so that the leader sends a snapshot. A leader that still has its first entry sends one
+    /// when that entry is rejected. An append that fits the log is answered only now and then, because the leader may repeat it at once.
+    /// It does need an answer: the leader's last snapshot can have been too old to install.
     /// </summary>
     public void DemandSnapshot(AppendRequest request)
     {
-        if (request.PreviousIndex == LogIndex.None
+        if (request.PreviousIndex == LogIndex.None || ++_ignoredAppends > core.Options.ElectionTimeoutTicks
             || (request.PreviousIndex > Log.BaseIndex && !Log.Matches(request.PreviousIndex, request.PreviousTerm)))
         {
+            _ignoredAppends = 0;
             core.Send(new AppendRejected(core.Id, request.From, core.Term, request.PreviousIndex, LogIndex.None, Term.None));
         }
     }
