@@ -107,21 +107,26 @@ internal sealed class Backlog(RaftNode node, LogIndex start, BacklogFile file, F
 
             // Entries can still be on a slow link, so they are repeated only after an empty append behind them was rejected.
             (_sent, _isRejected, _retryTick) = (_isRejected ? _acknowledged : _sent, false, tick + options.ElectionTimeoutTicks);
-            send(CreateAppend(peer.Id, _sent, []));
+            send(CreateAppend(peer, _sent, []));
         }
 
         // A member that still loads its snapshot gets nothing.
         var end = _acknowledged < 0 ? 0 : _batches[_acknowledged].Offset + _batches[_acknowledged].Bytes + WindowBytes;
         if (_batches.Skip(_sent + 1).TakeWhile(batch => batch.Offset < end).ToList() is { Count: > 0 } due)
         {
-            Start(() => due.ConvertAll(file.Read), read => read.ForEach(entries => send(CreateAppend(peer.Id, _sent++, entries))));
+            Start(() => due.ConvertAll(file.Read), read => read.ForEach(entries => send(CreateAppend(peer, _sent++, entries))));
         }
 
         return null;
     }
 
-    private AppendRequest CreateAppend(ReplicaId peer, int previousBatch, Entry[] entries) =>
-        new(node.Id, peer, Term, _batches[previousBatch].Last, _batches[previousBatch].LastTerm, entries, node.Committed);
+    /// <summary>Leaves out the entries that the member has. It may have cut its log there, and would then ignore the whole batch.</summary>
+    private AppendRequest CreateAppend(PeerStatus peer, int previousBatch, Entry[] entries)
+    {
+        var (before, known) = (_batches[previousBatch], entries.Count(entry => entry.Index <= peer.Match));
+        var (index, term) = known == 0 ? (before.Last, before.LastTerm) : (entries[known - 1].Index, entries[known - 1].Term);
+        return new(node.Id, peer.Id, Term, index, term, entries.AsMemory(known), node.Committed);
+    }
 
     private void Start<T>(Func<T> work, Action<T> finish)
     {

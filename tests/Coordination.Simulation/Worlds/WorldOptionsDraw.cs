@@ -76,7 +76,7 @@ internal static class WorldOptionsDraw
             }
             : options;
         options = options.ClocksAreSound ? options with { DriftPercent = 5 } : options;
-        options = overrides.Replicas == ReplicaKind.Production ? DrawProduction(options) : options;
+        options = overrides.Replicas == ReplicaKind.Production ? DrawLogMemory(DrawProduction(options)) : options;
         options = options is { HasWitness: true, Replicas: ReplicaKind.Production }
             ? options with { Nodes = voters, InitialVoters = voters, OperatorInterval = 0 }
             : options;
@@ -94,6 +94,12 @@ internal static class WorldOptionsDraw
         && new SimulationRandom(options.Seed ^ 0x4EA174).NextBool()
             ? options with { WatchesHealth = true, Partitions = options.OperatorInterval > 0 ? 1 : options.Partitions }
             : options;
+
+    /// <summary>In every third world, the entries that follow a snapshot leave the leader's memory at once.</summary>
+    private static WorldOptions DrawLogMemory(WorldOptions options) => options.Seed % 3 != 0 ? options : options with
+    {
+        Replica = options.Replica with { LogBytesMax = 0, RetainedLogBytesMax = 0, FlushEntries = 5 + (options.Replica.FlushEntries % 16) },
+    };
 
     /// <summary>At least three voters, which do not change, and the server's ratio of request timeout to election timeout.</summary>
     private static WorldOptions WithPartialFailures(WorldOptions options) => options with
