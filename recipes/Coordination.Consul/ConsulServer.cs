@@ -40,11 +40,13 @@ internal sealed partial class ConsulServer(ConsulOptions options, ILoggerFactory
             .. new ClusterRoutes(options).All, .. new CatalogRoutes(_catalog, json, Node, Failover).All,
             .. new AgentRoutes(_catalog, json, Node).All, .. new RegisterRoutes(_catalog, Node, options).All, .. Node.All,
             .. new ExternalRoutes(_catalog).All,
-            .. new KvRoutes(_keys.Changes).All, .. new SessionRoutes(_sessions, options.NodeName).All,
+            .. new KvRoutes(_keys.Changes).All.Select(static route => route with { Kind = RouteKind.Values }),
+            .. new SessionRoutes(_sessions, options.NodeName).All,
         ];
         var router = new Router(routes, _datacenters, options, _logger);
         _server = await PlainHttpServer.StartAsync(
-            "Consul's API", options.Listen, router.RespondAsync, SetLimits, loggers, cancellationToken, options.Guard);
+            "Consul's API", options.Listen, router.RespondAsync, SetLimits, loggers, cancellationToken,
+            options.Guard is { } guard ? guard with { KindOf = router.KindOf } : null);
         foreach (var endPoint in EndPoints)
         {
             Log.Ready(_logger, endPoint);

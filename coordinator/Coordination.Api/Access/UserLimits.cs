@@ -2,7 +2,6 @@ using System.Collections.Frozen;
 using System.Threading.RateLimiting;
 using Coordination.Api.Admission;
 using Coordination.Partitioning.Access;
-using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
@@ -62,7 +61,7 @@ internal sealed class UserLimits(EtcdServiceOptions options) : IDisposable
     {
         if (_bytes is not null && message is IMessage counted && FindLimited(caller) is { } user)
         {
-            var streamed = message is RangeResponse ? (CallMemory.Current as HttpCallMemory)?.Streamed : null;
+            var streamed = message is RangeResponse ? Ticket.Current?.Streamed : null;
             OnBytes(user, (long)counted.CalculateSize() + (streamed?.Length ?? 0));
         }
     }
@@ -76,14 +75,8 @@ internal sealed class UserLimits(EtcdServiceOptions options) : IDisposable
         }
     }
 
-    /// <summary>Returns the watches of a client's stream; null if its user has no limits.</summary>
-    public UserWatches? FindWatches(Caller caller) => IsOn && FindLimited(caller) is { } user ? new UserWatches(this, user) : null;
-
-    /// <summary>Counts a watch that is the only one of its call. Disposal of the result ends it; null for users without limits.</summary>
-    /// <exception cref="RpcException">The user has reached the limit.</exception>
-    public IDisposable? OpenWatch(Caller caller) => FindLimited(caller) is not { } user ? null
-        : OpenWatch(user) is (var permit, var refusal) && refusal is { } status ? throw EtcdErrors.Refuse(status)
-        : permit;
+    /// <summary>Returns the name of a user with limits; null for others, and for callers without a user.</summary>
+    public string? FindLimited(Caller caller) => caller.User is { } user && !_unlimited.Contains(user) ? user : null;
 
     /// <summary>Returns a permit for an open watch, or the refusal.</summary>
     public (RateLimitLease? Permit, Status? Refusal) OpenWatch(string user)
@@ -133,9 +126,6 @@ internal sealed class UserLimits(EtcdServiceOptions options) : IDisposable
         using var lease = limiter?.AttemptAcquire(user, permits);
         return lease is null or { IsAcquired: true };
     }
-
-    /// <summary>Returns the name of a user with limits; null for others, and for callers without a user.</summary>
-    private string? FindLimited(Caller caller) => caller.User is { } user && !_unlimited.Contains(user) ? user : null;
 
     private async Task PayAsync(PartitionedRateLimiter<string> bytes, string user, long owed)
     {

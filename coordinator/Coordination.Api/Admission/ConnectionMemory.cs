@@ -41,9 +41,11 @@ internal sealed class ConnectionMemory(ClientMemory memory, ConnectionContext co
         var pool = connection.Features.Get<IMemoryPoolFeature>();
         using var buffers = pool is null || memory.Capacity > CountedCapacityMax ? null : new ConnectionBuffers(memory, pool.MemoryPool);
         var served = new ConnectionMemory(memory, connection, bytes) { Buffers = buffers };
-        if (!memory.TryTake(MemoryUse.Stream, bytes))
+
+        // Its first call can be a probe or a renewal. Until then it is idle, so any other work can displace it.
+        if (memory.Take(new Claim(MemoryUse.Stream, bytes, Priority.Urgent)) is not Shortage.None and var shortage)
         {
-            memory.ReportShortage();
+            memory.Report(shortage);
             return;
         }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Coordination.Api.Gateway;
 using Coordination.Api.Json;
 using Coordination.Api.Unary;
@@ -10,51 +9,32 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Coordination.Api.Admission;
 
-/// <summary>Gives each request outside of the fast path its <see cref="CallMemory"/>, and counts both of its bodies.</summary>
+/// <summary>Gives each request outside of the fast path its <see cref="Ticket"/>, and counts both of its bodies.</summary>
 internal static class HttpAdmission
 {
-    /// <summary>The memory of a call that waits, without its watches.</summary>
-    public const int WaitBytes = 8 << 10;
+    /// <summary>Returns the policy of the endpoint that routing has chosen.</summary>
+    public static CallPolicy PolicyOf(HttpContext http) => http.GetEndpoint()?.Metadata.GetMetadata<CallPolicy>() ?? CallPolicies.Other;
 
-    /// <summary>The memory of a recipe that waits, with its watch. A watch that was refused later would let the recipe hang.</summary>
-    public const int RecipeWaitBytes = 48 << 10;
-
-    /// <summary>A value, and its base64 in a buffer that grows by doubling.</summary>
-    private const int GatewayCopies = 5;
-
-    /// <summary>The routes that store their requests as JSON.</summary>
-    private static readonly SearchValues<string> RegistryPaths = SearchValues.Create(
-        ["/v1/services/", "/v1/agent/", "/v1/catalog/", "/v1/session/", "/gray"], StringComparison.OrdinalIgnoreCase);
-
-    public static async Task ServeAsync(ClientMemory memory, OverloadGate gate, HttpContext http, RequestDelegate next)
+    public static async Task ServeAsync(ClientMemory memory, OverloadGate gate, CallPolicy policy, HttpContext http, RequestDelegate next)
     {
         var isGrpc = http.Request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true
             && HttpProtocol.IsHttp2(http.Request.Protocol);
-        var path = http.Request.Path.Value ?? string.Empty;
-        var copies = path.StartsWith("/etcdserverpb.", StringComparison.Ordinal) ? CallMemory.BufferedCopies
-            : path.StartsWith("/v3/kv/", StringComparison.Ordinal) ? GatewayCopies
-            : HttpCallMemory.RecipeCopies;
-        using var call = new HttpCallMemory(memory, copies, http.Features);
-        if (!call.TryOpen(MemoryUse.Stream))
+        using var call = new Ticket(memory, policy, isGrpc ? Entrance.Stream : Entrance.Http, http.Features);
+        if (!call.TryOpen())
         {
             await RefuseAsync(http, isGrpc, EtcdErrors.TooManyRequests).ConfigureAwait(false);
             return;
         }
 
         call.Enter();
-        var body = new ReservingReader(http.Request.BodyReader, call, isGrpc) { IsEscaped = path.AsSpan().ContainsAny(RegistryPaths) };
+        var body = new ReservingReader(http.Request.BodyReader, call, isGrpc) { IsEscaped = policy.Payload == Payload.StoredText };
         http.Features.Set<IRequestBodyPipeFeature>(body);
         http.Request.Body = body.AsStream(leaveOpen: true);
         http.Features.Set<IHttpResponseBodyFeature>(new ReservingBody(http.Features.GetRequiredFeature<IHttpResponseBodyFeature>(), call));
         try
         {
-            await gate.EnterAsync(http.Features).ConfigureAwait(false);
-
-            // The waits of the v2 API, and the blocking queries of Consul's API.
-            var query = http.Request.QueryString.HasValue ? http.Request.Query : QueryCollection.Empty;
-            using var wait = query.ContainsKey("wait") && path.StartsWith("/v2/", StringComparison.OrdinalIgnoreCase)
-                ? call.OpenWatch(RecipeWaitBytes)
-                : query.ContainsKey("index") ? call.OpenWatch(WaitBytes) : null;
+            await call.WaitForTurnAsync(gate).ConfigureAwait(false);
+            using var wait = policy.Wait is var (name, bytes) && http.Request.Query.ContainsKey(name) ? call.OpenWatch(bytes) : null;
             await next(http).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure.GetBaseException() is RefusedException refused && !http.Response.HasStarted)

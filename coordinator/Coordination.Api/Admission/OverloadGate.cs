@@ -1,3 +1,4 @@
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 
 namespace Coordination.Api.Admission;
@@ -74,9 +75,10 @@ internal sealed partial class OverloadGate(int quotaMin, Func<bool> hasBacklog, 
 
     /// <summary>Waits for the turn of a call.</summary>
     /// <param name="client">A hash of the client.</param>
+    /// <param name="priority">Each priority of a client has its own queue, and twice the turns of the next lower one.</param>
     /// <param name="aborted">Canceled if the client has ended the call.</param>
     /// <exception cref="RefusedException">The client has ended the call.</exception>
-    public async Task WaitAsync(int client, CancellationToken aborted)
+    public async Task WaitAsync(int client, Priority priority, CancellationToken aborted)
     {
         var waiter = new Waiter(new(TaskCreationOptions.RunContinuationsAsynchronously), time.GetTimestamp(), aborted);
         lock (_lock)
@@ -86,8 +88,8 @@ internal sealed partial class OverloadGate(int quotaMin, Func<bool> hasBacklog, 
                 return;
             }
 
-            var slot = (uint)client % _turns.Length;
-            _waiting.Enqueue(waiter, _turns[slot] = Math.Max(_turns[slot], _servedTurn) + 1);
+            var slot = unchecked((uint)(client + (int)priority)) % _turns.Length;
+            _waiting.Enqueue(waiter, _turns[slot] = Math.Max(_turns[slot], _servedTurn) + (1 << (Priority.Urgent - priority)));
         }
 
         await waiter.Turn.Task.WaitAsync(aborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

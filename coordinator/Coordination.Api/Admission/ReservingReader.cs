@@ -78,7 +78,7 @@ internal sealed class ReservingReader(PipeReader body, CallMemory call, bool isG
         {
             call.OnWaiting();
             _textBytesMax = Math.Max(
-                _textBytesMax, MessageMemory.SizeOfText(_textLength, IsEscaped) + (_fields * MessageMemory.FieldBytes));
+                _textBytesMax, Cost.OfText(_textLength, IsEscaped) + (_fields * Cost.FieldBytes));
             call.HoldRequest(isGrpc ? _buffer.Length : _textBytesMax);
         }
         catch (RefusedException refused)

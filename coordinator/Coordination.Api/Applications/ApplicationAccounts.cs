@@ -1,11 +1,7 @@
 using System.Collections.Concurrent;
-using Coordination.Api.Admission;
-using Coordination.Applications;
-using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Replication;
 using Coordination.StateMachine.Applications;
-using Grpc.Core;
 
 namespace Coordination.Api.Applications;
 
@@ -45,30 +41,6 @@ internal sealed class ApplicationAccounts : IAsyncDisposable
 
         _used.TrySetResult();
         return _accounts.GetOrAdd(application.Name, new ApplicationAccount(application.Name, _logger));
-    }
-
-    /// <summary>Counts a stream or a waiting call. Returns null for users without an application.</summary>
-    /// <exception cref="RpcException">The application is evicted, or its budget is used up.</exception>
-    public StreamPermit? OpenStream(string? user, bool isRenewal = false)
-    {
-        if (Find(user) is not { } account)
-        {
-            return null;
-        }
-
-        // The token comes first, so an eviction is either seen here or cancels it.
-        var pool = isRenewal ? ApplicationAccount.Pool.RenewalStreams : ApplicationAccount.Pool.Streams;
-        var permit = new StreamPermit(account, pool, account.Ended);
-        var application = FindApplication(user);
-        account.OnRequest();
-        if (application?.FindLimit(BudgetKind.Streams) is not null)
-        {
-            (CallMemory.Current as HttpCallMemory)?.ChargeTo(account);
-        }
-
-        return application is { IsEvicted: true } ? throw EtcdErrors.Refuse(EtcdErrors.Evicted(account.Name))
-            : account.Open(pool, application) is { } refusal ? throw EtcdErrors.Refuse(refusal)
-            : permit;
     }
 
     /// <inheritdoc/>

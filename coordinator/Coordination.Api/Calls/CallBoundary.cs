@@ -2,7 +2,6 @@ using Coordination.Api.Access;
 using Coordination.Api.Admission;
 using Coordination.Api.Applications;
 using Coordination.Api.Audit;
-using Coordination.Api.Requests.Space;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Grpc.AspNetCore.Server;
@@ -24,9 +23,6 @@ internal sealed partial class CallBoundary(
     public const string RequireLeaderHeader = "hasleader";
 
     private readonly long _slow = (long)(options.WarningUnaryRequestDuration.TotalSeconds * time.TimestampFrequency);
-
-    /// <summary>Gets the memory for messages that have not arrived completely.</summary>
-    public RequestMemory Arriving { get; } = new(options.ArrivingRequestBytesMax);
 
     /// <summary>Gets the memory for all clients.</summary>
     public ClientMemory Memory => memory;
@@ -235,12 +231,10 @@ internal sealed partial class CallBoundary(
                 limits.Admit(caller, request);
             }
 
-            using var permit = accounts.OpenStream(caller.User, binding.IsRenewal);
-            evicted = permit?.Ended ?? evicted;
+            using var account = new StreamAccount(accounts, limits, caller);
+            account.OpenCall(binding.Policy, binding.IsWatch);
+            evicted = account.Evicted;
             using var eviction = evicted.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), ended);
-            using var watch = binding.IsWatch && limits.IsOn ? limits.OpenWatch(caller) : null;
-            using var wait = binding.IsRenewal ? null : CallMemory.Current?.OpenWatch(HttpAdmission.RecipeWaitBytes);
-            (binding.IsRenewal ? CallMemory.Current as HttpCallMemory : null)?.BeginSession();
             await method(caller, ended.Token).ConfigureAwait(false);
             if (record is not null)
             {

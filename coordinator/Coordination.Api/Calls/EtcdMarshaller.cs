@@ -1,5 +1,4 @@
 using Coordination.Api.Admission;
-using Coordination.Partitioning.Memory;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -30,7 +29,7 @@ internal static class EtcdMarshaller
         where T : class, IMessage<T>, IBufferMessage
     {
         counters?.OnReceivedBytes(context.PayloadLength);
-        MessageMemory.Reserve(CallMemory.Current, parser, context.PayloadAsReadOnlySequence());
+        Ticket.Current?.HoldMessage(parser, context.PayloadAsReadOnlySequence());
         try
         {
             return parser.ParseFrom(context.PayloadAsReadOnlySequence());

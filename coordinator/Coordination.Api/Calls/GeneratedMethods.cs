@@ -23,25 +23,28 @@ internal sealed class GeneratedMethods(WatchService watches, HealthService healt
     public void Bind(ServiceMethodProviderContext<ApiService> context)
     {
         context.AddDuplexStreamingMethod(
-            Define(MethodType.DuplexStreaming, ServiceNames.Watches, nameof(watches.Watch), WatchRequest.Parser, WatchResponse.Parser), [],
+            Define(MethodType.DuplexStreaming, ServiceNames.Watches, nameof(watches.Watch), WatchRequest.Parser, WatchResponse.Parser),
+            MetadataOf(ServiceNames.Watches, nameof(watches.Watch)),
             (_, requests, responses, call) => watches.Watch(requests, responses, call));
         grains.AddStream<WatchRequest, WatchResponse>(
             GatewayWatch.Method, counters: null, WatchRequest.Parser,
             (requests, responses, features, left) =>
                 GatewayWatch.ServeAsync(watches, requests, responses, new DefaultHttpContext(features), left));
         context.AddUnaryMethod(
-            Define(MethodType.Unary, ServiceNames.Health, nameof(health.Check), HealthCheckRequest.Parser, HealthCheckResponse.Parser), [],
-            (_, request, call) => health.Check(request, call));
+            Define(MethodType.Unary, ServiceNames.Health, nameof(health.Check), HealthCheckRequest.Parser, HealthCheckResponse.Parser),
+            MetadataOf(ServiceNames.Health, nameof(health.Check)), (_, request, call) => health.Check(request, call));
         context.AddServerStreamingMethod(
             Define(
                 MethodType.ServerStreaming, ServiceNames.Health, nameof(health.Watch), HealthCheckRequest.Parser,
                 HealthCheckResponse.Parser),
-            [], (_, request, responses, call) => WaitAsync(() => health.Watch(request, responses, call)));
+            MetadataOf(ServiceNames.Health, nameof(health.Watch)),
+            (_, request, responses, call) => WaitAsync(() => health.Watch(request, responses, call)));
         context.AddDuplexStreamingMethod(
             Define(
                 MethodType.DuplexStreaming, ServiceNames.Reflection, nameof(reflection.ServerReflectionInfo),
                 ServerReflectionRequest.Parser, ServerReflectionResponse.Parser),
-            [], (_, requests, responses, call) => WaitAsync(() => reflection.ServerReflectionInfo(requests, responses, call)));
+            MetadataOf(ServiceNames.Reflection, nameof(reflection.ServerReflectionInfo)),
+            (_, requests, responses, call) => WaitAsync(() => reflection.ServerReflectionInfo(requests, responses, call)));
     }
 
     /// <summary>Counts a stream as a waiting call, so that leaked ones leave memory for lease renewals.</summary>
@@ -49,7 +52,7 @@ internal sealed class GeneratedMethods(WatchService watches, HealthService healt
     {
         try
         {
-            using var wait = CallMemory.Current?.OpenWatch(HttpAdmission.WaitBytes);
+            using var wait = CallMemory.Current?.OpenWatch(Cost.WaitBytes);
             await serve().ConfigureAwait(false);
         }
         catch (RefusedException refused)
@@ -57,6 +60,8 @@ internal sealed class GeneratedMethods(WatchService watches, HealthService healt
             throw EtcdErrors.Refuse(refused.Refusal);
         }
     }
+
+    private static List<object> MetadataOf(string service, string name) => [CallPolicies.Of($"/{service}/{name}")];
 
     private static Method<TRequest, TResponse> Define<TRequest, TResponse>(
         MethodType type, string service, string name, MessageParser<TRequest> request, MessageParser<TResponse> response)

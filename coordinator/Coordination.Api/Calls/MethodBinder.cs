@@ -1,4 +1,5 @@
 using Coordination.Api.Access;
+using Coordination.Api.Admission;
 using Coordination.Api.Json;
 using Coordination.Api.Local;
 using Coordination.Api.Unary;
@@ -62,7 +63,8 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         calls.Catalog.Add(new MessageMethod<TRequest, TResponse>(binding, request, ServeAsync, _boundary, calls.Options.MessageBytesMax));
         calls.Grains.Add<TRequest, TResponse>(binding, request, ServeAsync);
         context.AddUnaryMethod(
-            definition, [], (_, message, call) => _boundary.UnaryAsync(binding, With(call.GetHttpContext().Features), message, call));
+            definition, [binding.Policy],
+            (_, message, call) => _boundary.UnaryAsync(binding, With(call.GetHttpContext().Features), message, call));
 
         ValueTask<TResponse> ServeAsync(TRequest message, IFeatureCollection features) =>
             _boundary.UnaryAsync(binding, With(features), message, features);
@@ -98,7 +100,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         where TResponse : class, IMessage<TResponse>, IBufferMessage
     {
         var (definition, binding) = Define(MethodType.Unary, name, request, response);
-        context.AddUnaryMethod(definition, [], (_, message, call) => _boundary.WaitAsync(binding, method, message, call));
+        context.AddUnaryMethod(definition, [binding.Policy], (_, message, call) => _boundary.WaitAsync(binding, method, message, call));
         calls.Routes.Add(definition.FullName, route, (http, dialect) => JsonCall.AnswerAsync(
             http, dialect, request,
             message => _boundary.WaitAsync(binding, method, message, http.Features, http.RequestAborted)));
@@ -124,7 +126,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         var (definition, binding) = Define(MethodType.ServerStreaming, name, request, response);
         binding = binding with { IsWatch = isWatch };
         context.AddServerStreamingMethod(
-            definition, [], (_, message, writer, call) => _boundary.StreamAsync(binding, Serve(message, writer), call));
+            definition, [binding.Policy], (_, message, writer, call) => _boundary.StreamAsync(binding, Serve(message, writer), call));
         calls.Routes.Add(definition.FullName, route, (http, dialect) => JsonCall.StreamAsync<TRequest, TResponse>(
             http, dialect, request,
             (message, writer) => _boundary.StreamAsync(binding, Serve(message, writer), http.Features, http.RequestAborted)));
@@ -161,7 +163,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
             definition.FullName, binding.Counters, request,
             (reader, writer, features, left) => _boundary.StreamAsync(binding, Serve(reader, writer), features, left));
         context.AddDuplexStreamingMethod(
-            definition, [], (_, reader, writer, call) => _boundary.StreamAsync(binding, Serve(reader, writer), call));
+            definition, [binding.Policy], (_, reader, writer, call) => _boundary.StreamAsync(binding, Serve(reader, writer), call));
         calls.Routes.Add(definition.FullName, null, (http, _) => JsonCall.StreamAsync<TRequest, TResponse>(
             http, request,
             (reader, writer) => _boundary.StreamAsync(binding, Serve(reader, writer), http.Features, http.RequestAborted)));
@@ -191,9 +193,9 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
             definition.FullName, binding.Counters, request,
             (reader, writer, features, left) => _boundary.StreamAsync(binding, Serve(reader, writer, features), features, left));
         context.AddDuplexStreamingMethod(
-            definition, [],
+            definition, [binding.Policy],
             (_, reader, writer, call) => _boundary.StreamAsync(binding, Serve(reader, writer, call.GetHttpContext().Features), call));
-        var session = binding with { IsRenewal = true };
+        var session = binding with { Policy = CallPolicies.SessionSocket };
         return new(
             binding.Counters,
             (reader, writer, features, left) => _boundary.StreamAsync(session, Serve(reader, writer, features), features, left));
@@ -225,7 +227,7 @@ internal sealed class MethodBinder(string service, ServiceMethodProviderContext<
         calls.Catalog.Add(new MessageMethod<TRequest, TResponse>(binding, request, bound, _boundary, calls.Options.MessageBytesMax));
         calls.Local.Add(definition.FullName, method);
         calls.Grains.Add(binding, request, bound.Invoke);
-        context.AddUnaryMethod(definition, [], (_, message, call) => _boundary.UnaryAsync(binding, method, message, call));
+        context.AddUnaryMethod(definition, [binding.Policy], (_, message, call) => _boundary.UnaryAsync(binding, method, message, call));
         calls.Routes.Add(definition.FullName, route, (http, dialect) => JsonCall.AnswerAsync(
             http, dialect, request, message => bound(message, http.Features).AsTask()));
         return bound;

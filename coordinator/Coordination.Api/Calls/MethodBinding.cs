@@ -1,3 +1,5 @@
+using Coordination.Api.Admission;
+
 namespace Coordination.Api.Calls;
 
 /// <summary>A method that is served.</summary>
@@ -11,6 +13,5 @@ namespace Coordination.Api.Calls;
 internal sealed record MethodBinding(
     string FullName, MethodCounters Counters, bool SignsIn = false, bool IsWatch = false, bool IsCarrier = false)
 {
-    /// <summary>Gets a value that indicates whether the method renews leases. It is still served when watches are refused.</summary>
-    public bool IsRenewal { get; init; } = FullName.EndsWith("/LeaseKeepAlive", StringComparison.Ordinal);
+    public CallPolicy Policy { get; init; } = CallPolicies.Of(FullName);
 }

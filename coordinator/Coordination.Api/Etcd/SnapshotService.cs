@@ -87,14 +87,9 @@ internal sealed class SnapshotService
         try
         {
             // Buffers also grow with the largest value. A small member must still make one backup, so only further ones count that.
-            var bytes = Interlocked.Increment(ref _running) == 1 ? CacheBytes : 4 * CacheBytes;
-            using var reserved = CallMemory.Current?.OpenWatch(bytes);
-            if (bytes > CacheBytes)
-            {
-                // Further snapshots must leave memory for the waiters of locks.
-                CallMemory.Current?.OpenWatch(CacheBytes).Dispose();
-            }
-
+            using var reserved = Interlocked.Increment(ref _running) == 1
+                ? CallMemory.Current?.OpenWatch(CacheBytes)
+                : CallMemory.Current?.OpenWatch(4 * CacheBytes, Priority.Bulk);
             await CopyAndSendAsync(responses, cancellationToken).ConfigureAwait(false);
         }
         finally

@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using Coordination.Api.Access;
 using Coordination.Partitioning.Maps;
-using Coordination.Partitioning.Memory;
 using Coordination.Replication.Hosting;
 using Coordination.Silo.Contracts;
 using Coordination.Silo.Partitions;
@@ -15,8 +14,7 @@ namespace Coordination.Api.Grains;
 /// Serves the API to the grains of replicas. Calls get the same headers as gRPC calls, so users, limits, audit and metrics apply.
 /// Thread-safe.
 /// </summary>
-internal sealed class GrainApi(
-    GrainMethods methods, PartitionMaps maps, PartitionHost store, IPartitionHosting hosting, ClientMemory memory) : IStoreService
+internal sealed class GrainApi(GrainMethods methods, PartitionMaps maps, PartitionHost store, IPartitionHosting hosting) : IStoreService
 {
     /// <summary>The name of the client in the audit log.</summary>
     private const string UserAgent = "Orleans";
@@ -39,8 +37,6 @@ internal sealed class GrainApi(
     /// <inheritdoc/>
     public async Task<StoreReply> CallAsync(StoreCall call, uint partition)
     {
-        using var reserved = new CallMemory(memory, CallMemory.BufferedCopies);
-        reserved.Enter();
         try
         {
             var request = call.Messages is [{ } only]
@@ -59,8 +55,6 @@ internal sealed class GrainApi(
     public async Task<StoreReply> StreamAsync(
         StoreCall call, ChannelReader<byte[]> requests, ChannelWriter<byte[]> responses, CancellationToken left)
     {
-        using var reserved = new CallMemory(memory, CallMemory.BufferedCopies);
-        reserved.Enter();
         try
         {
             await methods.GetStream(call.Method)(requests, responses, FeaturesOf(call), left).ConfigureAwait(false);

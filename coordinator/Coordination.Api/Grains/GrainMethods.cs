@@ -14,7 +14,7 @@ namespace Coordination.Api.Grains;
 /// <summary>
 /// Maps gRPC paths to methods that take and return encoded messages, for grains. All methods are added before the node serves clients.
 /// </summary>
-internal sealed class GrainMethods(EtcdServiceOptions options)
+internal sealed class GrainMethods(EtcdServiceOptions options, ClientMemory memory, OverloadGate gate)
 {
     private readonly ConcurrentDictionary<string, Func<byte[], IFeatureCollection, Task<byte[]>>> _unary = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, EncodedStream> _streams = new(StringComparer.Ordinal);
@@ -29,7 +29,12 @@ internal sealed class GrainMethods(EtcdServiceOptions options)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
         _unary[binding.FullName] = async (request, features) =>
-            Encode(await method(Parse(parser, request, binding.Counters), features).ConfigureAwait(false), binding.Counters);
+        {
+            using var ticket = new Ticket(memory, binding.Policy, Entrance.Grain, features);
+            await AdmitAsync(ticket, request.Length).ConfigureAwait(false);
+            ticket.Enter();
+            return Encode(await method(Parse(parser, request, binding.Counters), features).ConfigureAwait(false), binding.Counters);
+        };
 
     /// <summary>Adds a method with streams in both directions.</summary>
     /// <param name="path">The path of the method.</param>
@@ -41,9 +46,15 @@ internal sealed class GrainMethods(EtcdServiceOptions options)
         Func<IAsyncStreamReader<TRequest>, IServerStreamWriter<TResponse>, IFeatureCollection, CancellationToken, Task> method)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
-        _streams[path] = (requests, responses, features, left) => method(
-            new Requests<TRequest>(requests, request => Parse(parser, request, counters)),
-            new Responses<TResponse>(responses, response => Encode(response, counters), left), features, left);
+        _streams[path] = async (requests, responses, features, left) =>
+        {
+            using var ticket = new Ticket(memory, CallPolicies.Of(path), Entrance.Stream, features);
+            await AdmitAsync(ticket, length: null).ConfigureAwait(false);
+            ticket.Enter();
+            await method(
+                new Requests<TRequest>(requests, request => Parse(parser, request, counters)),
+                new Responses<TResponse>(responses, response => Encode(response, counters), left), features, left).ConfigureAwait(false);
+        };
 
     /// <exception cref="RpcException">The path is unknown.</exception>
     public Func<byte[], IFeatureCollection, Task<byte[]>> GetUnary(string path) =>
@@ -60,6 +71,23 @@ internal sealed class GrainMethods(EtcdServiceOptions options)
         return bytes;
     }
 
+    private async ValueTask AdmitAsync(Ticket ticket, long? length)
+    {
+        if (!ticket.TryOpen())
+        {
+            throw EtcdErrors.Refuse(EtcdErrors.TooManyRequests);
+        }
+
+        try
+        {
+            await ticket.WaitForTurnAsync(gate, length).ConfigureAwait(false);
+        }
+        catch (RefusedException refused)
+        {
+            throw EtcdErrors.Refuse(refused.Refusal);
+        }
+    }
+
     private T Parse<T>(MessageParser<T> parser, byte[] request, MethodCounters? counters)
         where T : class, IMessage<T>
     {
@@ -70,7 +98,7 @@ internal sealed class GrainMethods(EtcdServiceOptions options)
         }
 
         counters?.OnReceivedBytes(request.Length);
-        MessageMemory.Reserve(CallMemory.Current, parser, new ReadOnlySequence<byte>(request));
+        Ticket.Current?.HoldMessage(parser, new ReadOnlySequence<byte>(request));
         try
         {
             return parser.ParseFrom(request);

@@ -1,4 +1,5 @@
 using Coordination.Api.Access;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Api.Gateway;
 using Coordination.Api.OpenApi;
@@ -17,7 +18,7 @@ internal sealed class HttpRoutes(EtcdServiceOptions options, BasicSignIn signIn)
     /// <summary>What the routes of recipes begin with. Nothing of etcd's does.</summary>
     public const string Prefix = "/v1";
 
-    private readonly List<(HttpRoute Route, Func<HttpContext, Task> Method)> _all = [];
+    private readonly List<(HttpRoute Route, Func<HttpContext, Task> Method, CallPolicy Policy)> _all = [];
     private readonly List<(HttpRoute Route, string Method)> _own = [];
 
     /// <summary>All of them.</summary>
@@ -29,15 +30,16 @@ internal sealed class HttpRoutes(EtcdServiceOptions options, BasicSignIn signIn)
     /// <param name="call">Carries it out.</param>
     public void Add(string method, HttpRoute? route, Func<HttpContext, JsonDialect, Task> call)
     {
+        var policy = CallPolicies.Of(method);
         if (route is not null)
         {
-            _all.Add((route, http => ServeAsync(http, RecipeJson.Instance)));
+            _all.Add((route, http => ServeAsync(http, RecipeJson.Instance), policy));
             _own.Add((route, method));
         }
 
         foreach (var path in options.HasGateway ? GatewayPaths.Of(method) : [])
         {
-            _all.Add((HttpRoute.Post(path), AnswerAsync));
+            _all.Add((HttpRoute.Post(path), AnswerAsync, policy));
         }
 
         Task AnswerAsync(HttpContext http)
@@ -58,11 +60,14 @@ internal sealed class HttpRoutes(EtcdServiceOptions options, BasicSignIn signIn)
     {
         // Like gRPC's reflection, the document needs no user: it has nothing of the store.
         var document = new Lazy<byte[]>(() => OpenApiDocument.Write(_own), LazyThreadSafetyMode.PublicationOnly);
-        _all.Add((HttpRoute.Get(Prefix + "/openapi.json"), http => JsonCall.WriteAsync(http, document.Value, http.RequestAborted)));
-        foreach (var (route, method) in _all)
+        _all.Add((
+            HttpRoute.Get(Prefix + "/openapi.json"), http => JsonCall.WriteAsync(http, document.Value, http.RequestAborted),
+            CallPolicies.Other));
+        foreach (var (route, method, policy) in _all)
         {
             var dialect = DialectOf(route.Pattern);
-            endpoints.MapMethods(route.Pattern, [route.Verb], http => ClientPort.Has(http) ? method(http) : RefuseAsync(http, dialect));
+            endpoints.MapMethods(route.Pattern, [route.Verb], http => ClientPort.Has(http) ? method(http) : RefuseAsync(http, dialect))
+                .WithMetadata(policy);
         }
 
         foreach (var prefix in GatewayPaths.Prefixes.Append(Prefix))

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Coordination.Api.Access;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
@@ -12,7 +13,7 @@ namespace Coordination.Api.Local;
 /// The methods by their paths, for callers within this process: those of one message in and one out, and those with streams of messages
 /// both ways. Filled when methods are bound, which is before anything is served.
 /// </summary>
-internal sealed class LocalMethods
+internal sealed class LocalMethods(ClientMemory memory)
 {
     private static readonly byte[] RegistryPrefix = Encoding.UTF8.GetBytes(Coordination.Recipes.ServiceRegistry.PrefixDefault);
 
@@ -28,10 +29,18 @@ internal sealed class LocalMethods
     /// <exception cref="Grpc.Core.RpcException">The path is unknown, or the request was refused.</exception>
     public async Task<TResponse> CallAsync<TRequest, TResponse>(string path, TRequest request, Caller caller)
     {
+        // A recipe works on the ticket of the call that it serves.
+        var call = CallMemory.Current;
+        using var own = call is null ? new Ticket(memory, CallPolicies.OwnProcess, Entrance.Local) : null;
+        if (own?.TryOpen() == false)
+        {
+            throw EtcdErrors.Refuse(EtcdErrors.TooManyRequests);
+        }
+
+        own?.Enter();
         try
         {
             // Recipes collect the pages of a range, and discard what they have read otherwise.
-            var call = CallMemory.Current;
             if (request is not RangeRequest { Revision: > 0, Limit: > 0, KeysOnly: false, SortTarget: RangeRequest.Types.SortTarget.Key })
             {
                 call?.ReuseResults();
@@ -41,10 +50,15 @@ internal sealed class LocalMethods
             if (response is RangeResponse { Kvs: [var first, ..] keys } && first.Key.Span.StartsWith(RegistryPrefix))
             {
                 // The fields of an instance become objects, first of the recipe and then of the response.
-                call?.Take(3 * keys.Sum(static key => FeedMemory.SizeOfFields(key.Value.Span)));
+                call?.Take(3 * keys.Sum(static key => Cost.OfFields(key.Value.Span)));
             }
 
             return response;
+        }
+        catch (RefusedException refused) when (call is not null && refused.Refusal == MemoryRefusals.Busy)
+        {
+            // The recipe would retry while it holds its earlier pages. Its caller retries instead.
+            throw EtcdErrors.Refuse(refused.Refusal with { Kind = RefusalKind.ResourceExhausted });
         }
         catch (RefusedException refused)
         {

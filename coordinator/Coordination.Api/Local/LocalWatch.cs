@@ -111,7 +111,7 @@ internal sealed class LocalWatch : IClientStreamWriter<WatchRequest>, IAsyncStre
     /// <summary>Waits for the memory of a response before it is received, because each call decodes its own copy of the events.</summary>
     private async ValueTask ReserveAsync(long length)
     {
-        var bytes = length * HttpCallMemory.RecipeCopies;
+        var bytes = length * Cost.RecipeCopies;
         try
         {
             if (_message is { Bytes: 0 } && !_message.TryResize(bytes))

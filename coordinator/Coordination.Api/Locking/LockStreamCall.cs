@@ -26,7 +26,7 @@ internal sealed class LockStreamCall(
     private const int ReservationStep = 4 << 10;
 
     private readonly LockStreamServer _server = new(store.PartitionOf, waiters);
-    private readonly Reservation _reserved = new(memory, MemoryUse.Lock, CallMemory.Current);
+    private readonly Reservation _reserved = new(memory, MemoryUse.Watch, CallMemory.Current, Priority.Urgent);
     private readonly SemaphoreSlim _readerTurn = new(0);
 
     /// <summary>The running steps and renewals, and the loop. The last of them returns the memory.</summary>
@@ -96,9 +96,12 @@ internal sealed class LockStreamCall(
 
         taken.Clear();
         var bytes = _server.Bytes + waiters.Bytes;
-        if (inputs.HasLostInput || !_reserved.TryResize((bytes + ReservationStep - 1) / ReservationStep * ReservationStep))
+        var refusal = inputs.HasLostInput
+            ? memory.Explain(MemoryUse.Watch, Shortage.Heap)
+            : _reserved.Require((bytes + ReservationStep - 1) / ReservationStep * ReservationStep);
+        if (refusal is { } shortage)
         {
-            throw EtcdErrors.Refuse(MemoryRefusals.TooManyWatches);
+            throw EtcdErrors.Refuse(shortage);
         }
 
         while (_server.TakeRenewal() is { } renewal)

@@ -34,7 +34,7 @@ internal sealed class SessionSocket(WebSocket socket, MethodCounters? counters, 
     private const int FirstBufferBytes = 2048;
     private const int CloseFrameWaitMilliseconds = 1000;
 
-    private readonly CallMemory? _call = CallMemory.Current;
+    private readonly Ticket? _call = Ticket.Current;
     private bool _isHelloPending;
 
     public LockStreamRequest Current { get; private set; } = new();
@@ -166,7 +166,7 @@ internal sealed class SessionSocket(WebSocket socket, MethodCounters? counters, 
     private LockStreamRequest Parse(in ReadOnlySequence<byte> message)
     {
         counters?.OnReceivedBytes((int)message.Length);
-        MessageMemory.Reserve(_call, LockStreamRequest.Parser, message);
+        _call?.HoldMessage(LockStreamRequest.Parser, message);
         try
         {
             return LockStreamRequest.Parser.ParseFrom(message);

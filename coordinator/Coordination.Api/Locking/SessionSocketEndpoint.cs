@@ -1,4 +1,5 @@
 using Coordination.Api.Access;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Api.Json;
 using Coordination.Client;
@@ -24,7 +25,7 @@ internal sealed class SessionSocketEndpoint(BasicSignIn basic, IHostApplicationL
     {
         var upgrade = new WebSocketMiddleware(
             ServeAsync, Options.Create(new WebSocketOptions { KeepAliveInterval = TimeSpan.Zero }), loggers);
-        endpoints.Map(WebSocketUpgrade.Path, upgrade.Invoke);
+        endpoints.Map(WebSocketUpgrade.Path, upgrade.Invoke).WithMetadata(CallPolicies.SessionSocket);
     }
 
     /// <summary>Browsers apply no CORS to WebSockets, and would send their user's client certificate for any page.</summary>

@@ -126,9 +126,9 @@ internal sealed class DocumentService(CoordinationClient client)
             await foreach (var version in document.WatchAsync(labels, cancellationToken).ConfigureAwait(false))
             {
                 // The watch keeps its last version. A small one fits into the memory of the waiting call.
-                if (kept?.TryResize(Math.Max(0, version.Content.Bytes.Length - HttpAdmission.RecipeWaitBytes)) == false)
+                if (kept?.Require(Math.Max(0, version.Content.Bytes.Length - Cost.RecipeWaitBytes)) is { } refusal)
                 {
-                    throw EtcdErrors.Refuse(MemoryRefusals.TooManyWatches);
+                    throw EtcdErrors.Refuse(refusal);
                 }
 
                 await responses.WriteAsync(ToMessage(version), cancellationToken).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Coordination.Client;
+using Coordination.Partitioning.Memory;
 using Coordination.Recipes;
 using Grpc.Core;
 
@@ -57,6 +58,7 @@ internal static class RecipeErrors
         OutcomeUnknownException => new Status(StatusCode.Unavailable, $"nobody knows whether it was done: {failure.Message}"),
         UnavailableException => TimedOut,
         LeaseNotFoundException => NoLease,
+        { InnerException: RpcException busy } when busy.Status.Detail == MemoryRefusals.Busy.Text => EtcdErrors.Of(MemoryRefusals.Busy),
 
         RequestRefusedException { GrantAdvice: { Length: > 0 } advice, InnerException: RpcException denial } =>
             new Status(denial.StatusCode, denial.Status.Detail + advice),

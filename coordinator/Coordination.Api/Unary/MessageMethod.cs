@@ -1,6 +1,5 @@
 using Coordination.Api.Admission;
 using Coordination.Api.Calls;
-using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
@@ -20,15 +19,10 @@ internal sealed class MessageMethod<TRequest, TResponse>(
     where TRequest : class, IMessage<TRequest>, IBufferMessage
     where TResponse : class, IMessage<TResponse>, IBufferMessage
 {
-    /// <summary>A range is sent directly from its values, and etcd's other responses from one buffer.</summary>
-    private readonly int _copies = typeof(TResponse) == typeof(RangeResponse) ? 1
-        : binding.IsCarrier || binding.FullName.StartsWith("/etcdserverpb.", StringComparison.Ordinal) ? 2
-        : HttpCallMemory.RecipeCopies;
-
     public override async Task InvokeAsync(IFeatureCollection features)
     {
-        using var call = new HttpCallMemory(boundary.Memory, _copies, features);
-        if (!call.TryOpen(MemoryUse.Call))
+        using var call = new Ticket(boundary.Memory, binding.Policy, Entrance.Unary, features);
+        if (!call.TryOpen())
         {
             UnaryCall.Refuse(features, EtcdErrors.TooManyRequests);
             return;
@@ -36,7 +30,7 @@ internal sealed class MessageMethod<TRequest, TResponse>(
 
         try
         {
-            var request = await UnaryCall.ReadAsync(features, parser, requestBytesMax, boundary, call, binding.Counters)
+            var request = await UnaryCall.ReadAsync(features, parser, requestBytesMax, boundary.Gate, call, binding.Counters)
                 .ConfigureAwait(false);
 
             // A plain put loads nothing, and saves the execution context.

@@ -4,7 +4,6 @@ using System.IO.Pipelines;
 using System.Text;
 using Coordination.Api.Admission;
 using Coordination.Api.Calls;
-using Coordination.Api.Requests.Space;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
@@ -23,12 +22,6 @@ internal static class UnaryCall
 {
     private const int PrefixBytes = 5;
 
-    /// <summary>A shorter message is included in the memory of its call.</summary>
-    private const int CountedBytesMin = 512;
-
-    /// <summary>More than its copies, so that such writes do not reach the log's limit, which also refuses those of locks.</summary>
-    private const int SmallRequestCopies = 6;
-
     private const string StatusHeader = "grpc-status";
     private const string MessageHeader = "grpc-message";
 
@@ -40,67 +33,40 @@ internal static class UnaryCall
     /// There is not exactly one message, it is too large, compressed or malformed, or too many large ones arrive at the same time.
     /// </exception>
     public static async ValueTask<T> ReadAsync<T>(
-        IFeatureCollection features, MessageParser<T> parser, int bytesMax, CallBoundary boundary, CallMemory call, MethodCounters counters)
+        IFeatureCollection features, MessageParser<T> parser, int bytesMax, OverloadGate gate, Ticket call, MethodCounters counters)
         where T : class, IMessage<T>, IBufferMessage
     {
-        var (body, arriving) = (features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader, boundary.Arriving);
-        var taken = 0;
-        try
+        var body = features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader;
+        while (true)
         {
-            while (true)
+            var read = await body.ReadAsync().ConfigureAwait(false);
+            var buffer = read.Buffer;
+            var length = buffer.Length >= PrefixBytes ? ReadPrefix(buffer, bytesMax) : int.MaxValue;
+            if (read.IsCompleted)
             {
-                var read = await body.ReadAsync().ConfigureAwait(false);
-                var buffer = read.Buffer;
-                var length = buffer.Length >= PrefixBytes ? ReadPrefix(buffer, bytesMax) : int.MaxValue;
-                if (read.IsCompleted)
-                {
-                    call.OnWorking();
-                    if (NeedsGate<T>(buffer.Length, call) && boundary.Gate.EnterAsync(features) is { IsCompletedSuccessfully: false } turn)
-                    {
-                        call.HoldRequest(buffer.Length);
-                        await turn.ConfigureAwait(false);
-                    }
-
-                    return Complete(body, parser, buffer, length, call, counters);
-                }
-
-                CheckEnd(buffer, length);
-                if (taken == 0 && length is >= RequestMemory.LargeBytesMin and < int.MaxValue)
-                {
-                    if (!arriving.TryTake(length))
-                    {
-                        call.Memory.AbortStalled(length);
-                        throw EtcdErrors.Refuse(EtcdErrors.TooManyRequests);
-                    }
-
-                    taken = length;
-                    call.HoldRequest(length);
-                }
-
-                if (taken > 0)
-                {
-                    call.OnWaiting();
-                }
-
-                // Waits for the end of the request too: a response that overtakes it would reset the stream.
-                body.AdvanceTo(buffer.Start, buffer.End);
+                call.OnWorking();
+                await call.WaitForTurnAsync(gate, Math.Max(0, buffer.Length - PrefixBytes)).ConfigureAwait(false);
+                return Complete(body, parser, buffer, length, call, counters);
             }
-        }
-        finally
-        {
-            if (taken > 0)
+
+            CheckEnd(buffer, length);
+            if (length is >= ClientMemory.LargeBytesMin and < int.MaxValue)
             {
-                arriving.Return(taken);
+                call.HoldUnparsed(length);
+                call.OnWaiting();
             }
+
+            // Waits for the end of the request too: a response that overtakes it would reset the stream.
+            body.AdvanceTo(buffer.Start, buffer.End);
         }
     }
 
     /// <summary>Writes the response, and counts its bytes. A small one is sent when the request ends.</summary>
-    public static Task WriteAsync<T>(IFeatureCollection features, T message, HttpCallMemory call, MethodCounters counters)
+    public static Task WriteAsync<T>(IFeatureCollection features, T message, Ticket call, MethodCounters counters)
         where T : class, IMessage<T>, IBufferMessage
     {
         var length = message.CalculateSize();
-        if (length is >= CountedBytesMin and < ClientMemory.LargeBytesMin && call.HasBacklog)
+        if (length is >= Cost.CountedBytesMin and < ClientMemory.LargeBytesMin && call.HasBacklog)
         {
             throw EtcdErrors.Refuse(MemoryRefusals.ResponseDropped);
         }
@@ -175,12 +141,8 @@ internal static class UnaryCall
         }
     }
 
-    /// <summary>Puts and etcd's short requests are cheap, except for their scans, which have their own limits.</summary>
-    private static bool NeedsGate<T>(long length, CallMemory call) => call.Copies == HttpCallMemory.RecipeCopies
-        || length >= (typeof(T) == typeof(PutRequest) ? ClientMemory.LargeBytesMin : CountedBytesMin);
-
     private static T Complete<T>(
-        PipeReader body, MessageParser<T> parser, in ReadOnlySequence<byte> buffer, int length, CallMemory call, MethodCounters counters)
+        PipeReader body, MessageParser<T> parser, in ReadOnlySequence<byte> buffer, int length, Ticket call, MethodCounters counters)
         where T : class, IMessage<T>, IBufferMessage
     {
         CheckEnd(buffer, length);
@@ -190,12 +152,7 @@ internal static class UnaryCall
         }
 
         counters.OnReceivedBytes(length);
-        if (length is >= CountedBytesMin and < ClientMemory.LargeBytesMin / CallMemory.BufferedCopies)
-        {
-            call.HoldSmallRequest(length * SmallRequestCopies);
-        }
-
-        MessageMemory.Reserve(call, parser, buffer.Slice(PrefixBytes, length));
+        call.HoldMessage(parser, buffer.Slice(PrefixBytes, length));
         var message = Parse(parser, buffer.Slice(PrefixBytes, length));
         body.AdvanceTo(buffer.End);
         return message;

@@ -1,4 +1,5 @@
 using Coordination.Api.Access;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Partitioning.Requests;
 using Microsoft.AspNetCore.Http.Features;
@@ -72,7 +73,7 @@ internal static class V2Routes
                 [_, _, "auth", var rest] => access.AnswerAsync(http, rest),
                 _ => RefusePathAsync(http),
             }).ConfigureAwait(false);
-        });
+        }).WithMetadata(CallPolicies.V2);
     }
 
     /// <summary>Refuses the method of a request and names those that are possible.</summary>

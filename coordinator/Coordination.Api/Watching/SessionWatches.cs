@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coordination.Api.Admission;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
 using Coordination.Replication.Watching;
@@ -172,8 +173,8 @@ internal sealed class SessionWatches
             return false;
         }
 
-        var bytes = SessionMemory.SizeOf(creation.Range, slices.Count);
-        if (refusal is null && _client.OpenWatch(bytes) is { } limit)
+        var bytes = Cost.OfWatch(creation.Range, slices.Count);
+        if (refusal is null && _client.Account?.OpenWatch(bytes) is { } limit)
         {
             if (!isFirst)
             {
@@ -243,7 +244,7 @@ internal sealed class SessionWatches
             _watches = Tables.Shrink(_watches);
         }
 
-        _client.CloseWatch(watch.MemoryBytes);
+        _client.Account?.CloseWatch(watch.MemoryBytes);
         _feeds.Cancel(watch);
     }
 

@@ -1,5 +1,5 @@
 using Coordination.Api.Access;
-using Coordination.Api.Applications;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Protocol.Etcd;
 using Coordination.StateMachine.Mvcc.Index;
@@ -34,17 +34,11 @@ internal sealed record WatchOwner(bool NeedsLeader)
     /// <summary>Gets the action for a watch that was refused because of its user.</summary>
     public Action<WatchCreateRequest, Status>? OnRefused { get; init; }
 
-    /// <summary>Gets the count of the call's watches for the limits of its user; null without limits.</summary>
-    public UserWatches? Limits { get; init; }
-
-    /// <summary>Gets the count of the call's watches for the budget of its application; null without one.</summary>
-    public ApplicationWatches? Budget { get; init; }
+    /// <summary>Gets the account of the call and its watches; null for clients in this process.</summary>
+    public StreamAccount? Account { get; init; }
 
     /// <summary>Gets a value that indicates whether the client is a recipe, whose call has reserved the memory of the watch.</summary>
     public bool IsInProcess => Counters is null;
-
-    /// <summary>Gets the memory of the call's watches; null for clients in this process.</summary>
-    public SessionMemory? Memory { get; init; }
 
     /// <summary>Gets the action that breaks the call when it ends in the middle of a response, where no status can follow.</summary>
     public Action? Abort { get; init; }
@@ -65,36 +59,6 @@ internal sealed record WatchOwner(bool NeedsLeader)
             Counters = counters,
         };
 
-    /// <summary>Counts a watch with its memory. Returns the refusal if a limit is reached.</summary>
-    public Status? OpenWatch(long bytes)
-    {
-        if (Budget?.Open() is { } exceeded)
-        {
-            return exceeded;
-        }
-
-        var refusal = Limits?.Open();
-        if (refusal is null && (refusal = Memory?.Add(bytes)) is not null)
-        {
-            Limits?.Close();
-        }
-
-        if (refusal is not null)
-        {
-            Budget?.Close();
-        }
-
-        return refusal;
-    }
-
-    /// <summary>Ends a watch that was counted.</summary>
-    public void CloseWatch(long bytes)
-    {
-        Budget?.Close();
-        Limits?.Close();
-        Memory?.Remove(bytes);
-    }
-
     /// <summary>Counts a request of the call.</summary>
     public void OnReceived(WatchRequest request)
     {
@@ -107,6 +71,6 @@ internal sealed record WatchOwner(bool NeedsLeader)
     {
         Counters?.OnSent(responses);
         Counters?.OnSentBytes(bytes);
-        Limits?.OnSent(bytes);
+        Account?.OnSent(bytes);
     }
 }

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using Coordination.Api.Access;
+using Coordination.Api.Admission;
 using Coordination.Api.Applications;
 using Coordination.Api.Audit;
 using Coordination.Api.Calls;
 using Coordination.Api.Gateway;
-using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
@@ -73,8 +73,7 @@ internal sealed class WatchService(
         {
             Name = $"{(caller?.User is { } user ? $"the user {user} at " : "")}{http.Connection.RemoteIpAddress?.ToString() ?? "a socket"}",
             Access = caller?.OpenStream(),
-            Limits = caller is null ? null : limits.FindWatches(caller),
-            Budget = ApplicationWatches.Find(accounts, caller?.User),
+            Account = new StreamAccount(accounts, limits, caller),
             OnRefused = (request, status) => OnRefused(request, status, caller, origin),
         };
     }
@@ -125,19 +124,14 @@ internal sealed class WatchService(
         }
 
         // The call of a client in this process has been counted as a stream.
-        using var budget = client is { IsInProcess: false, Budget: { } own } ? await own.OpenStreamAsync().ConfigureAwait(false) : null;
-        var evicted = budget?.Ended ?? CancellationToken.None;
-        using var permit = client.Limits?.OpenStream();
-        using var memory = !client.IsInProcess && CallMemory.Current is { } call ? new SessionMemory(call) : null;
-        if (memory?.Open() is { } refusal)
-        {
-            throw EtcdErrors.Refuse(refusal);
-        }
+        using var account = client.Account;
+        await (account?.OpenWatchStreamAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        var evicted = account?.Evicted ?? CancellationToken.None;
 
         // A member with a stalled or full disk has no new events. The client resumes at another one.
         var bypassed = client.NeedsLeader ? replica.Bypassed : CancellationToken.None;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(left, lost, bypassed, evicted, lifetime.ApplicationStopping);
-        var session = new WatchSession(feeds, requests, responses, identity, client with { Memory = memory }, time, ending);
+        var session = new WatchSession(feeds, requests, responses, identity, client, time, ending);
         try
         {
             _sessions[session] = client;

@@ -100,9 +100,6 @@ internal sealed class WatchSession
         }
         finally
         {
-            // First, because an exception of a feed would keep the user's permits forever.
-            _client.Budget?.Dispose();
-            _client.Limits?.Dispose();
             _feeds.Close();
             if (_writer.HasRest)
             {
@@ -125,7 +122,7 @@ internal sealed class WatchSession
                     // Not in a separate method, whose state would be allocated whenever the connection is busy.
                     for (var left = responses; !left.IsEmpty;)
                     {
-                        _writer.PartBytes = _client.Memory?.PartBytes ?? LocalPartBytes;
+                        _writer.PartBytes = _client.Account?.PartBytes ?? LocalPartBytes;
                         left = left[_writer.Write(_output, left.Span, _sources.GetClientTerm((input.Feed ?? _feeds.Default).Term))..];
                         _client.OnSent(_writer.Responses, _writer.Bytes);
                         do
@@ -261,9 +258,9 @@ internal sealed class WatchSession
         var hasRequest = await _requests.MoveNextOrLeaveAsync(_ending.Token).ConfigureAwait(false);
         if (hasRequest && _requests.Current.CreateRequest is { } create)
         {
-            if (_client is { IsInProcess: false, Budget: { } budget })
+            if (_client.Account is { } account)
             {
-                await budget.ThrottleAsync().ConfigureAwait(false);
+                await account.ThrottleWatchAsync().ConfigureAwait(false);
             }
 
             // Such a watch is refused, but the client may have just joined or dropped a partition through another member.

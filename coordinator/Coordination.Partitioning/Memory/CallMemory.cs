@@ -32,6 +32,8 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
 
     public int Copies => copies;
 
+    public virtual Priority Priority => Priority.Normal;
+
     /// <summary>Gets a value that indicates whether the call waits for memory instead of being refused immediately.</summary>
     public bool CanWait { get; init; } = true;
 
@@ -60,37 +62,25 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
     /// <exception cref="RefusedException">It is not available.</exception>
     public void HoldRequest(long bytes)
     {
-        if (!TryResize(ref _request, MemoryUse.Message, bytes))
+        if (Resize(ref _request, MemoryUse.Message, bytes) is not Shortage.None and var shortage)
         {
-            var isPossible = bytes <= memory.LimitOf(MemoryUse.Message);
-            throw new RefusedException(isPossible ? Refusals.TooManyRequests : MemoryRefusals.RequestTooLarge);
+            throw memory.Refuse(MemoryUse.Message, shortage);
         }
     }
-
-    /// <summary>Holds the memory of the only request message, which was short before it was parsed.</summary>
-    /// <exception cref="RefusedException">It is not available.</exception>
-    public virtual void HoldSmallRequest(long bytes) => HoldRequest(bytes);
 
     /// <summary>Adds memory for a result, or returns false.</summary>
-    public bool TryTake(long bytes)
-    {
-        var all = Interlocked.Add(ref _resultBytes, bytes);
-        if (all <= (_results?.Bytes ?? 0) || TryResize(ref _results, MemoryUse.Result, all))
-        {
-            return true;
-        }
-
-        Interlocked.Add(ref _resultBytes, -bytes);
-        return false;
-    }
+    public bool TryTake(long bytes) => AddResult(bytes) == Shortage.None;
 
     /// <summary>Adds memory for a result that is loaded already, and so cannot wait.</summary>
     /// <exception cref="RefusedException">It is not available.</exception>
     public void Take(long bytes)
     {
-        if (!TryTake(bytes))
+        if (AddResult(bytes) is not Shortage.None and var shortage)
         {
-            throw new RefusedException(FindRefusal(bytes) ?? Refusals.TooManyRequests);
+            // A response that is too large is sent in parts or read in pages, so the operator needs no warning.
+            var refusal = FindRefusal(bytes) ?? Refusals.TooManyRequests;
+            memory.Report(refusal == MemoryRefusals.ResponseTooLarge ? Shortage.TooLarge : shortage);
+            throw new RefusedException(refusal);
         }
     }
 
@@ -131,8 +121,9 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
     public void HoldResponse(long bytes)
     {
         var missing = bytes - Volatile.Read(ref _dataBytes);
-        if (missing > 0 && !TryResize(ref _response, MemoryUse.Message, (_response?.Bytes ?? 0) + missing))
+        if (missing > 0 && Resize(ref _response, MemoryUse.Message, (_response?.Bytes ?? 0) + missing) is not Shortage.None and var cause)
         {
+            memory.Report(cause);
             throw new RefusedException(MemoryRefusals.ResponseDropped);
         }
     }
@@ -156,12 +147,14 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
     public void OnWorking() => Volatile.Write(ref _progressAt, Working);
 
     /// <summary>Reserves the memory of something that waits for events. The caller disposes it.</summary>
+    /// <param name="bytes">The size.</param>
+    /// <param name="priorityMax">Limits the call's priority. The highest is kept for the locks of sessions that exist already.</param>
     /// <exception cref="RefusedException">It is not available.</exception>
-    public Reservation OpenWatch(long bytes)
+    public Reservation OpenWatch(long bytes, Priority priorityMax = Priority.High)
     {
         OnWaiting();
-        var watch = new Reservation(memory, MemoryUse.Watch, this);
-        return watch.TryResize(bytes) ? watch : throw new RefusedException(MemoryRefusals.TooManyWatches);
+        var watch = new Reservation(memory, MemoryUse.Watch, this, Priority < priorityMax ? Priority : priorityMax);
+        return watch.Require(bytes) is { } refusal ? throw new RefusedException(refusal) : watch;
     }
 
     /// <summary>Called when one of the call's reservations has changed its size.</summary>
@@ -197,8 +190,20 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
         : ResultBytes >= ClientMemory.LargeBytesMin ? MemoryRefusals.Busy
         : null;
 
-    private bool TryResize(ref Reservation? reservation, MemoryUse use, long bytes) =>
-        (reservation is null && bytes < ClientMemory.LargeBytesMin) || Get(ref reservation, use).TryResize(bytes);
+    private Shortage AddResult(long bytes)
+    {
+        var all = Interlocked.Add(ref _resultBytes, bytes);
+        var shortage = all <= (_results?.Bytes ?? 0) ? Shortage.None : Resize(ref _results, MemoryUse.Result, all);
+        if (shortage != Shortage.None)
+        {
+            Interlocked.Add(ref _resultBytes, -bytes);
+        }
+
+        return shortage;
+    }
+
+    private Shortage Resize(ref Reservation? reservation, MemoryUse use, long bytes) =>
+        reservation is null && bytes < ClientMemory.LargeBytesMin ? Shortage.None : Get(ref reservation, use).Resize(bytes);
 
     private Reservation Get(ref Reservation? reservation, MemoryUse use)
     {

@@ -11,12 +11,12 @@ namespace Coordination.Partitioning.Memory;
 /// and data (large requests and responses) are counted separately. Neither can take everything, so small requests still succeed when
 /// one of them is at its limit. Both share what sessions leave, and idle connections are closed before anything is refused. Thread-safe.
 /// </summary>
-/// <param name="measure">Returns the current capacity in bytes.</param>
+/// <param name="measure">Gets the reserved bytes, and returns the current capacity.</param>
 /// <param name="timeout">How long a call waits for memory.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Receives a warning about shortages.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle, and calls can outlive the node.")]
-internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout, TimeProvider time, ILogger logger)
+internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan timeout, TimeProvider time, ILogger logger)
 {
     /// <summary>Less data is a part of the memory of its call, and is not counted.</summary>
     public const int LargeBytesMin = 16 << 10;
@@ -30,9 +30,6 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     private const int MeasureIntervalMilliseconds = 100;
     private const int WarningIntervalMilliseconds = 60_000;
 
-    /// <summary>The load that <see cref="HasRoom"/> never refuses. It is enough for the largest put.</summary>
-    private const int UncheckedBytesMax = 8 << 20;
-
     private const int HeapDelaysMax = 4;
 
     /// <summary>The part of the capacity that sessions can take before the limits of all other uses are calculated.</summary>
@@ -42,20 +39,23 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
 
     private readonly ConcurrentDictionary<Reservation, CallMemory> _holders = new();
     private readonly SemaphoreSlim _turn = new(1);
+    private readonly long[] _warnAt = new long[(int)Shortage.Heap + 1];
     private TaskCompletionSource? _returned;
     private long _capacity;
     private long _measureAt;
-    private long _warnAt;
     private long _openBytes;
     private long _sessionBytes;
     private long _dataBytes;
     private long _bufferedBytes;
 
-    /// <summary>Gets a last check under load. It gets the reserved data and the growth, and returns whether they fit.</summary>
-    public Func<long, long, bool>? HasRoom { get; init; }
+    /// <summary>The data that calls hold while they wait for more.</summary>
+    private long _waitingBytes;
+
+    /// <summary>Gets a last check under load, which returns whether the measured heap has room for a claim.</summary>
+    public Func<MemoryLevels, Claim, bool>? HasRoom { get; init; }
 
     /// <summary>Gets the same check for a large log entry, which stays in memory after its call.</summary>
-    public Func<long, long, bool>? TryAddEntry { get; init; }
+    public Func<MemoryLevels, long, bool>? TryAddEntry { get; init; }
 
     public TimeProvider Time => time;
 
@@ -73,7 +73,7 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
             var now = Environment.TickCount64;
             if (now >= Volatile.Read(ref _measureAt))
             {
-                Volatile.Write(ref _capacity, measure());
+                Volatile.Write(ref _capacity, measure(UsedBytes));
                 Volatile.Write(ref _measureAt, now + MeasureIntervalMilliseconds);
             }
 
@@ -86,43 +86,30 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
 
     private long OpenAndSessionBytes => Volatile.Read(ref _openBytes) + Volatile.Read(ref _sessionBytes);
 
-    /// <summary>Gets what sessions leave. Calls must still work if the capacity has shrunk since the sessions began.</summary>
-    private long SharedCapacity => Math.Max(Capacity - Volatile.Read(ref _sessionBytes), Capacity / 8);
+    private MemoryLevels Levels =>
+        new(Capacity, Volatile.Read(ref _sessionBytes), Volatile.Read(ref _openBytes), Volatile.Read(ref _dataBytes));
 
-    /// <summary>Returns the size of all open things, or of all data, up to which a use is admitted.</summary>
-    public long LimitOf(MemoryUse use) => use switch
-    {
-        MemoryUse.Watch => SharedCapacity / 100 * 60,
-        MemoryUse.Lock => SharedCapacity / 100 * 67,
-        MemoryUse.Stream => SharedCapacity / 100 * 75,
-        MemoryUse.Call => SharedCapacity / 100 * 85,
-        MemoryUse.Result => Math.Max(0, SharedCapacity - Volatile.Read(ref _openBytes)) / 100 * 70,
-        MemoryUse.Message => Math.Max(0, SharedCapacity - Volatile.Read(ref _openBytes)) / 100 * 85,
-        _ => long.MaxValue,
-    };
+    /// <inheritdoc cref="MemoryLevels.LimitOf"/>
+    public long LimitOf(MemoryUse use) => Levels.LimitOf(use);
 
-    /// <summary>Takes memory until <see cref="Return"/> is called, or returns false.</summary>
-    /// <param name="use">What it is for.</param>
-    /// <param name="bytes">The size.</param>
-    /// <param name="spared">The memory that must stay available for the same use.</param>
-    public bool TryTake(MemoryUse use, long bytes, long spared = 0)
+    /// <summary>Takes memory until <see cref="Return"/> is called, or returns why it is not available.</summary>
+    public Shortage Take(in Claim claim)
     {
-        while (!TryTakeFree(use, bytes, spared))
+        while (true)
         {
-            // Data always have a part of their own, and wait for each other.
-            if (use >= MemoryUse.Copy)
+            // Large messages wait for each other, which needs no connection to be closed.
+            var shortage = TakeFree(claim);
+            if (shortage == Shortage.None || (claim.IsData && shortage != Shortage.Open))
             {
-                return false;
+                return shortage;
             }
 
-            if (!Connections.TryCloseIdle(SharedCapacity / SecuredConnectionBytes))
+            if (!Connections.TryCloseIdle(Levels.Shared / SecuredConnectionBytes))
             {
                 // Another thread may have just closed some.
-                return TryTakeFree(use, bytes, spared);
+                return TakeFree(claim);
             }
         }
-
-        return true;
     }
 
     /// <summary>Counts open things as a session until <see cref="EndSession"/>, or returns false and leaves them as they are.</summary>
@@ -163,29 +150,39 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     public async Task WaitAsync(Reservation reservation, long bytes, long ownBytes = 0)
     {
         using var late = new CancellationTokenSource(timeout, time);
+        Interlocked.Add(ref _waitingBytes, ownBytes);
         try
         {
             await _turn.WaitAsync(late.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            throw new RefusedException(Refusals.TooManyRequests);
+            Interlocked.Add(ref _waitingBytes, -ownBytes);
+            throw Refuse(MemoryUse.Result, Shortage.Data);
         }
 
         try
         {
-            var checksAlone = 0;
+            var (checksAlone, shortage) = (0, Shortage.Data);
             while (!late.IsCancellationRequested)
             {
                 var returned = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 Interlocked.Exchange(ref _returned, returned);
-                if (reservation.TryResize(Math.Min(bytes, LimitOf(MemoryUse.Result))))
+                var (data, waiting) = (Volatile.Read(ref _dataBytes), Volatile.Read(ref _waitingBytes));
+                shortage = reservation.Resize(Math.Min(bytes, LimitOf(MemoryUse.Result)));
+                if (shortage == Shortage.None)
                 {
                     return;
                 }
 
+                // If the calls behind this one have all other data, none would ever be returned.
+                if (data > ownBytes && data <= waiting)
+                {
+                    break;
+                }
+
                 // If no other call has data, the heap itself has no room. A client that reads pages can then ask for less.
-                checksAlone = Volatile.Read(ref _dataBytes) <= ownBytes ? checksAlone + 1 : 0;
+                checksAlone = data <= ownBytes ? checksAlone + 1 : 0;
                 if (checksAlone > HeapDelaysMax)
                 {
                     throw new RefusedException(MemoryRefusals.ResponseTooLarge);
@@ -194,10 +191,11 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
                 await returned.Task.WaitAsync(StallCheckInterval, time, late.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            throw new RefusedException(Refusals.TooManyRequests);
+            throw Refuse(MemoryUse.Result, shortage);
         }
         finally
         {
+            Interlocked.Add(ref _waitingBytes, -ownBytes);
             _turn.Release();
         }
     }
@@ -208,20 +206,32 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
     /// </summary>
     public async ValueTask WaitForEntryAsync(long bytes)
     {
-        for (var i = 0; i < HeapDelaysMax && TryAddEntry?.Invoke(Volatile.Read(ref _dataBytes), bytes) == false; i++)
+        for (var i = 0; i < HeapDelaysMax && TryAddEntry?.Invoke(Levels, bytes) == false; i++)
         {
-            ReportShortage();
+            Report(Shortage.Heap);
             await Task.Delay(StallCheckInterval, time).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Logs that memory was not available, at most once a minute.</summary>
-    public void ReportShortage()
+    /// <summary>Logs a shortage, and returns the exception for the refused call.</summary>
+    public RefusedException Refuse(MemoryUse use, Shortage shortage) => new(Explain(use, shortage));
+
+    /// <summary>Logs a shortage, and returns its refusal.</summary>
+    public Refusal Explain(MemoryUse use, Shortage shortage)
     {
-        var (now, due) = (Environment.TickCount64, Volatile.Read(ref _warnAt));
-        if (now >= due && Interlocked.CompareExchange(ref _warnAt, now + WarningIntervalMilliseconds, due) == due)
+        Report(shortage);
+        return MemoryRefusals.Of(use, shortage);
+    }
+
+    /// <summary>Logs that a client is affected, at most once a minute for each cause. An oversized message is no shortage.</summary>
+    public void Report(Shortage shortage)
+    {
+        ref var warnAt = ref _warnAt[(int)shortage];
+        var (now, due) = (Environment.TickCount64, Volatile.Read(ref warnAt));
+        if (shortage > Shortage.TooLarge && now >= due
+            && Interlocked.CompareExchange(ref warnAt, now + WarningIntervalMilliseconds, due) == due)
         {
-            LogShortage(logger, Capacity, OpenAndSessionBytes, Volatile.Read(ref _dataBytes));
+            LogShortage(logger, MemoryRefusals.CauseOf(shortage), Capacity, OpenAndSessionBytes, Volatile.Read(ref _dataBytes));
         }
     }
 
@@ -245,45 +255,33 @@ internal sealed partial class ClientMemory(Func<long> measure, TimeSpan timeout,
         }
     }
 
-    private bool TryTakeFree(MemoryUse use, long bytes, long spared)
+    private Shortage TakeFree(in Claim claim)
     {
-        var limit = LimitOf(use) - spared;
-        if (use < MemoryUse.Copy)
+        var levels = Levels;
+        var shortage = levels.Decide(claim);
+        if (shortage == Shortage.None && HasRoom is not null && levels.NeedsHeapCheck(claim) && !HasRoom(levels, claim))
         {
-            // Calls can exceed the capacity a little, so that data and watches together do not lock them out.
-            var shared = SharedCapacity;
-            limit = Math.Min(limit, shared - Volatile.Read(ref _dataBytes) + (use == MemoryUse.Watch ? 0 : shared / 16));
+            return Shortage.Heap;
         }
 
-        if (HasRoom is not null && !FitsHeap(use, bytes, limit, spared))
+        while (shortage == Shortage.None)
         {
-            return false;
-        }
-
-        ref var used = ref use >= MemoryUse.Result ? ref _dataBytes : ref _openBytes;
-        for (var seen = Volatile.Read(ref used); bytes <= limit - seen; seen = Volatile.Read(ref used))
-        {
-            if (Interlocked.CompareExchange(ref used, seen + bytes, seen) == seen)
+            var seen = claim.IsData ? levels.Data : levels.Open;
+            if (Interlocked.CompareExchange(ref claim.IsData ? ref _dataBytes : ref _openBytes, seen + claim.Bytes, seen) == seen)
             {
-                HeapTrimmer.Current?.OnAllocating(bytes);
-                return true;
+                HeapTrimmer.Current?.OnAllocating(claim.Bytes);
+                break;
             }
+
+            levels = Levels;
+            shortage = levels.Decide(claim);
         }
 
-        return false;
-    }
-
-    /// <summary>Applies <see cref="HasRoom"/> to much data, to many watches, and to a connection with many calls.</summary>
-    private bool FitsHeap(MemoryUse use, long bytes, long limit, long spared)
-    {
-        var (open, data) = (Volatile.Read(ref _openBytes), Volatile.Read(ref _dataBytes));
-        var all = bytes + (use >= MemoryUse.Result ? data : open);
-        var load = use is <= MemoryUse.Lock or >= MemoryUse.Result ? all : 2 * spared;
-        return load <= UncheckedBytesMax || (all <= limit && HasRoom!(data, bytes));
+        return shortage;
     }
 
     [LoggerMessage(8402, LogLevel.Warning,
-        "delaying or refusing clients for lack of memory: of {Capacity} bytes, connections and watches take {OpenBytes}, and large "
-        + "messages {DataBytes}. Look for leaked watches and reads without a limit, or give the member more memory")]
-    private static partial void LogShortage(ILogger logger, long capacity, long openBytes, long dataBytes);
+        "delaying or refusing clients for lack of memory: {Cause}. Of {Capacity} bytes, connections and watches take {OpenBytes}, and "
+        + "large messages {DataBytes}. Look for leaked watches and reads without a limit, or give the member more memory")]
+    private static partial void LogShortage(ILogger logger, string cause, long capacity, long openBytes, long dataBytes);
 }

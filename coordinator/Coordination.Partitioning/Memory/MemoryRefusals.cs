@@ -5,16 +5,15 @@ namespace Coordination.Partitioning.Memory;
 /// <summary>The refusals for lack of <see cref="ClientMemory"/>. They are not etcd's, which would run out of memory.</summary>
 internal static class MemoryRefusals
 {
-    public static readonly Refusal TooManyWatches = new(
-        RefusalKind.ResourceExhausted,
-        "coordination: this member has no memory for more watches and waiting calls; close unused ones, or give it more memory");
+    /// <summary>The .NET client recognizes this text, and watches at another member.</summary>
+    private const string NoWatches = "coordination: this member has no memory for more watches and waiting calls";
 
     public static readonly Refusal CopyTooLarge = new(
         RefusalKind.ResourceExhausted,
         "coordination: this member has no memory for a copy of the watched keys; watch fewer keys, or give it more memory");
 
     public static readonly Refusal Busy = new(
-        RefusalKind.ResourceExhausted, "coordination: other large responses use the memory of this member; retry later");
+        RefusalKind.Unavailable, "coordination: other large responses use the memory of this member; retry later");
 
     public static readonly Refusal ResponseDropped = new(
         RefusalKind.Unavailable, "coordination: the request was executed, but this member has no memory for its response now");
@@ -29,4 +28,27 @@ internal static class MemoryRefusals
     public static readonly Refusal ResponseTooLarge = new(
         RefusalKind.ResourceExhausted,
         "coordination: the response is too large for the memory of this member; read the keys in pages with a limit, sorted only by key");
+
+    /// <summary>
+    /// Returns the refusal for a shortage. Clients retry etcd's "too many requests" only with that exact text, so its cause is in the log.
+    /// </summary>
+    public static Refusal Of(MemoryUse use, Shortage shortage) => (use, shortage) switch
+    {
+        (MemoryUse.Watch, Shortage.Open) => new(RefusalKind.ResourceExhausted, $"{NoWatches}; close unused ones, or give it more memory"),
+        (MemoryUse.Watch, Shortage.Share) => new(RefusalKind.ResourceExhausted, $"{NoWatches}: {CauseOf(shortage)}; close unused ones"),
+        (MemoryUse.Watch, _) => new(RefusalKind.Unavailable, $"{NoWatches}: {CauseOf(shortage)}; retry later"),
+        (MemoryUse.Message, Shortage.TooLarge) => RequestTooLarge,
+        (MemoryUse.Result, Shortage.TooLarge) => ResponseTooLarge,
+        _ => Refusals.TooManyRequests,
+    };
+
+    public static string CauseOf(Shortage shortage) => shortage switch
+    {
+        Shortage.Open => "too many connections, calls and watches are open",
+        Shortage.Data => "large requests and responses are in progress",
+        Shortage.Share => "the connection or application has used up its share",
+        Shortage.Backlog => "the connection has too many unread responses",
+        Shortage.Heap => "the heap of the process is nearly full",
+        _ => "the message is too large",
+    };
 }

@@ -1,18 +1,15 @@
 namespace Coordination.Partitioning.Memory;
 
-/// <summary>What <see cref="ClientMemory"/> is reserved for. A shortage refuses the less important uses first.</summary>
+/// <summary>What <see cref="ClientMemory"/> is reserved for. The longer a use lasts, the earlier it is refused.</summary>
 internal enum MemoryUse
 {
-    /// <summary>A watch, or a call that waits.</summary>
+    /// <summary>A watch, a call that waits, or the locks and registrations of a session.</summary>
     Watch,
-
-    /// <summary>The locks and registrations of a session, which would end without this memory.</summary>
-    Lock,
 
     /// <summary>A connection, or a call that can stay open, such as a stream of lease renewals.</summary>
     Stream,
 
-    /// <summary>A unary gRPC call.</summary>
+    /// <summary>A unary call.</summary>
     Call,
 
     /// <summary>The member's own copy of a prefix. It has its own limit, and is never refused.</summary>

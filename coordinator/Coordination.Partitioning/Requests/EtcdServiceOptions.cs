@@ -30,11 +30,6 @@ internal sealed record EtcdServiceOptions
     /// </summary>
     public long PendingRequestBytesMax { get; init; } = long.MaxValue;
 
-    /// <summary>
-    /// Gets the maximum size of large messages that have not arrived completely. Further ones are rejected. The default is no limit.
-    /// </summary>
-    public long ArrivingRequestBytesMax { get; init; } = long.MaxValue;
-
     /// <summary>Size in bytes from which on the store refuses to grow (<c>--quota-backend-bytes</c>); null for never.</summary>
     public long? QuotaBytes { get; init; } = QuotaBytesDefault;
 

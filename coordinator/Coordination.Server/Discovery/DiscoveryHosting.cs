@@ -21,7 +21,7 @@ internal static class DiscoveryHosting
             var gate = provider.GetRequiredService<OverloadGate>();
             return new HttpGuard(
                 next => connection => ConnectionMemory.ServeAsync(memory, connection, next),
-                next => http => HttpAdmission.ServeAsync(memory, gate, http, next),
+                (kind, http, next) => HttpAdmission.ServeAsync(memory, gate, PolicyOf(kind), http, next),
                 HttpAdmission.ReserveResponse, HttpAdmission.ReserveWait);
         });
         services.AddSingleton<RegistryHost>();
@@ -53,4 +53,11 @@ internal static class DiscoveryHosting
         ];
         return parts.Where(static part => part.Count > 0).Select(static part => part.Flag);
     }
+
+    private static CallPolicy PolicyOf(RouteKind kind) => kind switch
+    {
+        RouteKind.Renewal => CallPolicies.ConsulRenewal,
+        RouteKind.Values => CallPolicies.ConsulValues,
+        _ => CallPolicies.Discovery,
+    };
 }

@@ -1,3 +1,4 @@
+using Coordination.Api.Admission;
 using Coordination.Api.Local;
 using Coordination.Client;
 using Coordination.Partitioning.Memory;
@@ -60,7 +61,7 @@ internal sealed partial class RegistryLimit(ClientMemory memory, ILogger logger)
 
     public void Dispose() => _copy.Dispose();
 
-    private static long LargeBytesOf(KeyValue key) => FeedMemory.SizeOf(key) is >= LargeBytesMin and var bytes ? bytes : 0;
+    private static long LargeBytesOf(KeyValue key) => Cost.OfCopy(key) is >= LargeBytesMin and var bytes ? bytes : 0;
 
     [LoggerMessage(8401, LogLevel.Error,
         "the registry does not fit into its {Bytes} bytes on this member, so DNS, lists, health checks and Consul's API omit instances. "

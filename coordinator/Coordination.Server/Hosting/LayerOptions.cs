@@ -91,7 +91,6 @@ internal static class LayerOptions
             IsWitness = directory.Identity.IsWitness,
             SelfCompactionAge = options.AutoCompaction.CompactsWhenFull ? options.AutoCompaction.KeptWhenFull : null,
             PendingRequestBytesMax = requests,
-            ArrivingRequestBytesMax = 2 * requests,
 
             // A cluster that chooses its members itself has its own limit, and exceeds it while it replaces a voter.
             VotersMax = options.Elastic is null ? options.VotersMax : int.MaxValue,
@@ -101,18 +100,24 @@ internal static class LayerOptions
         };
     }
 
-    /// <summary>Creates the memory for clients, which shrinks as the keys grow.</summary>
+    /// <summary>Creates the memory for clients, which shrinks as the keys and a hosting application grow.</summary>
     public static ClientMemory CreateClientMemory(NodeOptions options, PartitionHost store, ILoggerFactory loggers)
     {
-        var bytesMin = new MemoryShares(AvailableMemory).Results;
-        var heap = AvailableMemory <= HeapCheck.HeapBytesMax ? new HeapCheck(AvailableMemory) : null;
-        return new ClientMemory(
-            () => Math.Max(bytesMin, store.SpareMemoryBytes), options.Api.RequestTimeout, options.TimeProvider,
-            loggers.CreateLogger<ClientMemory>())
+        var available = AvailableMemory;
+        var heap = available <= HeapCheck.HeapBytesMax ? HeapCheck.ForProcess(available) : null;
+        var host = MemoryLimit.IsOwnProcess ? null : HostHeap.ForProcess();
+        return new ClientMemory(Measure, options.Api.RequestTimeout, options.TimeProvider, loggers.CreateLogger<ClientMemory>())
         {
             HasRoom = heap is null ? null : heap.TryAddReservation,
             TryAddEntry = heap is null ? null : heap.TryAddEntry,
         };
+
+        long Measure(long reserved)
+        {
+            // The shares for caches and logs may be unused yet, so they explain nothing of the heap.
+            var hostBytes = host?.Measure(store.StateMemoryBytes + reserved) ?? 0;
+            return Math.Max(new MemoryShares(available).Results, store.SpareMemoryBytes - hostBytes);
+        }
     }
 
     /// <summary>Returns the limits for the connections of clients.</summary>

@@ -30,9 +30,13 @@ internal static partial class MemoryLimit
     /// <summary>Keeps the timer until the process ends.</summary>
     private static Timer? _trimming;
 
+    /// <summary>Gets a value that indicates whether the process is a server, and not an application that hosts a node.</summary>
+    public static bool IsOwnProcess { get; private set; }
+
     /// <summary>Sets the limit; 0 for that of the container, if there is one.</summary>
     public static void Set(long bytes)
     {
+        IsOwnProcess = true;
         if (Find(bytes, FindContainerHeap()) is not { } limit)
         {
             return;

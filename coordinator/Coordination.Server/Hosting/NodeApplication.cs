@@ -33,8 +33,9 @@ internal static class NodeApplication
         application.Use(next => context => application.Services.GetRequiredService<BrowserAccess>().InvokeAsync(context, next));
         var memory = application.Services.GetRequiredService<ClientMemory>();
         var gate = application.Services.GetRequiredService<OverloadGate>();
-        application.Use(next => http => ClientPort.Has(http) ? HttpAdmission.ServeAsync(memory, gate, http, next) : next(http));
         application.UseRouting();
+        application.Use(next => http =>
+            ClientPort.Has(http) ? HttpAdmission.ServeAsync(memory, gate, HttpAdmission.PolicyOf(http), http, next) : next(http));
         application.MapHttpEndpoints();
         application.MapApi();
         application.MapV2();

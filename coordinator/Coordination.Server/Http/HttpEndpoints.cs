@@ -1,4 +1,5 @@
 using Coordination.Api;
+using Coordination.Api.Admission;
 using Coordination.Partitioning.Members;
 using Coordination.Replication;
 
@@ -17,15 +18,15 @@ internal static class HttpEndpoints
         var health = services.GetRequiredService<NodeHealth>();
         var metrics = services.GetRequiredService<HealthMetrics>();
         var members = services.GetRequiredService<ClusterMembers>();
-        endpoints.MapGet("/version", context => AnswerVersionAsync(context, members));
-        endpoints.MapGet(HealthEndpoint.Path, services.GetRequiredService<HealthEndpoint>().AnswerAsync);
+        endpoints.MapGet("/version", context => AnswerVersionAsync(context, members)).WithMetadata(CallPolicies.Metrics);
+        endpoints.MapGet(HealthEndpoint.Path, services.GetRequiredService<HealthEndpoint>().AnswerAsync).WithMetadata(CallPolicies.Probe);
         ProbeEndpoint.Live(health, metrics).Map(endpoints);
         ProbeEndpoint.Ready(health, metrics).Map(endpoints);
         var replica = services.GetRequiredService<PartitionReplica>();
         var options = services.GetRequiredService<NodeOptions>();
         endpoints.Map(DebugVariables.Path, context => DebugVariables.AnswerAsync(context, replica, options));
         var exporter = services.GetRequiredService<PrometheusExporter>();
-        endpoints.MapGet("/metrics", context => AnswerMetricsAsync(context, exporter));
+        endpoints.MapGet("/metrics", context => AnswerMetricsAsync(context, exporter)).WithMetadata(CallPolicies.Metrics);
         endpoints.MapGet(HistoryEndpoint.Path, services.GetRequiredService<HistoryEndpoint>().AnswerAsync);
     }
 

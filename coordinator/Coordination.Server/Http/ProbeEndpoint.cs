@@ -1,4 +1,5 @@
 using System.Text;
+using Coordination.Api.Admission;
 
 namespace Coordination.Server.Http;
 
@@ -26,10 +27,10 @@ internal sealed class ProbeEndpoint(string name, IReadOnlyList<ProbeCheck> check
     /// <summary>Maps the endpoint and its checks.</summary>
     public void Map(IEndpointRouteBuilder endpoints)
     {
-        endpoints.MapGet($"/{name}", context => AnswerAsync(context, Included(context)));
+        endpoints.MapGet($"/{name}", context => AnswerAsync(context, Included(context))).WithMetadata(CallPolicies.Probe);
         foreach (var check in checks)
         {
-            endpoints.MapGet($"/{name}/{check.Name}", context => AnswerAsync(context, [check]));
+            endpoints.MapGet($"/{name}/{check.Name}", context => AnswerAsync(context, [check])).WithMetadata(CallPolicies.Probe);
         }
     }
 

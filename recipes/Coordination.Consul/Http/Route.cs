@@ -9,11 +9,15 @@ internal sealed record Route(string Method, string Path, Func<ConsulRequest, Tas
     /// <summary>Gets a value that indicates whether python-consul 0.7 sends this write with GET, as Consul allowed before 1.0.</summary>
     public bool HasOldGet { get; private init; }
 
+    public RouteKind Kind { get; init; }
+
     public static Route Get(string path, Func<ConsulRequest, Task<Reply>> handle) => new(HttpMethods.Get, path, handle);
 
     public static Route Put(string path, Func<ConsulRequest, Task<Reply>> handle) => new(HttpMethods.Put, path, handle);
 
     public static Route PutOrOldGet(string path, Func<ConsulRequest, Task<Reply>> handle) => Put(path, handle) with { HasOldGet = true };
+
+    public Route AsRenewal() => this with { Kind = RouteKind.Renewal };
 
     public bool Matches(string path) => Path.EndsWith('/') ? path.StartsWith(Path, StringComparison.Ordinal) : path == Path;
 

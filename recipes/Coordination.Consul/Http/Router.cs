@@ -40,13 +40,22 @@ internal sealed partial class Router(Route[] routes, RemoteDatacenter[] datacent
         await WriteAsync(http.Response, reply);
     }
 
-    private async Task<Reply> HandleAsync(HttpContext http)
+    public RouteKind KindOf(HttpContext http) => FindMethods(PathOf(http))?[0].Kind ?? RouteKind.Records;
+
+    private static string PathOf(HttpContext http)
     {
         // The path of the request object has lost "%2F", "." and "..", which keys and ids can have.
         var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         var full = target.StartsWith('/') ? Uri.UnescapeDataString(target.Split('?', 2)[0]) : http.Request.Path.Value ?? string.Empty;
-        var path = full.StartsWith(Root, StringComparison.Ordinal) ? full[Root.Length..] : string.Empty;
-        var methods = Array.Find(_paths, methods => methods[0].Matches(path)) ?? throw LeftOutRoutes.Refuse(path);
+        return full.StartsWith(Root, StringComparison.Ordinal) ? full[Root.Length..] : string.Empty;
+    }
+
+    private Route[]? FindMethods(string path) => Array.Find(_paths, methods => methods[0].Matches(path));
+
+    private async Task<Reply> HandleAsync(HttpContext http)
+    {
+        var path = PathOf(http);
+        var methods = FindMethods(path) ?? throw LeftOutRoutes.Refuse(path);
         if (Array.Find(methods, route => route.Accepts(http.Request)) is not { } found)
         {
             http.Response.Headers.Allow = string.Join(',', methods.Select(static route => route.Method));

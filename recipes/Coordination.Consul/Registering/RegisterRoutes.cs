@@ -17,10 +17,10 @@ internal sealed class RegisterRoutes(CatalogCopy catalog, AgentNode agent, Consu
     [
         Route.Put("agent/service/register", RegisterAsync), Route.PutOrOldGet("agent/service/deregister/", DeregisterAsync),
         Route.Put("agent/service/maintenance/", SetMaintenanceAsync), Route.Put("agent/check/register", RegisterCheckAsync),
-        Route.PutOrOldGet("agent/check/deregister/", DeregisterCheckAsync), Route.Put("agent/check/update/", UpdateAsync),
-        Route.PutOrOldGet("agent/check/pass/", request => ReportAsync(request, InstanceHealth.Passing, request.Find("note"))),
-        Route.PutOrOldGet("agent/check/warn/", request => ReportAsync(request, InstanceHealth.Warning, request.Find("note"))),
-        Route.PutOrOldGet("agent/check/fail/", request => ReportAsync(request, InstanceHealth.Critical, request.Find("note"))),
+        Route.PutOrOldGet("agent/check/deregister/", DeregisterCheckAsync), Route.Put("agent/check/update/", UpdateAsync).AsRenewal(),
+        Route.PutOrOldGet("agent/check/pass/", request => ReportAsync(request, InstanceHealth.Passing, request.Find("note"))).AsRenewal(),
+        Route.PutOrOldGet("agent/check/warn/", request => ReportAsync(request, InstanceHealth.Warning, request.Find("note"))).AsRenewal(),
+        Route.PutOrOldGet("agent/check/fail/", request => ReportAsync(request, InstanceHealth.Critical, request.Find("note"))).AsRenewal(),
     ];
 
     private async Task<Reply> RegisterAsync(ConsulRequest request)

@@ -5,7 +5,8 @@ internal sealed class SessionRoutes(SessionStore sessions, string node)
 {
     public Route[] All =>
     [
-        Route.Put("session/create", CreateAsync), Route.Put("session/renew/", RenewAsync), Route.Put("session/destroy/", DestroyAsync),
+        Route.Put("session/create", CreateAsync), Route.Put("session/renew/", RenewAsync).AsRenewal(),
+        Route.Put("session/destroy/", DestroyAsync),
         Route.Get("session/info/", GetAsync), Route.Get("session/list", request => ListAsync(request, null)),
         Route.Get("session/node/", request => ListAsync(request, request.RequireName("node name"))),
     ];

@@ -12,7 +12,7 @@ public sealed class ClientConnectionsTests
     private readonly FakeTimeProvider _time = new();
     private readonly ClientMemory _memory;
 
-    public ClientConnectionsTests() => _memory = new ClientMemory(static () => Capacity, TimeSpan.Zero, _time, NullLogger.Instance);
+    public ClientConnectionsTests() => _memory = new ClientMemory(static _ => Capacity, TimeSpan.Zero, _time, NullLogger.Instance);
 
     [Fact]
     public void A_watch_closes_the_connections_that_have_been_idle_longest_and_no_busy_one()
@@ -20,7 +20,7 @@ public sealed class ClientConnectionsTests
         var all = Enumerable.Range(0, 2_400).Select(number => Open(number % 2 == 0 ? null : number)).ToList();
         Assert.DoesNotContain(all, static connection => connection.IsClosed);
 
-        Assert.True(_memory.TryTake(MemoryUse.Watch, Bytes));
+        Assert.True(TryTake(MemoryUse.Watch, Bytes));
 
         var closed = all.Where(static connection => connection.IsClosed).ToList();
         Assert.InRange(closed.Count, 481, 600);
@@ -37,7 +37,7 @@ public sealed class ClientConnectionsTests
         var recent = Open(_time.GetTimestamp());
         strangers.Append(recent).ToList().ForEach(static connection => connection.HasCaller = false);
 
-        Assert.True(_memory.TryTake(MemoryUse.Watch, Bytes));
+        Assert.True(TryTake(MemoryUse.Watch, Bytes));
 
         Assert.Contains(strangers, static connection => connection.IsClosed);
         Assert.DoesNotContain([.. known, recent], static connection => connection.IsClosed);
@@ -48,8 +48,8 @@ public sealed class ClientConnectionsTests
     {
         var all = Enumerable.Range(0, 400).Select(number => Open(number)).ToList();
 
-        Assert.Contains(Enumerable.Range(0, 3_200), _ => !_memory.TryTake(MemoryUse.Watch, Bytes));
-        Assert.False(_memory.TryTake(MemoryUse.Result, Capacity));
+        Assert.Contains(Enumerable.Range(0, 3_200), _ => !TryTake(MemoryUse.Watch, Bytes));
+        Assert.False(TryTake(MemoryUse.Result, Capacity));
 
         Assert.DoesNotContain(all, static connection => connection.IsClosed);
     }
@@ -58,22 +58,34 @@ public sealed class ClientConnectionsTests
     public void Sessions_leave_memory_for_every_other_use_and_return_theirs()
     {
         var sessions = 0;
-        while (_memory.TryTake(MemoryUse.Stream, Bytes) && _memory.TryBeginSession(Bytes))
+        while (TryTake(MemoryUse.Stream, Bytes) && _memory.TryBeginSession(Bytes))
         {
             sessions++;
         }
 
         Assert.Equal(2_240, sessions);
-        Assert.True(_memory.TryTake(MemoryUse.Watch, Capacity / 10) && _memory.TryTake(MemoryUse.Result, Capacity / 10));
+        Assert.True(TryTake(MemoryUse.Watch, Capacity / 10) && TryTake(MemoryUse.Result, Capacity / 10));
         _memory.EndSession((long)sessions * Bytes);
         _memory.Return(MemoryUse.Stream, (sessions + 1L) * Bytes);
         Assert.Equal(Capacity / 5, _memory.UsedBytes);
     }
 
+    [Fact]
+    public void A_read_closes_the_idle_connections_that_are_in_its_way_unless_it_can_never_fit()
+    {
+        var all = Enumerable.Range(0, 2_400).Select(number => Open(number)).ToList();
+
+        Assert.False(TryTake(MemoryUse.Result, Capacity));
+        Assert.DoesNotContain(all, static connection => connection.IsClosed);
+        Assert.True(TryTake(MemoryUse.Result, Capacity / 3));
+    }
+
+    private bool TryTake(MemoryUse use, long bytes) => _memory.Take(new(use, bytes)) == Shortage.None;
+
     private Connection Open(long? idleSince)
     {
         var connection = new Connection(_memory, idleSince);
-        Assert.True(_memory.TryTake(MemoryUse.Stream, Bytes));
+        Assert.True(TryTake(MemoryUse.Stream, Bytes));
         _memory.Connections.Add(connection);
         return connection;
     }

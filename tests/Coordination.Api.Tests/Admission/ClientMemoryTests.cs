@@ -6,7 +6,6 @@ using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.V1;
 using Grpc.Core;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -21,7 +20,7 @@ public sealed class ClientMemoryTests
     private readonly FakeTimeProvider _time = new();
     private readonly ClientMemory _memory;
 
-    public ClientMemoryTests() => _memory = new ClientMemory(static () => 100 * Megabyte, Timeout, _time, NullLogger.Instance);
+    public ClientMemoryTests() => _memory = new ClientMemory(static _ => 100 * Megabyte, Timeout, _time, NullLogger.Instance);
 
     [Fact]
     public async Task A_large_read_waits_for_the_end_of_another_and_a_small_one_does_not()
@@ -52,7 +51,7 @@ public sealed class ClientMemoryTests
         await Assert.ThrowsAsync<IOException>(
             () => service.WatchAsync(new() { Name = "large" }, stream, TestContext.Current.CancellationToken));
 
-        Assert.Equal(DocumentBytes - HttpAdmission.RecipeWaitBytes, stream.UsedBytesAtWrite);
+        Assert.Equal(DocumentBytes - Cost.RecipeWaitBytes, stream.UsedBytesAtWrite);
         Assert.Equal(0, _memory.UsedBytes);
     }
 
@@ -60,7 +59,7 @@ public sealed class ClientMemoryTests
     public void The_calls_of_an_application_leave_memory_for_the_watches_of_others()
     {
         var shop = new ApplicationAccount("shop", NullLogger.Instance);
-        using HttpCallMemory first = new(_memory, 1, new FeatureCollection()), second = new(_memory, 1, new FeatureCollection());
+        using Ticket first = new(_memory, CallPolicies.V2, Entrance.Http), second = new(_memory, CallPolicies.V2, Entrance.Http);
         using var other = Holding(0);
         using (first.OpenWatch(30 * Megabyte))
         {
@@ -119,6 +118,22 @@ public sealed class ClientMemoryTests
     }
 
     [Fact]
+    public async Task Large_requests_that_leave_no_memory_for_their_results_do_not_all_time_out()
+    {
+        using Call first = Holding(0), second = Holding(0);
+        first.HoldRequest(40 * Megabyte);
+        second.HoldRequest(40 * Megabyte);
+        var (refused, served) = (first.TakeAsync(Megabyte).AsTask(), second.TakeAsync(Megabyte).AsTask());
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        var limited = refused.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        Assert.Equal(Refusals.TooManyRequests, (await Assert.ThrowsAsync<RefusedException>(() => limited)).Refusal);
+        first.Dispose();
+        await served;
+    }
+
+    [Fact]
     public void Only_a_stalled_call_is_aborted_and_only_when_its_memory_is_needed()
     {
         using var stalled = Holding(10);
@@ -144,8 +159,8 @@ public sealed class ClientMemoryTests
         using var watches = leaking.OpenWatch(_memory.LimitOf(MemoryUse.Watch));
 
         Assert.Throws<RefusedException>(() => leaking.OpenWatch(1));
-        Assert.True(_memory.TryTake(MemoryUse.Result, 20 * Megabyte));
-        Assert.True(_memory.TryTake(MemoryUse.Stream, Megabyte));
+        Assert.Equal(Shortage.None, _memory.Take(new(MemoryUse.Result, 20 * Megabyte)));
+        Assert.Equal(Shortage.None, _memory.Take(new(MemoryUse.Stream, Megabyte)));
     }
 
     [Fact]

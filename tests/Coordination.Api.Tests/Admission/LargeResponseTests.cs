@@ -28,7 +28,7 @@ public sealed class LargeResponseTests(SharedCluster shared)
 
         var expected = range.ToByteArray();
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
-        using var call = new CallMemory(new ClientMemory(static () => 0, TimeSpan.Zero, TimeProvider.System, NullLogger.Instance), 1);
+        using var call = new CallMemory(new ClientMemory(static _ => 0, TimeSpan.Zero, TimeProvider.System, NullLogger.Instance), 1);
         var writing = new LargeResponseWriter(pipe.Writer, call).WriteAsync(range, expected.Length);
         List<byte> sent = [];
         while (sent.Count < expected.Length)
@@ -57,8 +57,9 @@ public sealed class LargeResponseTests(SharedCluster shared)
         Assert.Equal(put.Value, PartitionCallCodec.Decode(await AskAsync(), RangeResponse.Parser).Kvs[0].Value);
         await Eventually.Holds(() => memory.UsedBytes < put.Value.Length);
 
+        // With a margin, because the capacity follows the heap of this process.
         using var others = new Reservation(memory, MemoryUse.Message);
-        Assert.True(others.TryResize(memory.LimitOf(MemoryUse.Result)));
+        Assert.True(others.TryResize(memory.LimitOf(MemoryUse.Result) / 10 * 11));
         Assert.Equal(PartitionCallCodec.Answer(Partitioning.Requests.Refusals.TooManyRequests), (await AskAsync()).ToArray());
 
         Task<ReadOnlyMemory<byte>> AskAsync() => Eventually.Returns(

@@ -1,8 +1,7 @@
 using System.Threading.Channels;
 using Coordination.Api.Admission;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -52,8 +51,8 @@ public sealed class OverloadGateTests
     public async Task A_quiet_client_overtakes_a_flood()
     {
         Overload();
-        var flood = Enumerable.Range(0, 100).Select(_ => _gate.WaitAsync(client: 1, Token)).ToList();
-        var quiet = _gate.WaitAsync(client: 2, Token);
+        var flood = Enumerable.Range(0, 100).Select(_ => _gate.WaitAsync(client: 1, Priority.Normal, Token)).ToList();
+        var quiet = _gate.WaitAsync(client: 2, Priority.Normal, Token);
 
         await EndRound(milliseconds: 0);
 
@@ -65,7 +64,7 @@ public sealed class OverloadGateTests
     public async Task Aborted_calls_are_refused_and_use_no_quota()
     {
         Overload();
-        var aborted = _gate.WaitAsync(client: 1, new CancellationToken(canceled: true));
+        var aborted = _gate.WaitAsync(client: 1, Priority.Normal, new CancellationToken(canceled: true));
 
         await EndRound(milliseconds: 0);
 
@@ -77,7 +76,7 @@ public sealed class OverloadGateTests
     public async Task A_failed_round_opens_the_gate()
     {
         Overload();
-        var waiting = _gate.WaitAsync(client: 1, Token);
+        var waiting = _gate.WaitAsync(client: 1, Priority.Normal, Token);
 
         (await _rounds.Reader.ReadAsync(Token)).SetException(new InsufficientMemoryException());
 
@@ -85,26 +84,35 @@ public sealed class OverloadGateTests
         Assert.Equal(1000, Enter(1000));
     }
 
+    [Fact]
+    public async Task A_release_overtakes_the_lists_of_its_own_client()
+    {
+        Overload();
+        var lists = Enumerable.Range(0, 100).Select(_ => _gate.WaitAsync(client: 1, Priority.Bulk, Token)).ToList();
+        var release = _gate.WaitAsync(client: 1, Priority.High, Token);
+
+        await EndRound(milliseconds: 0);
+
+        await Task.WhenAll([release, .. lists[..(QuotaMin - 1)]]).WaitAsync(TimeSpan.FromMinutes(1), Token);
+    }
+
     [Theory]
     [InlineData("/etcdserverpb.Lease/LeaseKeepAlive", false)]
     [InlineData("/coordination.v1.LockStreams/Attach", false)]
     [InlineData("/coordination.v1.Services/Heartbeat", false)]
-    [InlineData("/v1/sessions/7/renew", false)]
-    [InlineData("/v1/session/renew/7", false)]
-    [InlineData("/v1/services/web/instances/1/heartbeat", false)]
-    [InlineData("/livez", false)]
-    [InlineData("/readyz/linearizable_read", false)]
+    [InlineData("/coordination.v1.Sessions/RenewSession", false)]
+    [InlineData("/coordination.v1.Queues/Extend", false)]
     [InlineData("/grpc.health.v1.Health/Check", false)]
-    [InlineData("/v1/kv/a/renew", true)]
     [InlineData("/etcdserverpb.KV/Txn", true)]
-    [InlineData("/v1/health/service/web", true)]
-    public void Renewals_and_probes_never_wait(string path, bool waits)
+    [InlineData("/etcdserverpb.KV/Put", false)]
+    [InlineData("/v3lockpb.Lock/Lock", true)]
+    public void Renewals_probes_and_small_puts_never_wait(string path, bool waits)
     {
-        var http = new DefaultHttpContext { Request = { Path = path } };
-        http.Features.Set<IHttpRequestLifetimeFeature>(new HttpRequestLifetimeFeature());
+        var memory = new ClientMemory(static _ => 1 << 20, TimeSpan.Zero, _time, NullLogger.Instance);
+        using var ticket = new Ticket(memory, CallPolicies.Of(path), Entrance.Unary);
         Overload();
 
-        Assert.Equal(waits, !_gate.EnterAsync(http.Features).IsCompleted);
+        Assert.Equal(waits, !ticket.WaitForTurnAsync(_gate, length: 1000).IsCompleted);
     }
 
     private int Enter(int calls) => Enumerable.Range(0, calls).Count(_ => _gate.TryEnter());

@@ -59,13 +59,15 @@ public sealed class WorstRequestTests
             });
             var useLock = await LockAsync(root);
             var idleBytes = await ReadReservedAsync(urls[0]);
+            List<string> missed = [];
             foreach (var load in WorstRequests.Rows)
             {
-                // Until its next garbage collection, the member can still count the previous load, and refuses calls and streams.
-                var outcomes = await Eventually.Returns(
-                    () => SendAsync(urls[(int)load.Port], load.IsOfRoot ? rootToken : userToken, load, useLock),
-                    all => Has(all, load.Expected) || !(Has(all, WorstRequests.TooMany) || Has(all, "memory")));
-                Assert.True(Has(outcomes, load.Expected), $"No call of {load.Path} ended with '{load.Expected}': {outcomes[0]}");
+                var outcomes = await SendAsync(urls[(int)load.Port], load.IsOfRoot ? rootToken : userToken, load, useLock);
+                if (!Has(outcomes, load.Expected))
+                {
+                    missed.Add($"No call of {load.Path} ended with '{load.Expected}': {outcomes[0]}");
+                }
+
                 await Eventually.Returns(
                     async () =>
                     {
@@ -74,6 +76,8 @@ public sealed class WorstRequestTests
                     },
                     bytes => bytes <= idleBytes + KeptBytesMax, () => $"{load.Path} has not returned its memory.");
             }
+
+            Assert.True(missed.Count == 0, string.Join('\n', missed));
         }
         catch
         {

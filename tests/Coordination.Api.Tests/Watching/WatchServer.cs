@@ -60,10 +60,11 @@ internal sealed class WatchServer : IAsyncDisposable
         var identity = new NodeIdentity(11, 12);
         var maps = new PartitionMaps(host.Default.Metadata, static _ => [12]);
         var options = new EtcdServiceOptions { DataDirectory = folder.FullName };
-        var memory = new ClientMemory(static () => 1L << 30, options.RequestTimeout, TimeProvider.System, NullLogger.Instance);
+        var memory = new ClientMemory(static _ => 1L << 30, options.RequestTimeout, TimeProvider.System, NullLogger.Instance);
         var members = new ClusterMembers(
             new StoredIdentity(11, 12, []), isNew: true, TimeProvider.System, NullLogger<ClusterMembers>.Instance);
         builder.Services.AddSingleton(identity);
+        builder.Services.AddSingleton(memory);
         builder.Services.AddSingleton(_ => new RevisionTimes(host, maps, TimeProvider.System));
         builder.Services.AddSingleton(new ApplicationReplicas(host, maps));
         builder.Services.AddSingleton<RecentWrites>();
@@ -113,7 +114,7 @@ internal sealed class WatchServer : IAsyncDisposable
         LocalMethods, _application.Services.GetRequiredService<WatchService>(), _leaders,
         new Caller(_application.Services.GetRequiredService<AccessControl>(), null));
 
-    public LocalMethods LocalMethods { get; } = new();
+    public LocalMethods LocalMethods => field ??= new(_application.Services.GetRequiredService<ClientMemory>());
 
     /// <summary>Gets the calls as metrics count them.</summary>
     public MethodCounters Counters => _application.Services.GetRequiredService<WatchService>().Counters;

@@ -18,7 +18,7 @@ public sealed class RegistryLimitTests
     public async Task Large_instances_are_omitted_until_there_is_room_and_do_not_displace_small_ones()
     {
         await using var node = await SingleNode.StartAsync();
-        var memory = new ClientMemory(static () => 6_000_000, TimeSpan.Zero, TimeProvider.System, NullLogger.Instance);
+        var memory = new ClientMemory(static _ => 6_000_000, TimeSpan.Zero, TimeProvider.System, NullLogger.Instance);
         var clients = node.Node.Services.GetRequiredService<LocalClients>();
         var keys = clients.Anonymous.KeyValues;
         using var host = new RegistryHost(

@@ -38,6 +38,7 @@ public sealed class LargeRangeTests
         var pages = await client.KeyValues.GetPagesAsync(KeyRange.Prefix("s/"), pageSize: 10_000, cancellationToken: Token)
             .Select(static one => one.KeyValues.Count).ToListAsync(Token);
         Assert.True(pages.Count > 1 && pages.Sum() == Keys);
+        Assert.DoesNotContain("for lack of memory", member.Cluster[0].Output, StringComparison.Ordinal);
 
         await AssertCompactionIsReportedAsync(member, client);
 

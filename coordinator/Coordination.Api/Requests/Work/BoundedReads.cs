@@ -79,7 +79,7 @@ internal sealed class BoundedReads(ClientMemory memory, EtcdServiceOptions optio
     /// <summary>Prepares a range that is too large for <see cref="ReadAsync"/>. The call gets its keys, and not the result.</summary>
     /// <exception cref="RefusedException">See <see cref="StreamedRange.MeasureAsync"/>.</exception>
     public async Task<(ApplyError Error, OperationResult? Result)> StreamAsync(
-        PartitionReplica replica, StoreView view, RangeOperation range, HttpCallMemory call)
+        PartitionReplica replica, StoreView view, RangeOperation range, Ticket call)
     {
         var (error, counted) = await ReadAsync(view, range with { CountOnly = true }).ConfigureAwait(false);
         if (error != ApplyError.None)

@@ -43,7 +43,7 @@ internal sealed class StreamedRange(PartitionReplica replica, RangeOperation ran
     /// <param name="call">The call.</param>
     /// <param name="valueBytesMax">The size of the largest value, by which a part can exceed its limit.</param>
     /// <exception cref="RefusedException">The revision was compacted, the member is busy, or no message can have all keys.</exception>
-    public async Task MeasureAsync(HttpCallMemory call, int valueBytesMax)
+    public async Task MeasureAsync(Ticket call, int valueBytesMax)
     {
         await call.TakeAsync((2L * PartBytesMax) + valueBytesMax).ConfigureAwait(false);
         await foreach (var part in ReadAsync().ConfigureAwait(false))
