@@ -57,7 +57,7 @@ internal sealed record SiteSize
 
     public double MemoryBytes => EmptyMemberBytes + (Partitions * PartitionMemoryBytes)
         + ((((Instances + Keys) * KeyMemoryBytes) + (Instances * LeaseMemoryBytes) + (Changes * ChangeMemoryBytes)) / ShareOfKeys / UsedMax)
-        + ShareOfMember((AllConnections * ConnectionMemoryBytes) + ((Watches + Proxies) * WatchMemoryBytes));
+        + (AllConnections * ConnectionMemoryBytes) + ((Watches + Proxies) * WatchMemoryBytes);
 
     /// <summary>Gets the quota, at least the default.</summary>
     public double QuotaBytes => Math.Max(QuotaBytesDefault, StoreBytes / UsedMax);
@@ -70,7 +70,7 @@ internal sealed record SiteSize
         + Math.Min(ChangesPerSecond * LoneChangeSeconds, 1 + (ChangesPerSecond * BatchedChangeSeconds));
 
     /// <summary>Gets the limit of open files. A member keeps a quarter of it for itself.</summary>
-    public double OpenFiles => 1024 + (ShareOfMember(AllConnections) / 0.75);
+    public double OpenFiles => 1024 + (AllConnections / 0.75);
 
     /// <summary>Assumes that values cannot be compressed.</summary>
     private double StoreBytes => (Instances * (KeyBytes + InstanceValueBytes)) + (Keys * (KeyBytes + ValueBytes))
@@ -78,8 +78,6 @@ internal sealed record SiteSize
 
     private double Changes => ChangesPerSecond * Retention.TotalSeconds;
 
+    /// <summary>Clients use the first healthy endpoint of their list, so one member can have all of them.</summary>
     private double AllConnections => Instances + Proxies + Connections;
-
-    /// <summary>While one member is down, each remaining one has half of the clients.</summary>
-    private static double ShareOfMember(double all) => all / 2;
 }

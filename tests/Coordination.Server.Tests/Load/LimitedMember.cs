@@ -37,15 +37,17 @@ internal sealed class LimitedMember : IAsyncDisposable
     });
 
     /// <summary>Checks that nothing was refused, and that a container would not end the process. It can drop the pages of files.</summary>
-    public async Task AssertHasRoomAsync()
+    public static async Task AssertHasRoomAsync(ServerProcess server, long bytesMax)
     {
-        var status = await File.ReadAllLinesAsync($"/proc/{Cluster[0].FindId()}/status", TestContext.Current.CancellationToken);
+        var status = await File.ReadAllLinesAsync($"/proc/{server.FindId()}/status", TestContext.Current.CancellationToken);
         var bytes = status.Where(static line => line.Split(':')[0] is "RssAnon" or "RssShmem")
             .Sum(static line => 1024 * long.Parse(line.Split(':')[1].Trim().Split(' ')[0], CultureInfo.InvariantCulture));
-        TestContext.Current.TestOutputHelper?.WriteLine($"The member has {bytes / 1_000_000} MB of {_bytes / 1_000_000}.");
-        Assert.InRange(bytes, 1, _bytes);
-        Assert.DoesNotContain("for lack of memory", Cluster[0].Output, StringComparison.Ordinal);
+        TestContext.Current.TestOutputHelper?.WriteLine($"The member has {bytes / 1_000_000} MB of {bytesMax / 1_000_000}.");
+        Assert.InRange(bytes, 1, bytesMax);
+        Assert.DoesNotContain("for lack of memory", server.Output, StringComparison.Ordinal);
     }
+
+    public Task AssertHasRoomAsync() => AssertHasRoomAsync(Cluster[0], _bytes);
 
     public async ValueTask DisposeAsync()
     {

@@ -6,7 +6,7 @@ using Grpc.Core;
 
 namespace Coordination.Server.Tests.Load;
 
-/// <summary>A member of the documented size, with half of a site's clients as while another member is down. They use TLS.</summary>
+/// <summary>One member with a limit for its memory, and many clients with TLS.</summary>
 [Trait("Tier", "System")]
 public sealed class OrdinaryLoadTests
 {
@@ -19,7 +19,7 @@ public sealed class OrdinaryLoadTests
     [Fact]
     public Task The_smallest_member_refuses_nothing_with_500_instances() => RunAsync(256 << 20, instances: 500, runner: []);
 
-    /// <summary>The sizes for 1,000 and 10,000 instances. The second is that of 0.3.0, which is less than today's.</summary>
+    /// <summary>Earlier sizes for 1,000 and 10,000 instances, which assumed that a member has half of the clients.</summary>
     [Theory, Trait("Tier", "Long")]
     [InlineData(319_000_000, 500)]
     [InlineData(599_000_000, 5_000)]

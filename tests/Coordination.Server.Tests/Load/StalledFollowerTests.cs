@@ -70,19 +70,10 @@ public sealed class StalledFollowerTests
             return !errors.Any(static error => error.Contains("stalled", StringComparison.Ordinal));
         }
 
-        async Task StallAsync(Func<Task> until)
+        Task StallAsync(Func<Task> until) => DiskPause.RunAsync(cluster[follower], seconds: 600, async () =>
         {
-            var folder = Directory.CreateTempSubdirectory("strace-");
-            await using (var strace = ServerProcess.Start(
-                new ServerCommand(await DebianPackage.Require("strace", "strace", Token)), folder,
-                ["-f", "--trace=fdatasync", "--signal=none", "--inject=fdatasync:delay_enter=600s", $"-p{cluster[follower].FindId()}"]))
-            {
-                await Eventually.Holds(() => strace.Output.Contains(" attached", StringComparison.Ordinal), () => strace.Output);
-                await other.KeyValues.PutAsync("other", "1", cancellationToken: Token);
-                await until();
-            }
-
-            folder.Delete(recursive: true);
-        }
+            await other.KeyValues.PutAsync("other", "1", cancellationToken: Token);
+            await until();
+        });
     }
 }
