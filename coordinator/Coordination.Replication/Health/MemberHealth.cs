@@ -141,10 +141,14 @@ internal sealed partial class MemberHealth(
             }
 
             var view = new GroupView(cluster, hosted[i].Loop.Members.View.Sampled);
-            var isLeftBehind = (hosted[i].Replica.LacksSpace || (i == 0 && lacksSpace))
+            var canOthersContinue = (hosted[i].Replica.LacksSpace || (i == 0 && lacksSpace))
                 && FollowerChoice.CanOthersContinue(view, hosted[i].Loop.Published.Leader);
-            lacksSpace |= isLeftBehind;
-            CheckDisk(hosted[i], view, isLeftBehind);
+
+            // A replica that has missed writes cannot serve again just because the others have a problem, too.
+            hosted[i].IsLeftBehind = canOthersContinue || (hosted[i].IsLeftBehind
+                && hosted[i].Loop is { Published.IsLeader: false } and ({ HasDroppedEntries: true } or { Shortage: not null }));
+            lacksSpace |= canOthersContinue;
+            CheckDisk(hosted[i], view, hosted[i].IsLeftBehind);
             if (isRound)
             {
                 CheckSide(hosted[i], view);

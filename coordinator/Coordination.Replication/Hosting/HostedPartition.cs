@@ -19,6 +19,9 @@ internal sealed record HostedPartition(ReplicaStorage Storage, ReplicaLoop Loop,
     /// <summary>Gets or sets the tick of <see cref="Health.MemberHealth"/> until which requests go to other members.</summary>
     public long BypassEndTick { get; set; }
 
+    /// <summary>Gets or sets a value that indicates whether the others have continued without it, for lack of disk space.</summary>
+    public bool IsLeftBehind { get; set; }
+
     /// <summary>Gets the pace of its leadership transfers.</summary>
     public TransferPace Transfers { get; } = new();
 

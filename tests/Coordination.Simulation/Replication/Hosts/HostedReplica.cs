@@ -106,6 +106,9 @@ internal sealed class HostedReplica : ILogClient, IStoreState
     /// <summary>Gets a value that indicates whether the replica can serve clients. A member forwards their calls otherwise.</summary>
     public bool HasKeys => !IsWitness && !State.View.IsUnloaded;
 
+    /// <inheritdoc cref="PartitionReplica.IsBypassed"/>
+    public bool IsBypassed => Replica.IsBypassed;
+
     /// <summary>Gets the machine.</summary>
     public Machine Machine => _machine;
 
