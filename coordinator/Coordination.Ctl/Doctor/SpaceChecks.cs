@@ -68,6 +68,15 @@ internal static class SpaceChecks
         [
             .. shortages.Select(shortage => WaitsForDisk(
                 cluster.NameOf(shortage["member"]), shortage["partition"], shortage["for"], ByteSize.Format((long)shortage.Value))),
+            .. from member in cluster.Members
+               where !member.Responds && !shortages.Exists(shortage => shortage["member"] == member.Id)
+                   && cluster.Responding.Any(other => other.Now["coordination_member_disk_full"].Any(full => full["member"] == member.Id))
+               select Finding.Critical(
+                   Problem.CoordinatorDiskIsFull, member.Name, $"The disk of {member.Name} is full, which can keep it from starting.",
+                   "Make the disk larger, or delete other files on it. The member then continues without a restart.") with
+               {
+                   Page = FullDisk,
+               },
             .. from member in cluster.Responding
                let finding = FindLowDisk(member)
                where finding is not null && !shortages.Exists(shortage => shortage["member"] == member.Id)

@@ -19,6 +19,9 @@ public sealed record GroupView
     /// <summary>Gets the members of the group. Only its leader knows their progress.</summary>
     public ReplicaMembers Members { get; internal init; }
 
+    /// <inheritdoc cref="ClusterView.Full"/>
+    public IReadOnlyList<ulong> Full => Cluster.Full;
+
     internal ClusterView Cluster { get; }
 
     /// <summary>Gets the voters with data.</summary>

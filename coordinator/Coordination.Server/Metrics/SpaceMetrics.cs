@@ -31,6 +31,8 @@ internal sealed class SpaceMetrics : IDisposable
             "coordination_disk_missing_bytes", () => MeasureShortages(store), null,
             "Disk space without which a member cannot apply an entry or receive a snapshot.");
         meter.CreateObservableGauge(
+            "coordination_member_disk_full", () => MeasureFullDisks(store), null, "1 for each member that reports a full disk.");
+        meter.CreateObservableGauge(
             "coordination_full_in_seconds", Predict, null, "Time until the space is used up, at the rate of the last day.");
         meter.CreateObservableGauge(
             "coordination_history_share", () => MeasureHistory(store, options.QuotaBytes), null,
@@ -56,6 +58,9 @@ internal sealed class SpaceMetrics : IDisposable
             each.Value.MissingBytes, Label("member", each.Key.ToString("x", CultureInfo.InvariantCulture)),
             Label("partition", each.Value.Partition.ToString(CultureInfo.InvariantCulture)),
             Label("for", each.Value.IsForSnapshot ? "snapshot" : "entry")));
+
+    private static IEnumerable<Measurement<long>> MeasureFullDisks(PartitionHost store) => store.Default.Planner.Observe().Full
+        .Select(static member => new Measurement<long>(1, Label("member", member.ToString("x", CultureInfo.InvariantCulture))));
 
     private static string ModeOf(AutoCompactionOptions compaction) => compaction switch
     {

@@ -137,6 +137,11 @@ public sealed partial class DiagnosisTests
         Assert.Contains(text, Print(Member(1, metric), Member(2), Member(3)), StringComparison.Ordinal);
 
     [Fact]
+    public void The_full_disk_of_a_member_that_cannot_start_is_named() => Assert.Contains(
+        "The disk of a is full", Print(Down(1), Member(2, """coordination_member_disk_full{member="1"} 1"""), Member(3)),
+        StringComparison.Ordinal);
+
+    [Fact]
     public void A_stalled_disk_is_named() => Assert.Contains(
         "The disk of a is stalled", Print(Member(1, "coordination_disk_stalled 1"), Member(2), Member(3)), StringComparison.Ordinal);
 
