@@ -10,8 +10,10 @@ all_programs=$({
     printf '%s\n' tests/*.Tests | cut -d. -f2
 } | awk '!seen[$0]++')
 
-# These keep locks under load, or start many processes within one time limit. So they get all cores.
-declare -A exclusive=([Api]='*.WorstRequestTests' [Ctl]='*.FloodTests' [Examples]='*.ShopTests' [Site]='Coordination.*')
+# These keep locks under load, relay data at a fixed rate, or start many processes within one time limit. So they get all cores.
+declare -A exclusive=(
+    [Api]='*.WorstRequestTests' [Ctl]='*.FloodTests' [Examples]='*.ShopTests' [Server]='*.SlowFollowerTests' [Site]='Coordination.*'
+)
 
 require_root() {
     [ "$(id -u)" -eq 0 ] || { echo "These tests mount disks and create network namespaces. Run them as root." >&2 && false; }
