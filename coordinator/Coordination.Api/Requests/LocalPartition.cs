@@ -141,9 +141,11 @@ internal sealed class LocalPartition(
         {
             try
             {
-                await space.UseAsync(SpaceCost.Of(request, replica.View), use).ConfigureAwait(false);
+                // A full disk refuses even writes without a cost, but never a read. Sessions confirm their locks with reads.
+                var isRead = RequestChecks.IsReadOnly(request, out var isSerializable);
+                await (isRead ? default : space.UseAsync(SpaceCost.Of(request, replica.View), use)).ConfigureAwait(false);
                 RequestChecks.Check(request, options.MaxTransactionOperations);
-                if (RequestChecks.IsReadOnly(request, out var isSerializable))
+                if (isRead)
                 {
                     var view = await ViewAsync(isSerializable).ConfigureAwait(false);
                     return await ReadAsync(RequestTranslation.ToOperation(request, isRead: true), view, caller).ConfigureAwait(false);
