@@ -18,6 +18,7 @@ internal sealed class HealthExchange(ulong self, Func<ReplicaId, bool> isConnect
     private readonly ConcurrentDictionary<ulong, (HealthReport Report, long Round)> _received = new();
     private Dictionary<ulong, long> _disconnectedSince = [];
     private Dictionary<ulong, long> _detachedSince = [];
+    private ulong[] _reporters = [];
     private long _round;
 
     public void Receive(ulong member, HealthReport report) => _received[member] = (report, Volatile.Read(ref _round));
@@ -29,6 +30,9 @@ internal sealed class HealthExchange(ulong self, Func<ReplicaId, bool> isConnect
     {
         Interlocked.Increment(ref _round);
         var disconnected = Array.FindAll(peers, peer => !isConnected(new ReplicaId(peer)));
+
+        // A member that is cut off from the leader learns of a new one only from its reports, and the majority can need both.
+        peers = [.. peers.Union(_received.Keys.Where(member => isConnected(new ReplicaId(member))).Order())];
         var reports = new Dictionary<ulong, HealthReport>();
         foreach (var received in _received)
         {
@@ -57,6 +61,7 @@ internal sealed class HealthExchange(ulong self, Func<ReplicaId, bool> isConnect
         var view = new ClusterView(self)
         {
             Reports = reports,
+            Reporters = _reporters = [.. _reporters.Union(own.Peers).Intersect(peers)],
             Disconnected = KeepLasting(ref _disconnectedSince, [.. disconnected.Union(unheard)]),
             Detached = KeepLasting(ref _detachedSince, [.. own.Peers.Where(peer => own.HasLeader && !reports[peer].HasLeader)]),
         };

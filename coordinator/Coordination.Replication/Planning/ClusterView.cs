@@ -13,6 +13,9 @@ internal sealed record ClusterView(ulong Self)
     /// <summary>Gets the current reports of this member and of those that it is connected to.</summary>
     public IReadOnlyDictionary<ulong, HealthReport> Reports { get; init; } = ReadOnlyDictionary<ulong, HealthReport>.Empty;
 
+    /// <summary>Gets the members that have reported at some time, and so are not of those releases.</summary>
+    public IReadOnlyList<ulong> Reporters { get; init; } = [];
+
     /// <summary>Gets the members that this one has a connection to; null if that is unknown.</summary>
     public IReadOnlyList<ulong>? Connected { get; init; }
 
@@ -57,6 +60,6 @@ internal sealed record ClusterView(ulong Self)
     public HealthReport? Find(ulong member) => Reports.GetValueOrDefault(member);
 
     private bool Hears(ulong member, ulong other) => Find(member) is { } report
-        ? report.Peers.Contains(other) || (Find(other) is null && IsConnected(other))
+        ? report.Peers.Contains(other) || (Find(other) is null && IsConnected(other) && !Reporters.Contains(other))
         : Find(other) is not null || (IsConnected(member) && IsConnected(other));
 }

@@ -51,7 +51,7 @@ internal sealed class LeaderChoice(GroupView view)
     {
         Reason.Unreachable => !isLeader && !CanTakeOver(member),
         Reason.Leaving => isLeader && IsLeaving,
-        Reason.StalledDisk => _faster.Length > 0 ? !_faster.Contains(member) : !isLeader && _cluster.HasStalledDisk(member),
+        Reason.StalledDisk => _faster.Length > 0 && !_faster.Contains(member),
         Reason.Behind => !isLeader && !(view.HasCaughtUp(member) && view.ReachesMajority(member, static _ => true)),
         Reason.FullDisk => !_cluster.HasSpace(member),
         Reason.NoMajority => !view.ReachesMajority(member, _cluster.HasWorkingDisk),
@@ -61,10 +61,11 @@ internal sealed class LeaderChoice(GroupView view)
     };
 
     /// <summary>
-    /// A successor needs the whole log, and a full disk may never take the rest. A faster member counts as active, because a disk that
-    /// blocks the leader's loop also keeps it from seeing responses.
+    /// A successor must store its vote within an election timeout. It also needs the whole log, and a full disk may never take the rest.
+    /// A faster member counts as active, because a disk that blocks the leader's loop also keeps it from seeing responses.
     /// </summary>
-    private bool CanTakeOver(ulong member) => _cluster.IsConnected(member) && (view.IsActive(member) || _faster.Contains(member))
+    private bool CanTakeOver(ulong member) => _cluster.IsConnected(member)
+        && (_faster.Contains(member) || (view.IsActive(member) && (_cluster.Find(member) is null || view.HasQuickDisk(member))))
         && (_cluster.HasSpace(member) || view.FindProgress(member).MatchIndex >= view.Members.CommitIndex);
 
     private bool IsUnproven(ulong member) => _cluster.Find(member) is { } report

@@ -48,9 +48,11 @@ public sealed partial class ReplicaPlanner
         var lagging = _lastChange is ({ Promote: [var one] }, { IsCompletedSuccessfully: true, Result: ProposalEnd.NotCaughtUp }) ? one : 0;
         var (step, obstacle) = _loop.Published.IsLeader ? new MemberChoice(Observe(), wanted) { Lagging = lagging }.Decide() : default;
         NoteWait(obstacle);
-        if (step is not null && !wanted.IsMove && step.Remove.Concat(step.Demote).Contains(_loop.Id.Value))
+        if (step is not null && !wanted.IsMove && step.Remove.Concat(step.Demote).Contains(_loop.Id.Value)
+            && new LeaderChoice(Observe()) { IsLeaving = true }.Decide() is not null)
         {
-            // The successor takes this step, so that writes do not wait for an election.
+            // The successor takes this step, so that writes do not wait for an election. Without one, this leader must take it, because
+            // a removed member soon stops, and the group may need its vote for the step.
             _loop.CallCore(node => StartTransfer(node, isLeaving: true, wanted.Voters));
             step = null;
         }
