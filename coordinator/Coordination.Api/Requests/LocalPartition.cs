@@ -142,15 +142,15 @@ internal sealed class LocalPartition(
             try
             {
                 // A full disk refuses even writes without a cost, but never a read. Sessions confirm their locks with reads.
-                var isRead = RequestChecks.IsReadOnly(request, out var isSerializable);
-                await (isRead ? default : space.UseAsync(SpaceCost.Of(request, replica.View), use)).ConfigureAwait(false);
-                RequestChecks.Check(request, options.MaxTransactionOperations);
-                if (isRead)
+                if (RequestChecks.IsReadOnly(request, out var isSerializable))
                 {
+                    RequestChecks.Check(request, options.MaxTransactionOperations);
                     var view = await ViewAsync(isSerializable).ConfigureAwait(false);
                     return await ReadAsync(RequestTranslation.ToOperation(request, isRead: true), view, caller).ConfigureAwait(false);
                 }
 
+                await space.UseAsync(SpaceCost.Of(request, replica.View), use).ConfigureAwait(false);
+                RequestChecks.Check(request, options.MaxTransactionOperations);
                 var bytes = RequestSize.Check(request, options.MaxRequestBytes, replica.Id);
                 var operation = RequestTranslation.ToOperation(request);
                 ForeignLeases.Check(first, caller?.User, operation);
