@@ -20,6 +20,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
     /// <summary>The pause before a step of a move, or a copy of users, is repeated.</summary>
     private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan MemberStepPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan FailurePause = TimeSpan.FromMilliseconds(500);
 
     private readonly uint _partition;
@@ -161,7 +162,7 @@ internal sealed class ReplicaKeeper : IAsyncDisposable
 
         if (_partition == 0 && data.Group.IsOutdated(replica))
         {
-            Run(_members, StepPause, () => data.Group.ChangeAsync(replica, _node.Stopping), map.Version);
+            Run(_members, MemberStepPause, () => data.Group.ChangeAsync(replica, _node.Stopping), map.Version);
         }
 
         var original = _node.Host.Default.View.Metadata;

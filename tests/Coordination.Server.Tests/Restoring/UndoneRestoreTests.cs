@@ -73,6 +73,9 @@ public sealed class UndoneRestoreTests
         var identity = cluster["n1"].Foundation.Directory.Identity;
         await cluster.JoinAsync("n2", "n1");
         await cluster.JoinAsync("n3", "n1");
+
+        // A new member serves before it has its vote.
+        await Eventually.Holds(() => Old.All(name => cluster[name].Foundation.Store.Default.GetMembers().Voters.Count == 3));
         await SaveAsync(cluster);
         await PutAsync(cluster, "n1", "later");
         await StopAsync(cluster, "n1", "n2", "n3");
