@@ -30,7 +30,7 @@ internal sealed class StreamAccount(ApplicationAccounts accounts, UserLimits lim
     /// <summary>Gets a token that is cancelled when the application is evicted or removed.</summary>
     public CancellationToken Evicted { get; private set; }
 
-    /// <summary>Gets the number of bytes that the stream may pass to its connection at once; null without a ticket.</summary>
+    /// <summary>Gets the maximum size of one write to the connection, in bytes; null without a ticket.</summary>
     public int? PartBytes => _memory is null ? null : _memory.IsCrowded ? SmallPartBytes : WatchResponseWriter.BytesPerFlush;
 
     /// <summary>Charges the call of a method.</summary>

@@ -16,7 +16,7 @@ namespace Coordination.Api.Admission;
 internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance entrance, IFeatureCollection? features = null)
     : CallMemory(memory, Cost.CopiesOf(policy.Payload, entrance))
 {
-    /// <summary>A connection leaves a third of what it has, so it gets at most three quarters of what the others leave.</summary>
+    /// <summary>Keeps a third of a connection's usage free, which limits it to 75% of the memory that others do not use.</summary>
     private const int SparedPart = 3;
 
     private readonly Lock _lock = new();

@@ -63,7 +63,7 @@ internal sealed class ClusterDirector : IAsyncDisposable
         }
         finally
         {
-            // A rule that keeps failing must not keep the others from their turns.
+            // Record failed runs too, so that a failing rule cannot starve the others.
             _lastRuns[rule] = _time.GetTimestamp();
         }
     }

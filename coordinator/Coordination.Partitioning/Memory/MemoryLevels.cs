@@ -15,7 +15,7 @@ internal readonly record struct MemoryLevels(long Capacity, long Sessions, long 
 
     private const int WatchPercent = 60;
 
-    /// <summary>The load that is admitted whatever the heap has. It is enough for the largest put.</summary>
+    /// <summary>The load that is admitted regardless of heap usage. The largest put fits into it.</summary>
     private const int UncheckedBytesMax = 8 << 20;
 
     /// <summary>Gets what sessions leave. Calls must still work if the capacity has shrunk since the sessions began.</summary>

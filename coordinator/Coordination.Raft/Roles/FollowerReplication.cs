@@ -72,8 +72,8 @@ internal sealed class FollowerReplication(RaftCore core)
 
     /// <summary>
     /// Answers an append as if the log were empty, so that the leader sends a snapshot. A leader that still has its first entry sends one
-    /// when that entry is rejected. An append that fits the log is answered only now and then, because the leader may repeat it at once.
-    /// It does need an answer: the leader's last snapshot can have been too old to install.
+    /// when that entry is rejected. Rejections of matching appends are throttled, because the leader may retry immediately.
+    /// They are still needed if the leader's last snapshot was too old to install.
     /// </summary>
     public void DemandSnapshot(AppendRequest request)
     {

@@ -144,7 +144,7 @@ internal sealed partial class MemberHealth(
             var canOthersContinue = (hosted[i].Replica.LacksSpace || (i == 0 && lacksSpace))
                 && FollowerChoice.CanOthersContinue(view, hosted[i].Loop.Published.Leader);
 
-            // A replica that has missed writes cannot serve again just because the others have a problem, too.
+            // A replica that has missed writes stays bypassed until it catches up, even if the other members fail.
             hosted[i].IsLeftBehind = canOthersContinue || (hosted[i].IsLeftBehind
                 && hosted[i].Loop is { Published.IsLeader: false } and ({ HasDroppedEntries: true } or { Shortage: not null }));
             lacksSpace |= canOthersContinue;

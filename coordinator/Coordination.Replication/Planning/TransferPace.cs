@@ -1,8 +1,8 @@
 namespace Coordination.Replication.Planning;
 
 /// <summary>
-/// Decides when a replica acts on a wanted transfer. Writes wait during each attempt, so attempts have pauses. A leader knows its own disk,
-/// and acts on it at once. Other reasons must last, because a member that returns connects to the others one after another.
+/// Decides when a replica acts on a wanted transfer. Writes wait during each attempt, so attempts have pauses. A bad disk starts a transfer
+/// immediately. Other reasons must persist for a period, because a restarted member needs time to reconnect to all peers.
 /// </summary>
 internal sealed class TransferPace
 {
