@@ -22,7 +22,7 @@ internal static class FollowerChoice
 
     /// <summary>Returns whether another member leads, and it and a majority without this member have disk space.</summary>
     public static bool CanOthersContinue(GroupView view, ulong leader) =>
-        leader != 0 && leader != view.Self && view.IsFree(leader) && view.Members.HasMajority(one => one != view.Self && view.IsFree(one));
+        leader != 0 && leader != view.Self && view.IsFree(leader) && view.HaveOthersSpace;
 
     /// <summary>
     /// Returns the voters whose majority needs a full disk, and that cannot hand over, because all who can commit are beyond a cut link.

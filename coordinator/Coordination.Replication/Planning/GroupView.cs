@@ -27,6 +27,12 @@ public sealed record GroupView
     /// <summary>Gets the voters with data.</summary>
     internal IEnumerable<ulong> Candidates => Members.Voters.Except(Members.Witnesses);
 
+    /// <summary>Gets a value that indicates whether a majority without this member is connected, and has disk space.</summary>
+    internal bool HaveOthersSpace => Members.HasMajority(one => one != Self && IsFree(one));
+
+    /// <summary>Gets the last entry that any member has stored.</summary>
+    internal ulong LastStoredIndex => Members.Progress.Select(static one => one.MatchIndex).Append(Members.CommitIndex).Max();
+
     /// <summary>Returns whether a member has responded to the leader lately.</summary>
     public bool IsActive(ulong member) => member == Self || FindProgress(member).IsRecentlyActive;
 

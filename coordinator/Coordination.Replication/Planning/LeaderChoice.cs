@@ -61,12 +61,15 @@ internal sealed class LeaderChoice(GroupView view)
     };
 
     /// <summary>
-    /// A successor must store its vote within an election timeout. It also needs the whole log, and a full disk may never take the rest.
+    /// A successor and a majority must store their votes in time. It also needs the whole log, and a full disk may never take the rest.
     /// A faster member counts as active, because a disk that blocks the leader's loop also keeps it from seeing responses.
     /// </summary>
     private bool CanTakeOver(ulong member) => _cluster.IsConnected(member)
-        && (_faster.Contains(member) || (view.IsActive(member) && (_cluster.Find(member) is null || view.HasQuickDisk(member))))
-        && (_cluster.HasSpace(member) || view.FindProgress(member).MatchIndex >= view.Members.CommitIndex);
+        && (_faster.Contains(member) || (view.IsActive(member) && CanVoteInTime(member) && view.Members.HasMajority(CanVoteInTime)))
+        && (_cluster.HasSpace(member) || view.FindProgress(member).MatchIndex >= view.LastStoredIndex);
+
+    private bool CanVoteInTime(ulong member) =>
+        _cluster.Find(member) is null ? _cluster.IsConnected(member) || _cluster.IsHeardByAnyone(member) : view.HasQuickDisk(member);
 
     private bool IsUnproven(ulong member) => _cluster.Find(member) is { } report
         && (report.WasBypassed || (!report.HasLeader && _cluster.Find(view.Self) is { HasLeader: true })
