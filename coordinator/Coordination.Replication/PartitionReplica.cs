@@ -147,6 +147,9 @@ public sealed class PartitionReplica
     public bool LacksEntries =>
         (IsBypassed || LacksSpace || View.IsUnloaded) && !_loop.Published.IsLeader && !_loop.Members.View.IsOnlyVoter(Id);
 
+    /// <summary>Gets a value that indicates whether the replica lacks disk space, and a majority of other members has some.</summary>
+    public bool LacksSpaceAlone => LacksSpace && Planner.Observe().HaveOthersSpace;
+
     /// <summary>Gets a value that indicates whether the replica cannot store or apply the next entry for lack of disk space.</summary>
     internal bool LacksSpace => _disks is { Own.LastState: DiskState.Exhausted } || DiskShortage is not null || _loop.HasDroppedEntries;
 

@@ -64,13 +64,13 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _node = node;
         _applier = applier;
         _storage = storage;
-        _maintenance = new ReplicaMaintenance(storage, options, logger) { Call = Call, Fail = Fail };
+        _maintenance = new ReplicaMaintenance(storage, options, logger) { Call = Call, Fail = _passes.Fail };
         _snapshots = new ReplicaSnapshots(node, applier, storage, _maintenance, network, options, logger) { Call = Call };
         _pause = new ApplyPause(node, applier, _maintenance, options.Disk, logger);
-        _proposals = new ReplicaProposals(node, storage, network, options, applier) { Call = Call, Fail = Fail };
+        _proposals = new ReplicaProposals(node, storage, network, options, applier) { Call = Call, Fail = _passes.Fail };
         _reads = new ReplicaReads(node, options, applier.Counters);
         Members = new MemberChanges(node, options) { Call = Call };
-        _messages = new ReplicaMessages(node, storage, _snapshots, network, options) { Fail = Fail };
+        _messages = new ReplicaMessages(node, storage, _snapshots, network, options) { Fail = _passes.Fail };
         _options = options;
         _events = new ReplicaEventLog(logger, storage.Partition, options.TickInterval);
         _published = new LeaderView(node.Term.Value, 0, false, 0);
@@ -106,6 +106,8 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
     public DiskShortage? Shortage => _snapshots.Shortage ?? _pause.Shortage;
 
     public bool HasDroppedEntries => _messages.DroppedIndex > AppliedIndex;
+
+    public bool HasMissedCommits => _messages.MissedIndex > AppliedIndex;
 
     public LeaderView Published => Filter.Latest(_published);
 
@@ -304,9 +306,6 @@ internal sealed class ReplicaLoop : IThreadPoolWorkItem, ICommitCallback
         _calls.Enqueue(action);
         Wake();
     }
-
-    /// <summary>Stops the replica with a failure, unless it has already stopped.</summary>
-    private void Fail(Exception failure) => _passes.Fail(failure);
 
     private void CallUnlessStopped(Action action) => Call(() =>
     {

@@ -144,8 +144,8 @@ internal sealed partial class MemberHealth(
             var canOthersContinue = (hosted[i].Replica.LacksSpace || (i == 0 && lacksSpace))
                 && FollowerChoice.CanOthersContinue(view, hosted[i].Loop.Published.Leader);
 
-            // A replica that has missed writes stays bypassed until it catches up, even if the other members fail.
-            hosted[i].IsLeftBehind = canOthersContinue || (hosted[i].IsLeftBehind
+            // A replica that has missed writes is bypassed until it catches up, even if it knows no majority with space.
+            hosted[i].IsLeftBehind = canOthersContinue || ((hosted[i].IsLeftBehind || hosted[i].Loop.HasMissedCommits)
                 && hosted[i].Loop is { Published.IsLeader: false } and ({ HasDroppedEntries: true } or { Shortage: not null }));
             lacksSpace |= canOthersContinue;
             CheckDisk(hosted[i], view, hosted[i].IsLeftBehind);

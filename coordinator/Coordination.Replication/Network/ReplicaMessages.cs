@@ -16,6 +16,7 @@ internal sealed class ReplicaMessages(
 
     private readonly ConcurrentQueue<Message> _new = new();
     private ulong _droppedIndex;
+    private ulong _missedIndex;
 
     /// <summary>Gets the callback that stops the replica with a failure.</summary>
     public required Action<Exception> Fail { get; init; }
@@ -26,6 +27,9 @@ internal sealed class ReplicaMessages(
 
     /// <summary>Gets the index of an entry that was dropped for lack of disk space; 0 once it was stored.</summary>
     public ulong DroppedIndex => Volatile.Read(ref _droppedIndex);
+
+    /// <summary>Gets the index of a dropped entry that the other members have committed without this one; 0 for none.</summary>
+    public ulong MissedIndex => Volatile.Read(ref _missedIndex);
 
     public bool HasInput => !_new.IsEmpty;
 
@@ -93,10 +97,11 @@ internal sealed class ReplicaMessages(
     private bool HasSpaceFor(Message message)
     {
         var fits = options.Disk?.CanStore(message, node.IsApplyPaused) != false;
-        if (message is AppendRequest { Entries.Span: [var first, ..] } && (!fits || first.Index.Value <= _droppedIndex))
+        if (message is AppendRequest { Entries.Span: [var first, ..] } append && (!fits || first.Index.Value <= _droppedIndex))
         {
             // Smaller entries behind a dropped one fit, but the core rejects them. A new leader can replace the dropped one.
             Volatile.Write(ref _droppedIndex, fits ? 0 : first.Index.Value);
+            Volatile.Write(ref _missedIndex, append.Commit >= first.Index ? _droppedIndex : 0);
         }
 
         return fits;
