@@ -41,7 +41,10 @@ part mutants-4 '' 'the planted bugs of health, space and membership' 'tests/muta
 part fault-pairs build '10,000 membership changes with two faults each' 'simulate --fault-pairs --max-seconds 3600 --seeds 1..10000'
 part long-faults build 'random faults, membership changes and memory limits' \
     'FAULT_ROUNDS=30 MEMORY_RUNS=3 explicit Faults LongRunTests MemberChangeTests MemoryEndTests'
-part ordinary-load build 'a cluster of the documented size, with a member down and disk pauses' 'explicit Server SiteLoadTests'
+
+# With OpenSSL's default key exchange, as in the sizing table. A thousand clients with P-384 need more than two cores.
+part ordinary-load build 'a cluster of the documented size, with a member down and disk pauses' \
+    'OPENSSL_CONF=/dev/null explicit Server SiteLoadTests'
 part long-locks build 'locks under faults' 'explicit Recipes LockTortureTests'
 part lock-upgrade 'build previous' 'locks of old and new clients and etcdctl, also through HAProxy, during an upgrade' \
     'explicit Recipes UpgradeTortureTests'

@@ -22,8 +22,9 @@ internal sealed class LongBypass(PartitionReplica home, EtcdServiceOptions optio
     /// <summary>Waits for the end of a stall that may be short. Call it before a write that cannot be forwarded.</summary>
     public async ValueTask WaitForShortStallAsync()
     {
+        // A bypass outlasts its stall by more than a second. Once the disk responds again, the wait is about to end.
         var began = time.GetTimestamp();
-        while (home.IsBypassedForStall && !_monitor.IsLost && time.GetElapsedTime(began) < StallWaitMax)
+        while (home.IsBypassedForStall && !_monitor.IsLost && (home.DiskStall is null || time.GetElapsedTime(began) < StallWaitMax))
         {
             await Task.Delay(CheckInterval, time).ConfigureAwait(false);
         }

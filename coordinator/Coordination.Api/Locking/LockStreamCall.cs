@@ -21,7 +21,8 @@ namespace Coordination.Api.Locking;
 /// operation. While the client does not read, the loop takes no input.
 /// </remarks>
 internal sealed class LockStreamCall(
-    StreamStore store, StreamWaiters waiters, StreamInputs inputs, ServedSession session, ClientMemory memory) : IDisposable
+    StreamStore store, StreamWaiters waiters, StreamInputs inputs, ServedSession session, StreamBypass bypass, ClientMemory memory)
+    : IDisposable
 {
     private const int ReservationStep = 4 << 10;
 
@@ -95,6 +96,7 @@ internal sealed class LockStreamCall(
         }
 
         taken.Clear();
+        bypass.Check(canStay: _isSession == true && !_isDescribing && !_server.HasAcquired);
         var bytes = _server.Bytes + waiters.Bytes;
         var refusal = inputs.HasLostInput
             ? memory.Explain(MemoryUse.Watch, Shortage.Heap)

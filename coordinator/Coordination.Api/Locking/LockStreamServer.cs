@@ -42,6 +42,9 @@ internal sealed class LockStreamServer
 
     public bool IsEmpty => _steps.Count + _renewals == 0 && _operations.IsEmpty;
 
+    /// <summary>Gets a value that indicates whether the stream has been used for a lock or an election.</summary>
+    public bool HasAcquired { get; private set; }
+
     /// <summary>Gets an estimate of the memory of all operations.</summary>
     public long Bytes => _operations.Bytes + _steps.Bytes + ((long)_renewals * RenewalBytes);
 
@@ -57,6 +60,7 @@ internal sealed class LockStreamServer
         foreach (var operation in request.Operations)
         {
             _lastNumber = operation.Number;
+            HasAcquired |= operation.Acquire is not null;
             Begin(operation);
         }
 

@@ -20,7 +20,8 @@ namespace Coordination.Api.Locking;
 /// <summary>Serves lock streams. Thread-safe.</summary>
 internal sealed class LockStreamService(
     PartitionMaps maps, LeaseService leases, CallBoundary boundary, MergedWrites writes, WaiterTables tables, LocalClients clients,
-    PartitionRouter router, RecentRequests recent, LocalPartition home, ClusterMembers members, SessionTokens tokens, LeaderMonitor leaders)
+    PartitionRouter router, RecentRequests recent, LocalPartition home, ClusterMembers members, SessionTokens tokens, LeaderMonitor leaders,
+    LongBypass longBypass)
 {
     /// <summary>Returns the method that serves one call.</summary>
     /// <param name="txn">The method for transactions.</param>
@@ -48,18 +49,17 @@ internal sealed class LockStreamService(
         var waiters = new StreamWaiters(tables, clients, caller, woken => inputs.Add(woken));
 
         // A member without a leader, or with a stalled or full disk, applies nothing. The client resumes at another one.
-        var (lost, bypassed) = (leaders.Lost, home.Replica.Bypassed);
+        var (lost, bypassed) = (leaders.Lost, longBypass.Token);
+        using var bypass = new StreamBypass(home.Replica, () => inputs.Signal.Set());
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(ended, lost, bypassed);
-        using var call = new LockStreamCall(store, waiters, inputs, session, boundary.Memory);
+        using var call = new LockStreamCall(store, waiters, inputs, session, bypass, boundary.Memory);
         try
         {
             await call.RunAsync(requests, responses, ending).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (lost.IsCancellationRequested || bypassed.IsCancellationRequested)
         {
-            throw lost.IsCancellationRequested
-                ? EtcdErrors.Refuse(EtcdErrors.NoLeader)
-                : EtcdErrors.Refuse(home.Replica.IsBypassedForStall ? Refusals.DiskStalled : Refusals.LeftBehind);
+            throw EtcdErrors.Refuse(lost.IsCancellationRequested ? Refusals.NoLeader : bypass.Refusal);
         }
     };
 

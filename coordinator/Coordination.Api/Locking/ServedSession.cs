@@ -22,7 +22,8 @@ internal sealed class ServedSession(LocalPartition home, ClusterMembers members,
     /// <summary>The age of a token that the client has brought is unknown, so it is replaced with the next request.</summary>
     private DateTimeOffset _tokenDue = firstToken is null ? DateTimeOffset.MinValue : tokens.GetNextRenewal();
 
-    public bool IsOutdated => tokens.IsRenewalDue(caller, _tokenDue) || HaveMembersChanged();
+    /// <summary>Gets a value that indicates whether an update is due. A bypassed member cannot read the current users.</summary>
+    public bool IsOutdated => !home.Replica.IsBypassed && (tokens.IsRenewalDue(caller, _tokenDue) || HaveMembersChanged());
 
     /// <summary>Returns the first state. It waits for a majority, so that a client does not choose a member that is cut off.</summary>
     public async ValueTask<SessionState> OpenAsync()

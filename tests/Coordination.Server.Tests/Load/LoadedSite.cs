@@ -52,7 +52,7 @@ internal sealed class LoadedSite : IAsyncDisposable
         First = await FindLeaderAsync();
     }
 
-    /// <summary>Returns a new client. Its timeouts are long, because the TLS handshakes of all clients share a few cores.</summary>
+    /// <summary>Returns a new client with the default timeouts.</summary>
     public CoordinationClient Connect()
     {
         var client = new CoordinationClient(new CoordinationClientOptions
@@ -61,9 +61,6 @@ internal sealed class LoadedSite : IAsyncDisposable
             Tls = Cluster.ClientTls,
             UserName = User,
             Password = Users.Password,
-            ConnectTimeout = TimeSpan.FromMinutes(1),
-            AttemptTimeout = TimeSpan.FromSeconds(30),
-            RequestTimeout = TimeSpan.FromMinutes(2),
         });
         _clients.Add(client);
         return client;

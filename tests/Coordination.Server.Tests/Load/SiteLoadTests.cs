@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Coordination.Client;
 using Coordination.Processes;
 using Coordination.Protocol.Etcd;
@@ -19,9 +20,7 @@ public sealed class SiteLoadTests
     private const string LastKey = "services/last/1";
 
     private static readonly TimeSpan ChangeInterval = TimeSpan.FromMilliseconds(100);
-
-    /// <summary>Longer than the default, which this one process would exceed when it connects all its clients again.</summary>
-    private static readonly TimeSpan TimeToLive = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan TimeToLive = new RegistrationOptions().TimeToLive;
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
 
@@ -66,9 +65,9 @@ public sealed class SiteLoadTests
             proxies.Add(await FollowAsync(site.Connect()));
         }
 
-        // The member that goes down has the clients. In a full run, the pause of the first one has sent them there.
+        // The member that goes down has the clients.
         Print($"{instances} instances are registered");
-        var (reader, down) = (site.Connect(), (site.First + (isFull ? 1 : 0)) % 3);
+        var (reader, down) = (site.Connect(), site.First);
         int[] survivors = [(down + 1) % 3, (down + 2) % 3];
         var options = new LockOptions { TimeToLive = TimeToLive };
         var held = await site.Connect().Locks.AcquireAsync("a", options, Token);
@@ -84,8 +83,10 @@ public sealed class SiteLoadTests
         var work = Task.WhenAll(ChangeAsync(registered, ending.Token), BackUpAsync(site.Members[survivors[0]], ending.Token));
         try
         {
-            await PauseAsync(site, isFull ? survivors : []);
+            await PauseAsync(site, isFull ? [survivors[0], down] : [down]);
             await CheckAsync(site, down, bytes);
+            Assert.InRange(await CountEvictedSessionsAsync(site, down), 0, instances / 2);
+            Print($"killing member {down}");
             await site.Cluster.Kill(down, Token);
             await site.FindLeaderAsync();
             await PauseAsync(site, survivors);
@@ -131,6 +132,10 @@ public sealed class SiteLoadTests
         Assert.DoesNotContain(ends, static line => line.Split('"').Any(static label => label is "ResourceExhausted" or "Unknown"));
         await LimitedMember.AssertHasRoomAsync(site.Cluster[member], bytes);
     }
+
+    private static async Task<int> CountEvictedSessionsAsync(LoadedSite site, int member) => (await site.ReadMetricsAsync(member))
+        .Where(static line => line.Contains("grpc_code=\"Unavailable\",grpc_method=\"Attach\"", StringComparison.Ordinal))
+        .Sum(static line => int.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
 
     private void Print(string text) => TestContext.Current.TestOutputHelper!.WriteLine($"{_clock.Elapsed.TotalSeconds:0} s: {text}");
 
