@@ -28,6 +28,7 @@ internal sealed partial class OverloadGate(int quotaMin, Func<bool> hasBacklog, 
 
     private readonly Lock _lock = new();
     private readonly PriorityQueue<Waiter, long> _waiting = new();
+    private readonly LinkedList<TaskCompletionSource> _handshakes = new();
 
     /// <summary>The turn of each client's last waiting call, by the client's hash.</summary>
     private readonly long[] _turns = new long[1024];
@@ -99,6 +100,37 @@ internal sealed partial class OverloadGate(int quotaMin, Func<bool> hasBacklog, 
         }
     }
 
+    /// <summary>
+    /// Waits for the turn of a TLS handshake. Handshakes alternate with calls, and the newest goes first. When thousands of clients fail
+    /// over, the oldest are about to time out, so serving them in order would complete none.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The connection has ended.</exception>
+    public async Task WaitForHandshakeAsync(CancellationToken closed)
+    {
+        LinkedListNode<TaskCompletionSource> turn;
+        lock (_lock)
+        {
+            if (_roundBegan is null)
+            {
+                return;
+            }
+
+            turn = _handshakes.AddLast(new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        }
+
+        try
+        {
+            await turn.Value.Task.WaitAsync(closed).ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                turn.List?.Remove(turn);
+            }
+        }
+    }
+
     private async Task RunRoundsAsync()
     {
         try
@@ -146,11 +178,19 @@ internal sealed partial class OverloadGate(int quotaMin, Func<bool> hasBacklog, 
     private void AdmitWaiting()
     {
         _admitted = 0;
-        while (_admitted < _quota && _waiting.TryDequeue(out var waiter, out var turn))
+        while (_admitted < _quota && _waiting.Count + _handshakes.Count > 0)
         {
-            _admitted += waiter.Aborted.IsCancellationRequested ? 0 : 1;
-            _servedTurn = turn;
-            waiter.Turn.SetResult();
+            if (_handshakes.Last is { } newest && (_admitted % 2 == 0 || _waiting.Count == 0))
+            {
+                _admitted++;
+                _handshakes.Remove(newest);
+                newest.Value.SetResult();
+            }
+            else if (_waiting.TryDequeue(out var waiter, out _servedTurn))
+            {
+                _admitted += waiter.Aborted.IsCancellationRequested ? 0 : 1;
+                waiter.Turn.SetResult();
+            }
         }
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
+using Coordination.Api.Admission;
 using Coordination.Api.Calls;
 using Coordination.Partitioning.Memory;
 using Coordination.Server.Listening.Authority;
@@ -145,16 +146,16 @@ internal static class PortHosting
         services.AddSingleton<IConnectionListenerFactory>(provider => new SharedPortFactory(
             new SocketTransportFactory(
                 provider.GetRequiredService<IOptions<SocketTransportOptions>>(), provider.GetRequiredService<ILoggerFactory>()),
-            WithClosable(limits ?? new SharedPortLimits(), provider.GetService<ClientMemory>()),
+            WithAdmission(limits ?? new SharedPortLimits(), provider),
             provider.GetService<TimeProvider>() ?? TimeProvider.System,
             provider.GetRequiredService<ListeningMetrics>(),
             provider.GetRequiredService<ILogger<SharedPort>>()));
     }
 
-    private static SharedPortLimits WithClosable(SharedPortLimits limits, ClientMemory? memory)
+    private static SharedPortLimits WithAdmission(SharedPortLimits limits, IServiceProvider services)
     {
-        limits.Connections.Closable = memory?.Connections;
-        return limits;
+        limits.Connections.Closable = services.GetService<ClientMemory>()?.Connections;
+        return limits with { Gate = services.GetService<OverloadGate>() };
     }
 
     private static void SetSocketOptions(SocketTransportOptions options)

@@ -61,6 +61,20 @@ public sealed class OverloadGateTests
     }
 
     [Fact]
+    public async Task The_newest_open_handshakes_share_the_quota_with_calls()
+    {
+        Overload();
+        var calls = Enumerable.Range(0, 100).Select(_ => _gate.WaitAsync(client: 1, Priority.Bulk, Token)).ToList();
+        var handshakes = Enumerable.Range(0, 100).Select(_ => _gate.WaitForHandshakeAsync(Token)).ToList();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _gate.WaitForHandshakeAsync(new CancellationToken(canceled: true)));
+
+        await EndRound(milliseconds: 0);
+
+        await Task.WhenAll([.. calls[..(QuotaMin / 2)], .. handshakes[^(QuotaMin / 2)..]]).WaitAsync(TimeSpan.FromMinutes(1), Token);
+        Assert.Equal(QuotaMin, calls.Concat(handshakes).Count(static turn => turn.IsCompleted));
+    }
+
+    [Fact]
     public async Task Aborted_calls_are_refused_and_use_no_quota()
     {
         Overload();
@@ -77,10 +91,11 @@ public sealed class OverloadGateTests
     {
         Overload();
         var waiting = _gate.WaitAsync(client: 1, Priority.Normal, Token);
+        var handshake = _gate.WaitForHandshakeAsync(Token);
 
         (await _rounds.Reader.ReadAsync(Token)).SetException(new InsufficientMemoryException());
 
-        await waiting;
+        await Task.WhenAll(waiting, handshake);
         Assert.Equal(1000, Enter(1000));
     }
 

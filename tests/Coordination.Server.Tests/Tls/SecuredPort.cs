@@ -5,6 +5,7 @@ using Coordination.EmbeddedNodes;
 using Coordination.Processes;
 using Coordination.Server.Tests.Listening.Hosting;
 using Coordination.Server.Tls;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Coordination.Server.Tests.Tls;
@@ -43,7 +44,7 @@ internal sealed class SecuredPort : IAsyncDisposable
     /// <param name="time">The clock that limits handshakes; null for the real one.</param>
     public static async Task<SecuredPort> StartAsync(
         Func<TlsOptions, TestCertificateAuthority, TlsOptions>? configure = null, bool isForMembers = false, bool servesPlain = false,
-        TimeProvider? time = null)
+        TimeProvider? time = null, Action<IServiceCollection>? services = null)
     {
         var authority = new TestCertificateAuthority();
         var server = authority.IssueServer();
@@ -56,7 +57,7 @@ internal sealed class SecuredPort : IAsyncDisposable
             isForMembers ? "peer" : "client", meter.CreateCounter<long>("rejected"), TimeProvider.System,
             loggers.CreateLogger<TlsRejections>());
         var tls = new PortTls(options, new PortCertificates(options, TlsFlags.Client), rejections, isForMembers);
-        var host = await PortHost.StartAsync(new PortHost.Setup { Tls = tls, ServesPlain = servesPlain, Time = time });
+        var host = await PortHost.StartAsync(new PortHost.Setup { Tls = tls, ServesPlain = servesPlain, Time = time, Services = services });
         return new SecuredPort(authority, loggers, logs, host, meter) { Tls = tls };
     }
 

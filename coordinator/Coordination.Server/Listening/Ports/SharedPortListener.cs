@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Authentication;
 using System.Threading.Channels;
+using Coordination.Api.Admission;
 using Coordination.Server.Hosting;
 using Microsoft.AspNetCore.Connections;
 
@@ -18,6 +19,7 @@ internal sealed partial class SharedPortListener : IAsyncDisposable
     private readonly SharedPort _port;
     private readonly SilentConnections _silent;
     private readonly ConnectionLimit _limit;
+    private readonly OverloadGate? _gate;
     private readonly ListeningMetrics _metrics;
     private readonly ILogger _logger;
     private readonly Dictionary<PortProtocol, Channel<ConnectionContext>> _handover = [];
@@ -32,6 +34,7 @@ internal sealed partial class SharedPortListener : IAsyncDisposable
         _port = port;
         _silent = new SilentConnections(limits, time);
         _limit = limits.Connections;
+        _gate = limits.Gate;
         _metrics = metrics;
         _logger = logger;
         foreach (var protocol in (ReadOnlySpan<PortProtocol>)[PortProtocol.Http1, PortProtocol.Http2])
@@ -188,6 +191,12 @@ internal sealed partial class SharedPortListener : IAsyncDisposable
         var protocol = await FirstBytes.PeekAsync(silent.Connection.Transport.Input, silent.WaitToken);
         if (protocol == PortProtocol.Tls && _port.Tls is { } tls)
         {
+            if (_gate?.TryEnter() == false)
+            {
+                using var closed = CancellationTokenSource.CreateLinkedTokenSource(silent.WaitToken, silent.Connection.ConnectionClosed);
+                await _gate.WaitForHandshakeAsync(closed.Token);
+            }
+
             silent.Connection = await tls.SecureAsync(silent.Connection, _port.ServesHttp2, silent.WaitToken);
             return await FirstBytes.PeekAsync(silent.Connection.Transport.Input, silent.WaitToken);
         }
