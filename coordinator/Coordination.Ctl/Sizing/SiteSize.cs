@@ -25,6 +25,7 @@ internal sealed record SiteSize
     private const double LoneChangeSeconds = 1380e-6;
     private const double BatchedChangeSeconds = 54e-6;
     private const double EventSeconds = 30e-6;
+    private const double ReconnectSeconds = 3e-3;
 
     /// <summary>Keys can take 38% of the heap, which is 75% of the memory.</summary>
     private const double ShareOfKeys = 0.38 * 0.75;
@@ -65,12 +66,18 @@ internal sealed record SiteSize
     /// <summary>Gets the disk space. A defragmentation or a snapshot from another member needs a second copy of the store.</summary>
     public double DiskBytes => (2 * QuotaBytes) + LogBytes;
 
-    /// <summary>Gets the cores that all members use together. The leader does most of the work, so each member should have them.</summary>
-    public double Cores => (Instances * 3 / TimeToLive.TotalSeconds * HeartbeatSeconds) + (ChangesPerSecond * Proxies * EventSeconds)
-        + Math.Min(ChangesPerSecond * LoneChangeSeconds, 1 + (ChangesPerSecond * BatchedChangeSeconds));
+    public double Cores => Math.Max(SteadyCores, FailoverCores);
 
     /// <summary>Gets the limit of open files. A member keeps a quarter of it for itself.</summary>
     public double OpenFiles => 1024 + (AllConnections / 0.75);
+
+    /// <summary>Gets the cores that all members use together. The leader does most of the work, so each member should have them.</summary>
+    private double SteadyCores =>
+        (Instances * 3 / TimeToLive.TotalSeconds * HeartbeatSeconds) + (ChangesPerSecond * Proxies * EventSeconds)
+        + Math.Min(ChangesPerSecond * LoneChangeSeconds, 1 + (ChangesPerSecond * BatchedChangeSeconds));
+
+    /// <summary>Two members take over all instances, whose leases have at least two thirds of their TTL left.</summary>
+    private double FailoverCores => Instances * ReconnectSeconds / 2 / (TimeToLive.TotalSeconds * 2 / 3);
 
     /// <summary>Assumes that values cannot be compressed.</summary>
     private double StoreBytes => (Instances * (KeyBytes + InstanceValueBytes)) + (Keys * (KeyBytes + ValueBytes))
