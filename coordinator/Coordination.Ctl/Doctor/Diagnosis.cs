@@ -18,7 +18,8 @@ internal sealed record Diagnosis(IReadOnlyList<string> Examined, IReadOnlyList<F
 
     public static Diagnosis Of(Examination cluster) => Of(
         [
-            $"Members that respond: {cluster.Responding.Count()} of {cluster.Members.Count}."
+            $"{(cluster.ListFailure is null ? "Members" : "Endpoints")} that respond: "
+            + $"{cluster.Responding.Count()} of {cluster.Members.Count}."
             + string.Concat(cluster.Responding.Where(static member => member.Now.Find("etcd_server_is_leader") > 0)
                 .Select(static leader => $" The leader is {leader.Name}.")),
             .. ZoneChecks.Describe(cluster), .. PlannerChecks.Describe(cluster),

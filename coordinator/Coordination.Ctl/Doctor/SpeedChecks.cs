@@ -11,11 +11,15 @@ internal static class SpeedChecks
     private const string Syncs = "etcd_disk_wal_fsync_duration_seconds";
     private const string FasterDisk = "Find what else uses its disk, or move its log to a faster one with --wal-dir.";
 
+    /// <summary>The average time of a log write from which a lock passes to fewer than five holders in a second.</summary>
+    private const double SlowClusterSeconds = 0.2;
+
     /// <summary>The writes per second from which a partition is busy, as with the defaults of <c>partitions divide</c>.</summary>
     private const double BusyWrites = 1000;
 
     public static IEnumerable<Finding> Run(Examination cluster) =>
     [
+        .. FindStalledMajority(cluster),
         .. cluster.Responding.Where(IsStalled).Select(static member => Finding.Critical(
             Problem.CoordinatorDiskIsSlow, member.Name, $"The disk of {member.Name} is stalled: a write does not complete.",
             "The log of the member names the folder. Check its device and the kernel's log. Replace the member if the disk is broken.")),
@@ -35,6 +39,21 @@ internal static class SpeedChecks
     private static bool IsStalled(ObservedServer member) =>
         member.Before.Find("coordination_disk_stalled") > 0 && member.Now.Find("coordination_disk_stalled") > 0;
 
+    /// <summary>Leaves a majority that is down to <see cref="MemberChecks"/>.</summary>
+    private static IEnumerable<Finding> FindStalledMajority(Examination cluster)
+    {
+        var voters = cluster.Members.Where(static one => one.Member is { IsLearner: false, IsNonVoting: false }).ToList();
+        var running = voters.FindAll(voter => MemberChecks.Runs(voter, cluster));
+        var stalled = running.FindAll(IsStalled).ConvertAll(static voter => voter.Name);
+        if (2 * running.Count > voters.Count && 2 * (running.Count - stalled.Count) <= voters.Count)
+        {
+            yield return Finding.Critical(
+                Problem.CoordinatorDiskIsSlow, "",
+                $"Writes have stopped, because every majority needs a stalled disk ({string.Join(", ", stalled)}).",
+                "Repair these disks, and start the members that are down. Writes then continue, and nothing is lost.");
+        }
+    }
+
     private static bool HasSlowSyncs(ObservedServer member)
     {
         // A bucket also counts all shorter times.
@@ -49,9 +68,15 @@ internal static class SpeedChecks
         var disks = cluster.Responding.Where(static member => member.IncreaseOf($"{Syncs}_count") > 0)
             .Select(static member => (member.Name, Seconds: member.IncreaseOf($"{Syncs}_sum") / member.IncreaseOf($"{Syncs}_count")))
             .OrderBy(static disk => disk.Seconds).ToList();
+        var usual = disks.ElementAtOrDefault((disks.Count - 1) / 2).Seconds;
+        if (usual > SlowClusterSeconds)
+        {
+            var summary = $"A log write takes {(int)(1000 * usual)} ms or more on most members. Every write and lock waits for it.";
+            return [Finding.Warning(Problem.CoordinatorDiskIsSlow, "", summary, "Move the logs to faster disks with --wal-dir.")];
+        }
+
         return
             from disk in disks
-            let usual = disks[(disks.Count - 1) / 2].Seconds
             where disk.Seconds > NoticeableSyncSeconds && disk.Seconds > SlowerTimes * usual
             select Finding.Warning(
                 Problem.CoordinatorMemberIsSlow, disk.Name,

@@ -268,6 +268,25 @@ public sealed partial class DiagnosisTests
             '\n', Enumerable.Range(0, partitions).Select(id => $$"""coordination_partition_revision{partition="{{id}}"} {{revision}}"""));
     }
 
+    [Fact]
+    public void Equally_slow_disks_are_reported() => Assert.Contains(
+        "takes 300 ms or more on most members", Print([.. new ulong[] { 1, 2, 3 }.Select(static id => Member(id, $"{Syncs}_sum 30"))]),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void Stalled_disks_stop_writes_only_if_every_majority_needs_one()
+    {
+        const string Stalled = "coordination_disk_stalled 1", Stopped = "Writes have stopped";
+
+        Assert.DoesNotContain(Stopped, Print(Member(1), Member(2), Member(3, Stalled)), StringComparison.Ordinal);
+        Assert.Contains(Stopped, Print(Member(1), Member(2, Stalled), Member(3, Stalled)), StringComparison.Ordinal);
+        Assert.Contains(Stopped, Print(Member(1), Down(2), Member(3, Stalled)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Endpoints_are_not_counted_as_all_members() =>
+        Assert.Equal("Endpoints that respond: 1 of 1.", Diagnosis.Of(new Examination([Member(1)]) { ListFailure = "stalled" }).Examined[0]);
+
     private static IEnumerable<Problem> ProblemsOf(params ObservedServer[] members) =>
         Diagnosis.Of(new Examination(members)).Findings.Select(static finding => finding.Problem);
 
