@@ -1,3 +1,4 @@
+using Coordination.Api.Calls;
 using Coordination.Api.Requests.Checks;
 using Coordination.Partitioning.Members;
 using Coordination.Partitioning.Requests;
@@ -167,5 +168,6 @@ internal static class EtcdErrors
     public static RpcException Refuse(Status status) => new(status);
 
     /// <inheritdoc cref="Refuse(Status)"/>
-    public static RpcException Refuse(Refusal refusal) => new(Of(refusal));
+    public static RpcException Refuse(Refusal refusal) =>
+        refusal.Cause is { } cause ? new ExplainedException(Of(refusal), cause) : new RpcException(Of(refusal));
 }

@@ -35,6 +35,10 @@ internal static class Program
                 await Console.Error.WriteLineAsync(
                     $"No server responds ({reason.Message}). Check --endpoints and that a server runs there.");
             }
+            else if (failure is RpcException error && Client.CallFailure.FindCause(error) is { } cause)
+            {
+                await Console.Error.WriteLineAsync($"The server refuses, because {Printing.Terminal.Printable(cause)}.");
+            }
 
             // Also when the output cannot be written, because its disk is full.
             await Console.Error.WriteLineAsync($"Error: {ErrorText.Of(failure)}");

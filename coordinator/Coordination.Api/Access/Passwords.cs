@@ -60,7 +60,7 @@ internal sealed class Passwords : IDisposable
         if (Interlocked.Increment(ref _waiting) > WaitingMax)
         {
             Interlocked.Decrement(ref _waiting);
-            throw EtcdErrors.Refuse(EtcdErrors.TooManyRequests);
+            throw EtcdErrors.Refuse(Refusals.Overloaded("too many sign-ins are waiting"));
         }
 
         try

@@ -1,3 +1,4 @@
+using Coordination.Api.Calls;
 using Coordination.Api.Gateway;
 using Coordination.Api.Json;
 using Coordination.Api.Unary;
@@ -39,6 +40,7 @@ internal static class HttpAdmission
         }
         catch (Exception failure) when (failure.GetBaseException() is RefusedException refused && !http.Response.HasStarted)
         {
+            ClientRefusals.SendCause(http.Features, refused.Refusal.Cause);
             await RefuseAsync(http, isGrpc, EtcdErrors.Of(refused.Refusal)).ConfigureAwait(false);
         }
         catch (RefusedException)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Coordination.Api.Applications;
+using Coordination.Api.Calls;
 using Coordination.Api.Requests.Work;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
@@ -76,7 +77,7 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
         _connection = features?.Get<ConnectionMemory>();
         if (HasBacklog)
         {
-            Memory.Report(Shortage.Backlog);
+            Report(Shortage.Backlog);
             return false;
         }
 
@@ -130,6 +131,7 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
         }
         catch (RefusedException refused)
         {
+            ClientRefusals.SendCause(IsUnary ? features : null, refused.Refusal.Cause);
             throw EtcdErrors.Refuse(refused.Refusal);
         }
     }
@@ -175,11 +177,18 @@ internal sealed class Ticket(ClientMemory memory, CallPolicy policy, Entrance en
         base.Dispose();
     }
 
+    /// <summary>An open stream can be sending its headers on another thread, so only the log gets its cause.</summary>
+    private void Report(Shortage shortage)
+    {
+        Memory.Report(shortage);
+        ClientRefusals.SendCause(IsUnary || _bytes == 0 ? features : null, MemoryRefusals.CauseOf(shortage));
+    }
+
     private bool TryAdd(MemoryUse use, int bytes)
     {
         if (Memory.Take(new Claim(use, bytes, Priority, SparedBytes)) is not Shortage.None and var shortage)
         {
-            Memory.Report(shortage);
+            Report(shortage);
             return false;
         }
 

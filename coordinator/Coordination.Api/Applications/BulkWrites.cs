@@ -25,6 +25,8 @@ internal sealed class BulkWrites(TimeProvider time)
     public Task WaitAsync(long bytes, long historyBytes)
     {
         var duration = TimeSpan.FromSeconds((double)bytes / Math.Max(BytesPerSecondMin, historyBytes / BudgetSeconds));
-        return Task.Delay(_pacer.TryReserve(duration) ?? throw new RefusedException(Refusals.TooManyRequests), time);
+        return _pacer.TryReserve(duration) is { } delay
+            ? Task.Delay(delay, time)
+            : throw new RefusedException(Refusals.Overloaded("the application writes faster than its budget 'history' allows"));
     }
 }

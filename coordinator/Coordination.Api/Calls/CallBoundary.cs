@@ -56,14 +56,9 @@ internal sealed partial class CallBoundary(
             await SucceedAsync(call, response).ConfigureAwait(false);
             return response;
         }
-        catch (RpcException refusal)
-        {
-            code = (await FailAsync(call, refusal).ConfigureAwait(false)).StatusCode;
-            throw;
-        }
         catch (Exception failure)
         {
-            var status = await FailAsync(call, failure).ConfigureAwait(false);
+            var status = ClientRefusals.Complete(await FailAsync(call, failure).ConfigureAwait(false), failure, request, features);
             code = status.StatusCode;
             throw new RpcException(status);
         }
@@ -241,17 +236,13 @@ internal sealed partial class CallBoundary(
                 await record.SucceedAsync(null).ConfigureAwait(false);
             }
         }
-        catch (RpcException refusal) when (!evicted.IsCancellationRequested)
-        {
-            code = refusal.StatusCode;
-            await OnFailedAsync(refusal.Status, record).ConfigureAwait(false);
-            throw;
-        }
         catch (Exception failure)
         {
             var status = evicted.IsCancellationRequested ? EtcdErrors.AccessWithdrawn
+                : failure is RpcException refusal ? refusal.Status
                 : lost.IsCancellationRequested && failure is not RefusedException ? EtcdErrors.NoLeader
                 : Describe(failure, binding.FullName, ended.Token);
+            status = ClientRefusals.Complete(status, failure, request, features);
             code = status.StatusCode;
             await OnFailedAsync(status, record).ConfigureAwait(false);
             throw new RpcException(status);

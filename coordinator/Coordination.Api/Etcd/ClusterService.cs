@@ -189,7 +189,7 @@ internal sealed class ClusterService(
         if (voters.Contains(removed) && !await HasMajorityAsync(up).ConfigureAwait(false)
             && !await HasMajorityAsync(await responding.FindAsync().ConfigureAwait(false)).ConfigureAwait(false))
         {
-            throw new RefusedException(MemberRefusals.Unhealthy);
+            throw new RefusedException(MemberRefusals.Unhealthy with { Cause = "too few of the remaining voters apply new entries" });
         }
 
         async Task<bool> HasMajorityAsync(IReadOnlySet<ulong> asked)

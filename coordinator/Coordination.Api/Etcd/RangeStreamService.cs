@@ -73,7 +73,7 @@ internal sealed class RangeStreamService(KeyValueService keys, PartitionMaps map
                 return await keys.RangeAsync(part.Clone(), caller).ConfigureAwait(false);
             }
             catch (RefusedException large) when (
-                part.Limit > 1 && (large.Refusal == MemoryRefusals.ResponseTooLarge || large.Refusal.Text == MemoryRefusals.Busy.Text))
+                part.Limit > 1 && (MemoryRefusals.IsResponseTooLarge(large.Refusal) || large.Refusal.Text == MemoryRefusals.Busy.Text))
             {
                 part.Limit = Math.Max(1, part.Limit / 4);
             }

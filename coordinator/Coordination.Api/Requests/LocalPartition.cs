@@ -83,7 +83,7 @@ internal sealed class LocalPartition(
             {
                 (error, result) = await reads.ReadAsync(view, operation).ConfigureAwait(false);
             }
-            catch (RefusedException refusal) when (refusal.Refusal == MemoryRefusals.ResponseTooLarge && StreamedRange.CanRead(operation)
+            catch (RefusedException refusal) when (MemoryRefusals.IsResponseTooLarge(refusal.Refusal) && StreamedRange.CanRead(operation)
                 && CallMemory.Current is Ticket call && ReferenceEquals(call.StreamableRequest, request))
             {
                 (error, result) = await reads.StreamAsync(replica, view, operation, call).ConfigureAwait(false);

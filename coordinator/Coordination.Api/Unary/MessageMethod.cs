@@ -45,6 +45,7 @@ internal sealed class MessageMethod<TRequest, TResponse>(
         }
         catch (RefusedException refused)
         {
+            ClientRefusals.SendCause(features, refused.Refusal.Cause);
             UnaryCall.Refuse(features, EtcdErrors.Of(refused.Refusal));
         }
         catch (RpcException refusal)

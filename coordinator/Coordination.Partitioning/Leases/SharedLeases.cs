@@ -40,7 +40,6 @@ internal sealed class SharedLeases(ILocalPartition home)
             }
         }
 
-        // Other leases are revoked faster than this one can be shared.
-        throw new RefusedException(Refusals.TooManyRequests);
+        throw new RefusedException(Refusals.Overloaded("other leases are revoked faster than this one reaches the partition"));
     }
 }

@@ -64,4 +64,12 @@ internal static class MemberRefusals
         RefusalKind.FailedPrecondition,
         $"coordination: too few replicas of partitions {string.Join(", ", partitions)} respond to move one away from this member; start "
         + "the members that have them, or repair the partitions with 'coordctl partitions repair'");
+
+    /// <summary>Returns <see cref="Unhealthy"/> with the members that the change cannot count on.</summary>
+    public static Refusal Without(IEnumerable<ClusterMember> missing) => Unhealthy with
+    {
+        Cause = string.Join(", ", missing.Select(static one => one.HasStarted ? one.Name : $"{one.Id:x}")) is { Length: > 0 } names
+            ? $"the new majority needs members that are down, slow, full or only just connected: {names}"
+            : "no voter with data would remain",
+    };
 }

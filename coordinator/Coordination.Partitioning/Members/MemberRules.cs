@@ -40,7 +40,7 @@ internal sealed record MemberRules(bool IsStrict, int LearnersMax)
         // The new member may not start, so the others must be able to form the larger majority without it.
         if (IsStrict && voters.Length > 1 && voters.Count(member => connected.Contains(member.Id)) < Majority.Of(voters.Length + 1))
         {
-            throw new RefusedException(MemberRefusals.Unhealthy);
+            throw new RefusedException(MemberRefusals.Without(voters.Where(one => !connected.Contains(one.Id))));
         }
     }
 
@@ -75,14 +75,14 @@ internal sealed record MemberRules(bool IsStrict, int LearnersMax)
         var hasMajority = voters.Count(other => connected.Contains(other.Id)) >= Majority.Of(voters.Length);
         if (member.IsVoter && (voters.All(static other => other.IsWitness) || (IsStrict && isUp && !hasMajority)))
         {
-            throw new RefusedException(MemberRefusals.Unhealthy);
+            throw new RefusedException(MemberRefusals.Without(voters.Where(one => !connected.Contains(one.Id))));
         }
 
         // The group would postpone this removal until both remaining members with data have the log.
         if (IsStrict && isUp && CountBesideWitness(rest) == 2
             && rest.Any(other => !other.IsWitness && !connected.Contains(other.Id)))
         {
-            throw new RefusedException(MemberRefusals.Unhealthy);
+            throw new RefusedException(MemberRefusals.Without(rest.Where(one => !connected.Contains(one.Id))));
         }
     }
 

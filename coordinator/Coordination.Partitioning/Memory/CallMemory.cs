@@ -78,7 +78,7 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
         if (AddResult(bytes) is not Shortage.None and var shortage)
         {
             // A response that is too large is sent in parts or read in pages, so the operator needs no warning.
-            var refusal = FindRefusal(bytes) ?? Refusals.TooManyRequests;
+            var refusal = FindRefusal(bytes) ?? Refusals.Overloaded(MemoryRefusals.CauseOf(shortage));
             memory.Report(refusal == MemoryRefusals.ResponseTooLarge ? Shortage.TooLarge : shortage);
             throw new RefusedException(refusal);
         }
@@ -186,7 +186,7 @@ internal class CallMemory(ClientMemory memory, int copies) : IDisposable
 
     /// <summary>Returns why waiting would not help. Calls that hold results would wait for each other.</summary>
     private Refusal? FindRefusal(long bytes) =>
-        ResultBytes + bytes > memory.LimitOf(MemoryUse.Result) ? MemoryRefusals.ResponseTooLarge
+        ResultBytes + bytes > memory.LimitOf(MemoryUse.Result) ? memory.ExplainOversized(ResultBytes + bytes)
         : ResultBytes >= ClientMemory.LargeBytesMin ? MemoryRefusals.Busy
         : null;
 

@@ -185,7 +185,7 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
                 checksAlone = data <= ownBytes ? checksAlone + 1 : 0;
                 if (checksAlone > HeapDelaysMax)
                 {
-                    throw new RefusedException(MemoryRefusals.ResponseTooLarge);
+                    throw new RefusedException(MemoryRefusals.ResponseTooLargeNow(shortage));
                 }
 
                 await returned.Task.WaitAsync(StallCheckInterval, time, late.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -222,6 +222,14 @@ internal sealed partial class ClientMemory(Func<long, long> measure, TimeSpan ti
         Report(shortage);
         return MemoryRefusals.Of(use, shortage);
     }
+
+    /// <summary>
+    /// Returns the refusal of a result above the current limit. A read stops at that limit, so its full size is unknown. Other clients
+    /// count as the cause only if they have lowered the limit by a quarter.
+    /// </summary>
+    public Refusal ExplainOversized(long bytes) => bytes > (Levels with { Open = 0 }).LimitOf(MemoryUse.Result) / 4 * 3
+        ? MemoryRefusals.ResponseTooLarge
+        : MemoryRefusals.ResponseTooLargeNow(Shortage.Open);
 
     /// <summary>Logs that a client is affected, at most once a minute for each cause. An oversized message is no shortage.</summary>
     public void Report(Shortage shortage)

@@ -8,6 +8,8 @@ internal static class MemoryRefusals
     /// <summary>The .NET client recognizes this text, and watches at another member.</summary>
     private const string NoWatches = "coordination: this member has no memory for more watches and waiting calls";
 
+    private const string TooLargeNow = "coordination: the response is too large for the memory that is free now";
+
     public static readonly Refusal CopyTooLarge = new(
         RefusalKind.ResourceExhausted,
         "coordination: this member has no memory for a copy of the watched keys; watch fewer keys, or give it more memory");
@@ -29,9 +31,16 @@ internal static class MemoryRefusals
         RefusalKind.ResourceExhausted,
         "coordination: the response is too large for the memory of this member; read the keys in pages with a limit, sorted only by key");
 
-    /// <summary>
-    /// Returns the refusal for a shortage. Clients retry etcd's "too many requests" only with that exact text, so its cause is in the log.
-    /// </summary>
+    /// <summary>Returns the refusal of a response that an idle member may have the memory for.</summary>
+    public static Refusal ResponseTooLargeNow(Shortage shortage) =>
+        new(RefusalKind.ResourceExhausted, $"{TooLargeNow}: {CauseOf(shortage)}; retry later, or read the keys in smaller pages");
+
+    public static bool IsTooLargeNow(string text) => text.StartsWith(TooLargeNow, StringComparison.Ordinal);
+
+    /// <summary>Returns whether a smaller response can succeed.</summary>
+    public static bool IsResponseTooLarge(Refusal refusal) => refusal == ResponseTooLarge || IsTooLargeNow(refusal.Text);
+
+    /// <summary>Returns the refusal for a shortage.</summary>
     public static Refusal Of(MemoryUse use, Shortage shortage) => (use, shortage) switch
     {
         (MemoryUse.Watch, Shortage.Open) => new(RefusalKind.ResourceExhausted, $"{NoWatches}; close unused ones, or give it more memory"),
@@ -39,7 +48,7 @@ internal static class MemoryRefusals
         (MemoryUse.Watch, _) => new(RefusalKind.Unavailable, $"{NoWatches}: {CauseOf(shortage)}; retry later"),
         (MemoryUse.Message, Shortage.TooLarge) => RequestTooLarge,
         (MemoryUse.Result, Shortage.TooLarge) => ResponseTooLarge,
-        _ => Refusals.TooManyRequests,
+        _ => Refusals.Overloaded(CauseOf(shortage)),
     };
 
     public static string CauseOf(Shortage shortage) => shortage switch

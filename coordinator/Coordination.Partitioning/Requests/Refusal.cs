@@ -5,4 +5,8 @@ namespace Coordination.Partitioning.Requests;
 /// </summary>
 /// <param name="Kind">The kind. Refusals from other members can have kinds that are not named here.</param>
 /// <param name="Text">The text for the client.</param>
-internal sealed record Refusal(RefusalKind Kind, string Text);
+internal sealed record Refusal(RefusalKind Kind, string Text)
+{
+    /// <summary>Gets the cause, if the text is etcd's and cannot name it. It is not sent to other members.</summary>
+    public string? Cause { get; init; }
+}

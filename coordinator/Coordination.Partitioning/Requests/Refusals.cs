@@ -67,13 +67,15 @@ internal static class Refusals
         RefusalKind.FailedPrecondition,
         $"coordination: {what} cannot span partitions; the keys of this one are in partitions {string.Join(", ", partitions)}");
 
+    public static Refusal Overloaded(string cause) => TooManyRequests with { Cause = cause };
+
     public static bool IsSpanning(Refusal refusal) => refusal.Text.Contains(" cannot span partitions;", StringComparison.Ordinal);
 
     /// <summary>The error of a request that a replica cannot serve, because it lacks entries or disk space.</summary>
     public static Refusal OfLagging(PartitionReplica replica) =>
         replica.IsBypassedForStall ? DiskStalled
         : replica.View.IsUnloaded ? AwaitsSnapshot
-        : replica.IsBypassed ? LeftBehind
+        : replica.IsBypassed || replica.LacksSpaceAlone ? LeftBehind
         : DiskFull;
 
     /// <summary>The error of a command or a read that the state machine refused.</summary>
@@ -100,7 +102,7 @@ internal static class Refusals
     public static Refusal Of(ProposalEnd end) => end switch
     {
         ProposalEnd.NotLeader or ProposalEnd.Superseded => LeaderChanged,
-        ProposalEnd.TooManyRequests => TooManyRequests,
+        ProposalEnd.TooManyRequests => Overloaded("too many writes wait to be committed or applied"),
         ProposalEnd.TimedOut => TimedOut,
         ProposalEnd.Stopped => Stopped,
 
@@ -112,7 +114,7 @@ internal static class Refusals
     /// <summary>The error of a read that no leader confirmed.</summary>
     public static Refusal Of(ReadEnd end) => end switch
     {
-        ReadEnd.TooManyRequests => TooManyRequests,
+        ReadEnd.TooManyRequests => Overloaded("too many reads wait for the leader"),
         ReadEnd.TimedOut => TimedOut,
         ReadEnd.Stopped => Stopped,
         _ => throw new ArgumentOutOfRangeException(nameof(end), end, "Clients do not receive this error."),

@@ -14,6 +14,9 @@ internal static class CallFailure
     /// <summary>The message for a sign-in with a wrong password or an unknown user.</summary>
     public const string PasswordRejected = "etcdserver: authentication failed, invalid user ID or password";
 
+    /// <summary>The header with the cause of one of etcd's errors, percent-encoded.</summary>
+    public const string CauseHeader = "coordination-cause";
+
     /// <summary>The HTTP/2 error code for a request that the server did not process (RFC 9113, section 8.7).</summary>
     private const long RefusedStream = 7;
 
@@ -67,9 +70,13 @@ internal static class CallFailure
     {
         RpcException { Status.DebugException: { } cause } =>
             IsHandshakeEnded(cause.GetBaseException(), cause) ? HandshakeEnded : cause.GetBaseException().Message,
-        RpcException error => error.Status.Detail,
+        RpcException error => FindCause(error) is { } sent ? $"{error.Status.Detail} ({sent})" : error.Status.Detail,
         _ => failure.GetBaseException().Message,
     }).TrimEnd('.');
+
+    /// <summary>Returns the cause that the server has sent with an error; null for none.</summary>
+    public static string? FindCause(RpcException error) =>
+        error.Trailers.GetValue(CauseHeader) is { } cause ? Uri.UnescapeDataString(cause) : null;
 
     /// <summary>Returns whether the server has refused a read because the response would not fit into its memory.</summary>
     public static bool IsResponseTooLarge(Exception refusal) =>

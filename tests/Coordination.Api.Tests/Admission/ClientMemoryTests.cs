@@ -1,11 +1,13 @@
 using Coordination.Api.Admission;
 using Coordination.Api.Applications;
+using Coordination.Api.Calls;
 using Coordination.Api.Recipes;
 using Coordination.Api.Tests.Json;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.V1;
 using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -16,6 +18,7 @@ public sealed class ClientMemoryTests
     private const long Megabyte = 1_000_000;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(7);
+    private static readonly Refusal Overloaded = Refusals.Overloaded("large requests and responses are in progress");
 
     private readonly FakeTimeProvider _time = new();
     private readonly ClientMemory _memory;
@@ -94,6 +97,26 @@ public sealed class ClientMemoryTests
         Assert.Equal(4096, _memory.BufferedBytes);
     }
 
+    [Theory]
+    [InlineData(0, 80, 0, StatusCode.ResourceExhausted, "memory of this member")]
+    [InlineData(1, 70, 0, StatusCode.ResourceExhausted, "memory of this member")]
+    [InlineData(50, 80, 0, StatusCode.ResourceExhausted, "memory of this member")]
+    [InlineData(50, 40, 0, StatusCode.Unavailable, "watches are open")]
+    [InlineData(50, 40, 500, StatusCode.ResourceExhausted, "watches are open")]
+    public void A_response_can_be_retried_if_others_have_its_memory(int watches, int response, int limit, StatusCode code, string cause)
+    {
+        using var call = Holding(0);
+        using var open = call.OpenWatch(watches * Megabyte);
+
+        var refused = Assert.Throws<RefusedException>(() => call.Take(response * Megabyte));
+        var request = new Protocol.Etcd.RangeRequest { Limit = limit };
+        var status = ClientRefusals.Complete(EtcdErrors.Of(refused.Refusal), refused, request, new FeatureCollection());
+
+        Assert.Equal(code, status.StatusCode);
+        Assert.Contains(cause, status.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("coordination: the response is too large", status.Detail, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_wait_ends_with_the_request_timeout()
     {
@@ -103,7 +126,7 @@ public sealed class ClientMemoryTests
         var waiting = second.TakeAsync(50 * Megabyte).AsTask();
         _time.Advance(Timeout);
 
-        Assert.Equal(Refusals.TooManyRequests, (await Assert.ThrowsAsync<RefusedException>(() => waiting)).Refusal);
+        Assert.Equal(Overloaded, (await Assert.ThrowsAsync<RefusedException>(() => waiting)).Refusal);
     }
 
     [Fact]
@@ -128,7 +151,7 @@ public sealed class ClientMemoryTests
         _time.Advance(TimeSpan.FromSeconds(1));
 
         var limited = refused.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
-        Assert.Equal(Refusals.TooManyRequests, (await Assert.ThrowsAsync<RefusedException>(() => limited)).Refusal);
+        Assert.Equal(Overloaded, (await Assert.ThrowsAsync<RefusedException>(() => limited)).Refusal);
         first.Dispose();
         await served;
     }

@@ -62,6 +62,14 @@ public sealed class LargeResponseTests(SharedCluster shared)
         Assert.True(others.TryResize(memory.LimitOf(MemoryUse.Result) / 10 * 11));
         Assert.Equal(PartitionCallCodec.Answer(Partitioning.Requests.Refusals.TooManyRequests), (await AskAsync()).ToArray());
 
+        // The member's own clients also learn the cause.
+        using var rest = new Reservation(memory, MemoryUse.Copy);
+        Assert.True(rest.TryResize(memory.Capacity));
+        var refused = await Assert.ThrowsAsync<Grpc.Core.RpcException>(
+            () => new KV.KVClient(channel).PutAsync(put, cancellationToken: Token).ResponseAsync);
+        Assert.Equal("etcdserver: too many requests", refused.Status.Detail);
+        Assert.Equal("too many connections, calls and watches are open", refused.Trailers.GetValue("coordination-cause"));
+
         Task<ReadOnlyMemory<byte>> AskAsync() => Eventually.Returns(
             async () => (await asking.Foundation.Replicas.CallAsync(owner.MemberId, 0, request, Token)).Answer,
             static answer => !answer.IsEmpty);

@@ -53,7 +53,9 @@ public sealed class MemoryLevelsTests
     {
         var busy = new MemoryLevels(1_000, 0, Open: 800, Data: 0);
 
-        Assert.Equal(Refusals.TooManyRequests, MemoryRefusals.Of(MemoryUse.Message, busy.Decide(new(MemoryUse.Message, 850))));
+        Assert.Equal(
+            Refusals.Overloaded(MemoryRefusals.CauseOf(Shortage.Open)),
+            MemoryRefusals.Of(MemoryUse.Message, busy.Decide(new(MemoryUse.Message, 850))));
         Assert.Equal(MemoryRefusals.RequestTooLarge, MemoryRefusals.Of(MemoryUse.Message, busy.Decide(new(MemoryUse.Message, 851))));
     }
 }

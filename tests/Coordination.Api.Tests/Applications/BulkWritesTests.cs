@@ -34,7 +34,7 @@ public sealed class BulkWritesTests
 
         var refused = await Assert.ThrowsAsync<RefusedException>(() => bulk.WaitAsync(MiB, MiB));
 
-        Assert.Equal(Refusals.TooManyRequests, refused.Refusal);
+        Assert.Equal(Refusals.Overloaded("the application writes faster than its budget 'history' allows"), refused.Refusal);
         _time.Advance(TimeSpan.FromSeconds(3));
         Assert.True(bulk.WaitAsync(MiB, MiB).IsCompleted);
     }

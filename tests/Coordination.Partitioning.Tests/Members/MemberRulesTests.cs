@@ -89,6 +89,16 @@ public sealed class MemberRulesTests
     }
 
     [Fact]
+    public void An_unhealthy_cluster_names_the_missing_member()
+    {
+        var members = Members("aaA");
+
+        var refused = Assert.Throws<RefusedException>(() => Strict.CheckRemoval(members, 1, Connected("aaA")));
+
+        Assert.EndsWith($": {members[2].Name}", refused.Refusal.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Peer_url_belongs_to_one_member()
     {
         var added = new ClusterMember(100, string.Empty, ["http://m1:2380"], []);

@@ -66,7 +66,7 @@ internal sealed partial class SpaceGuard(
             // Even a deletion needs space for its entry. One that the followers cannot store would block the compaction behind it.
             if (!replica.HasDiskSpace(bytes))
             {
-                throw new RefusedException(Refusals.DiskFull);
+                throw new RefusedException(Refusals.OfLagging(replica));
             }
 
             if (pending.TryTake(bytes, bytesMax))
@@ -76,7 +76,7 @@ internal sealed partial class SpaceGuard(
 
             if (bytesMax >= pending.BytesMax || time.GetElapsedTime(began) > ReclaimWait)
             {
-                throw new RefusedException(Refusals.TooManyRequests);
+                throw new RefusedException(Refusals.Overloaded("too many large writes are in progress"));
             }
 
             await Task.Delay(DiskCheckInterval, time).ConfigureAwait(false);
@@ -94,7 +94,7 @@ internal sealed partial class SpaceGuard(
         {
             if (time.GetElapsedTime(began) > ReclaimWait)
             {
-                throw new RefusedException(Refusals.TooManyRequests);
+                throw new RefusedException(Refusals.Overloaded("the log waits for a flush or for a slow follower"));
             }
 
             await Task.Delay(LogCheckInterval, time).ConfigureAwait(false);

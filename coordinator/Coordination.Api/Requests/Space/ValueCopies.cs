@@ -85,7 +85,9 @@ internal sealed class ValueCopies(PartitionReplica replica, SpaceGuard space, Ti
                 var stripe = (int)ulong.TrailingZeroCount(stripes);
                 var locking = owner._locks.Value[stripe].WaitAsync(late.Token);
                 await locking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                _held |= locking.IsCompletedSuccessfully ? 1UL << stripe : throw new RefusedException(Refusals.TooManyRequests);
+                _held |= locking.IsCompletedSuccessfully
+                    ? 1UL << stripe
+                    : throw new RefusedException(Refusals.Overloaded("too many writes with ignore_value are waiting"));
             }
         }
 

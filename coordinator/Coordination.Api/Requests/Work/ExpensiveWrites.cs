@@ -51,11 +51,11 @@ internal sealed class ExpensiveWrites(long resultBytesMax, TimeSpan timeout)
             }
             catch (OperationCanceledException)
             {
-                throw new RefusedException(Refusals.TooManyRequests);
+                throw new RefusedException(Refusals.Overloaded("too many expensive writes are waiting"));
             }
         }
 
-        return lease.IsAcquired ? lease : throw new RefusedException(Refusals.TooManyRequests);
+        return lease.IsAcquired ? lease : throw new RefusedException(Refusals.Overloaded("too many expensive writes are waiting"));
     }
 
     private static ConcurrencyLimiter CreateQueue() =>

@@ -39,7 +39,7 @@ internal sealed class ScanThreads(int cores, TimeSpan timeout, TimeProvider time
     {
         if (!await _threads.WaitAsync(timeout).ConfigureAwait(false))
         {
-            throw new RefusedException(Refusals.TooManyRequests);
+            throw new RefusedException(Refusals.Overloaded("too many long reads are waiting"));
         }
 
         try
