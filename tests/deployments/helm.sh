@@ -46,6 +46,8 @@ is_rolled_out deployment/coordination-proxy
 start_instance coordctl
 eventually serves
 eventually is_backed_up prod
+openssl s_client -connect coordinator.coordination.svc:2379 < /dev/null > certificate 2>&1 || true
+openssl x509 -in certificate -noout -checkhost coordinator.coordination.svc.cluster.local | grep 'does match'
 
 # Two of the three members share a zone.
 is_healthy() { [ "$(coordctl doctor -w json | tee /dev/stderr | jq -r '[.findings[].problem] | join(" ")')" = ZoneCannotFail ]; }
@@ -64,7 +66,7 @@ held=$(holder)
 
 echo "== An upgrade under load"
 start_writing coordctl
-upgrade --set images.tag=second
+upgrade --set images.tag=second,members.podAnnotations.team=a,proxy.serviceType=NodePort,proxy.externalTrafficPolicy=Local
 is_rolled_out statefulset/coordinator
 is_rolled_out deployment/coordination-proxy
 kubectl wait jobs --all --for=condition=Complete --timeout=2m

@@ -7,6 +7,12 @@ images:
   tag: ""
   pullSecrets: []
 
+# The user and group of all pods. Choose it before the installation. "assigned" leaves both to a platform such as OpenShift.
+userId: 1654
+
+# The DNS domain of Kubernetes, for the names in the members' certificates.
+clusterDomain: cluster.local
+
 members:
   replicas: 3
   # To shrink a cluster, run "coordctl member remove" for the last pods. Then set this and replicas to the new number.
@@ -21,8 +27,13 @@ members:
   # Choose a class with SSDs. Kubernetes does not let you change these two later.
   storage: 10Gi
   storageClass: ""
+  serviceAnnotations: {}
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+  extraVolumes: []
+  extraVolumeMounts: []
   # Makes upgrades wait while a member is down, and refuses to shrink by accident. It needs the permission to create a ValidatingAdmissionPolicy.
   upgradePolicy: true
 
@@ -33,6 +44,9 @@ proxy:
   settings: {}
   # LoadBalancer makes all services that have a route reachable from outside.
   serviceType: ClusterIP
+  serviceAnnotations: {}
+  # Local keeps the addresses of clients, which rate limits and access rules need.
+  externalTrafficPolicy: ""
   # The name of a secret with tls.crt and tls.key. It turns on HTTPS.
   tlsSecret: ""
   resources:
@@ -40,6 +54,10 @@ proxy:
     limits: { memory: 1Gi }
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # A proxy with DNS on each node.
 agent:
@@ -51,6 +69,10 @@ agent:
   nodeSelector: {}
   # Add tolerations for tainted nodes whose pods use the agent.
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+  extraVolumes: []
+  extraVolumeMounts: []
 
 backups:
   # s3://BUCKET/PREFIX, or a folder below /backups. Without a place, no worker runs.
@@ -72,6 +94,10 @@ backups:
     limits: { memory: 1Gi }
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+  extraVolumes: []
+  extraVolumeMounts: []
 
 restore:
   # Starts no member, and restores the newest state in backups.place into the first member's volume.

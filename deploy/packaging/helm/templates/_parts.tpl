@@ -16,9 +16,12 @@
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
-  runAsUser: 1654
-  runAsGroup: 1654
-  fsGroup: 1654
+  {{- $user := (index . 0).Values.userId | default 1654 }}
+  {{- if not (kindIs "string" $user) }}
+  runAsUser: {{ int $user }}
+  runAsGroup: {{ int $user }}
+  fsGroup: {{ int $user }}
+  {{- end }}
   {{- if hasKey $part "storage" }}
   fsGroupChangePolicy: OnRootMismatch
   {{- end }}
@@ -28,6 +31,9 @@ imagePullSecrets:
   {{- range . }}
   - name: {{ quote . }}
   {{- end }}
+{{- end }}
+{{- with $part.priorityClassName }}
+priorityClassName: {{ quote . }}
 {{- end }}
 {{- with $part.nodeSelector }}
 nodeSelector: {{ toJson . }}

@@ -55,6 +55,9 @@ automountServiceAccountToken: false
 terminationGracePeriodSeconds: 40
 {{ include "coordination.pod" . }}
 volumes:
+  {{- range (index . 1).extraVolumes }}
+  - {{ toJson . }}
+  {{- end }}
   # A container that restarts while the store is unavailable finds the last known routes here.
   - name: data
     emptyDir: {}

@@ -29,6 +29,9 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: coordination-agent }
+      {{- with .Values.agent.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
       {{- include "coordination.proxyPod" $part | nindent 6 }}
       # Add tolerations for tainted nodes whose pods use the agent.
@@ -41,5 +44,8 @@ spec:
             - { name: dns, containerPort: 8600, protocol: UDP }
             - { name: dns-tcp, containerPort: 8600 }
           volumeMounts:
+            {{- range .Values.agent.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
             {{- include "coordination.proxyMounts" . | nindent 12 }}
 {{- end }}

@@ -2,7 +2,7 @@
 {{- if or .Values.proxy.replicas .Values.agent.enabled }}{{ $_ := set $accounts "proxy" "coordination-proxy" }}{{ end -}}
 {{- if .Values.backups.place }}{{ $_ := set $accounts "backup" "coordinator-backup" }}{{ end -}}
 {{- if not (or .Values.ownCertificates .Values.restore.enabled) -}}
-{{- $part := list . (set (pick .Values.members "nodeSelector" "tolerations") "resources" (dict
+{{- $part := list . (set (pick .Values.members "nodeSelector" "tolerations" "priorityClassName" "podAnnotations") "resources" (dict
   "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" (dict "memory" "256Mi"))) -}}
 {{- range $role, $account := $accounts }}
 ---
@@ -10,10 +10,13 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: coordinator-grant-{{ $role }}-{{ list $.Chart.Version $.Values.images (last $part) | toJson | sha256sum | trunc 8 }}
+  name: coordinator-grant-{{ $role }}-{{ list $.Chart.Version $.Values.images $.Values.userId (last $part) | toJson | sha256sum | trunc 8 }}
 spec:
   backoffLimit: 100
   template:
+    {{- with $.Values.members.podAnnotations }}
+    metadata: { annotations: {{ toJson . }} }
+    {{- end }}
     spec:
       restartPolicy: OnFailure
       automountServiceAccountToken: false

@@ -1,4 +1,5 @@
 {{- $part := list . .Values.members -}}
+{{- $settings := .Values.members.settings | default dict -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -25,6 +26,9 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: coordinator }
+      {{- with .Values.members.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
       {{- if .Values.ownCertificates }}
       automountServiceAccountToken: false
@@ -97,8 +101,13 @@ spec:
             - { name: ETCD_KUBERNETES_SECRET, value: $(NAMESPACE)/coordinator }
             - { name: ETCD_KUBERNETES_SERVICE, value: "https://coordinator.$(NAMESPACE).svc:2379" }
             - { name: ETCD_KUBERNETES_AUDIENCE, value: coordination }
+            {{- $domain := .Values.clusterDomain | default "cluster.local" }}
+            {{- $hosts := list "coordinator" "coordinator.$(NAMESPACE)" (print "coordinator.$(NAMESPACE).svc." $domain)
+              (print "$(ETCD_NAME).$(DOMAIN)." $domain) $settings.ETCD_CERTIFICATE_HOSTS }}
+            {{- $settings = omit $settings "ETCD_CERTIFICATE_HOSTS" }}
+            - { name: ETCD_CERTIFICATE_HOSTS, value: {{ compact $hosts | join "," | quote }} }
             {{- end }}
-            {{- with include "coordination.settings" $part }}{{ trim . | nindent 12 }}{{ end }}
+            {{- with include "coordination.settings" (list . (dict "settings" $settings)) }}{{ trim . | nindent 12 }}{{ end }}
           ports:
             - { name: client, containerPort: 2379 }
             - { name: peer, containerPort: 2380 }
@@ -122,14 +131,24 @@ spec:
             preStop:
               sleep: { seconds: 5 }
           volumeMounts:
+            {{- range .Values.members.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
             - { name: data, mountPath: /data }
             {{- if .Values.ownCertificates }}
             - { name: tls, mountPath: /tls, readOnly: true }
+            {{- end }}
+      {{- if or .Values.ownCertificates .Values.members.extraVolumes }}
       volumes:
+        {{- range .Values.members.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
+        {{- if .Values.ownCertificates }}
         # The keys are those that cert-manager writes. Members load renewed files without a restart.
         - name: tls
           secret: { secretName: coordinator-tls, defaultMode: 0440 }
-            {{- end }}
+        {{- end }}
+      {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }
       {{- if not .Values.kustomize }}

@@ -10,9 +10,18 @@ apiVersion: v1
 kind: Service
 metadata:
   name: coordination-proxy
+  {{- with .Values.proxy.serviceAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
   {{- if not .Values.kustomize }}
   type: {{ .Values.proxy.serviceType }}
+  {{- end }}
+  {{- with .Values.proxy.externalTrafficPolicy }}
+  {{- if eq $.Values.proxy.serviceType "ClusterIP" }}
+  {{- fail "proxy.externalTrafficPolicy needs the proxy.serviceType NodePort or LoadBalancer." }}
+  {{- end }}
+  externalTrafficPolicy: {{ . }}
   {{- end }}
   selector: { app.kubernetes.io/name: coordination-proxy }
   ports:
@@ -43,6 +52,9 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: coordination-proxy }
+      {{- with .Values.proxy.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
       {{- include "coordination.proxyPod" $part | nindent 6 }}
         - name: tls
@@ -70,6 +82,9 @@ spec:
             - { name: admin, containerPort: 8081 }
             - { name: https, containerPort: 8443 }
           volumeMounts:
+            {{- range .Values.proxy.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
             {{- include "coordination.proxyMounts" . | nindent 12 }}
             - { name: tls, mountPath: /tls, readOnly: true }
 {{- end }}

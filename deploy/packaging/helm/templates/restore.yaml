@@ -1,6 +1,6 @@
 {{- if .Values.restore.enabled -}}
 {{- if .Values.ownCertificates }}{{ fail "restore.enabled needs the built-in CA. Restore each member's volume by hand." }}{{ end -}}
-{{- $part := list . (merge (pick .Values.members "nodeSelector" "tolerations") (pick .Values.backups "resources" "settings")) -}}
+{{- $part := list . (merge (pick .Values.members "nodeSelector" "tolerations" "priorityClassName") (pick .Values.backups "resources" "settings")) -}}
 {{- $peer := printf "https://coordinator-0.coordinator-members.%s.svc:2380" .Release.Namespace -}}
 # The StatefulSet adopts this claim. The other members join the restored one.
 apiVersion: v1
@@ -21,6 +21,9 @@ metadata:
 spec:
   backoffLimit: 0
   template:
+    {{- with .Values.backups.podAnnotations }}
+    metadata: { annotations: {{ toJson . }} }
+    {{- end }}
     spec:
       restartPolicy: Never
       serviceAccountName: coordinator-backup
@@ -48,6 +51,9 @@ spec:
             - { name: TMPDIR, value: /scratch }
             {{- with include "coordination.settings" $part }}{{ trim . | nindent 12 }}{{ end }}
           volumeMounts:
+            {{- range .Values.backups.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
             - { name: data, mountPath: /data }
             - { name: scratch, mountPath: /scratch }
             - { name: secrets, mountPath: /secrets, readOnly: true }
@@ -55,6 +61,9 @@ spec:
             - { name: backups, mountPath: /backups }
             {{- end }}
       volumes:
+        {{- range .Values.backups.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
         - name: data
           persistentVolumeClaim: { claimName: data-coordinator-0 }
         - name: scratch

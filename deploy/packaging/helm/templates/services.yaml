@@ -3,6 +3,9 @@ apiVersion: v1
 kind: Service
 metadata:
   name: coordinator
+  {{- with .Values.members.serviceAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
   selector: { app.kubernetes.io/name: coordinator }
   ports:

@@ -37,6 +37,9 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: coordinator-backup }
+      {{- with .Values.backups.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
       serviceAccountName: coordinator-backup
       automountServiceAccountToken: false
@@ -80,6 +83,9 @@ spec:
             - { name: TMPDIR, value: /scratch }
             {{- with include "coordination.settings" (list . (dict "settings" $settings)) }}{{ trim . | nindent 12 }}{{ end }}
           volumeMounts:
+            {{- range .Values.backups.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
             - { name: scratch, mountPath: /scratch }
             - { name: secrets, mountPath: /secrets, readOnly: true }
             {{- if not .Values.ownCertificates }}
@@ -89,6 +95,9 @@ spec:
             - { name: backups, mountPath: /backups }
             {{- end }}
       volumes:
+        {{- range .Values.backups.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
         - name: scratch
           emptyDir: {}
         # The worker reads these files at its start. Restart it after you renew the certificate.
