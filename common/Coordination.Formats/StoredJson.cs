@@ -10,6 +10,7 @@ namespace Coordination.Formats;
 [JsonSerializable(typeof(HandoverDocument))]
 [JsonSerializable(typeof(JobRunDocument))]
 [JsonSerializable(typeof(ProxyReport))]
+[JsonSerializable(typeof(ExpectedService))]
 internal sealed partial class StoredJson : JsonSerializerContext
 {
     /// <summary>Reads a value. Returns null if it has another format, because a person or another client wrote it.</summary>

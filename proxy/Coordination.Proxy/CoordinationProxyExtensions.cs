@@ -75,6 +75,7 @@ public static class CoordinationProxyExtensions
         services.AddSingleton<RequestObserver>();
         services.AddSingleton<AdminView>();
         services.AddHostedService<DiscoveryService>();
+        services.AddHostedService<ExpectedServices>();
         ConnectionServices.AddTo(services);
         var proxy = services.AddReverseProxy().AddTransforms<ForwardedHeaders>().AddTransformFactory<ResponseRewriting>()
             .AddTransformFactory<SecretHeaders>();

@@ -80,8 +80,8 @@ public sealed class CoordinationProxyOptions
     /// Gets or sets how long a service keeps its routes after its last instance was removed. Its requests get 503 during this time, and 404
     /// later.
     /// </summary>
-    /// <value>The default is 10 minutes.</value>
-    public TimeSpan RouteKeep { get; set; } = TimeSpan.FromMinutes(10);
+    /// <value>The default is <see cref="Timeout.InfiniteTimeSpan"/>: until the service is retired.</value>
+    public TimeSpan RouteKeep { get; set; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>
     /// Gets or sets a value that indicates whether proxies report unhealthy instances to each other in the registry. This needs permission

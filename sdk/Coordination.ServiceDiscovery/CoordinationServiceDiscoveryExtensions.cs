@@ -15,8 +15,8 @@ public static class CoordinationServiceDiscoveryExtensions
     /// Resolves names such as <c>http://orders</c> to the usable instances of the service in the registry, and follows changes. Needs a
     /// registered <see cref="CoordinationClient"/>. Call <c>AddServiceDiscovery()</c> for each HTTP client, or for all by
     /// <c>ConfigureHttpClientDefaults</c>. While the registry does not respond, the last known instances stay in use. Requests for a
-    /// service without known instances then fail with an <see cref="HttpRequestException"/>, and other hosts are not affected. Requests to
-    /// an instance that accepts no connection are retried on another instance. <c>http://leader.orders</c> and
+    /// service without known instances then fail with an <see cref="HttpRequestException"/>, and other hosts are not affected. Requests
+    /// avoid slow and failing instances, and are retried on another one if that is safe. <c>http://leader.orders</c> and
     /// <c>http://follower.orders</c> select instances by their election, and <c>http://_grpc.orders</c> selects a named port.
     /// <see cref="CoordinationServiceDiscoveryOptions"/> sets the zone of the application, and other sites.
     /// </summary>

@@ -1,6 +1,6 @@
 namespace Coordination.ServiceDiscovery;
 
-/// <summary>Options for the choice between zones and sites. They are read once, when the first name is resolved.</summary>
+/// <summary>Options for zones, sites and the state file. They are read once, when the first name is resolved.</summary>
 /// <example><code>
 /// builder.Services.Configure&lt;CoordinationServiceDiscoveryOptions&gt;(options =>
 /// {
@@ -24,4 +24,11 @@ public sealed class CoordinationServiceDiscoveryOptions
     /// <summary>Gets or sets the time in which traffic returns from other sites to this one; zero for an immediate return.</summary>
     /// <value>The default is 30 seconds.</value>
     public TimeSpan SiteReturnTime { get; set; } = SiteSet.ReturnTimeDefault;
+
+    /// <summary>
+    /// Gets or sets a file for the last known instances. A process that starts while the cluster is down then still reaches the services
+    /// that its predecessor called. Its folder must exist.
+    /// </summary>
+    /// <value>The default is null: no file.</value>
+    public string? StateFile { get; set; }
 }

@@ -25,6 +25,12 @@ internal sealed class DiscoveryOptionsValidator : IValidateOptions<CoordinationS
             errors.Add($"{nameof(options.SiteReturnTime)} is {options.SiteReturnTime}: it must not be negative.");
         }
 
+        if (options.StateFile is { Length: > 0 } file
+            && (Directory.Exists(file) || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(file)))))
+        {
+            errors.Add($"{nameof(options.StateFile)} is '{file}': it must name a file in an existing folder.");
+        }
+
         return errors.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(errors);
     }
 

@@ -16,14 +16,15 @@ internal sealed class FailoverFilter(IEnumerable<IServiceEndpointProviderFactory
             // Its type is internal, and the assembly has no other handler for clients.
             if (handlers[index].GetType().Assembly == typeof(ServiceEndpointResolver).Assembly)
             {
-                handlers.Insert(index + 1, new FailoverHandler.AddressHandler());
+                InstanceConnections.Configure(builder.PrimaryHandler);
                 var resolving = handlers[index];
                 foreach (var registry in factories.OfType<RegistryEndpointProviderFactory>())
                 {
                     var leader = new LeaderHandler(registry.Registry);
                     handlers.Insert(handlers.IndexOf(resolving) + 1, leader.CreateTokenHandler());
+                    handlers.Insert(handlers.IndexOf(resolving) + 1, new InstanceHandler(registry, Random.Shared));
                     handlers.Insert(index, leader);
-                    handlers.Insert(index, new FailoverHandler(registry));
+                    handlers.Insert(index, new ServiceUrlHandler(registry));
                 }
             }
         }

@@ -1,6 +1,7 @@
 using System.Net.Http;
 using System.Runtime;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.ServiceDiscovery;
 
 namespace Coordination.ServiceDiscovery;
 
@@ -26,6 +27,11 @@ internal sealed class FollowedRegistry(
     private readonly Dictionary<string, FollowedService> _services = new(StringComparer.Ordinal);
     private readonly FollowedSites _sites = new(client, prefix, options ?? new(), logger, time);
     private readonly CancellationTokenSource _stopping = new();
+    private readonly HashSet<string?> _overridden = [];
+    private readonly SavedServices? _saved = options?.StateFile is { Length: > 0 } path
+        ? new(prefix == ServiceRegistry.PrefixDefault ? path : $"{path}.{Uri.EscapeDataString(prefix)}", logger, time)
+        : null;
+
     private SplitFollower? _splits;
 
     /// <summary>Gets the function that returns how long the process has compiled code.</summary>
@@ -42,8 +48,8 @@ internal sealed class FollowedRegistry(
         {
             if (!_services.TryGetValue(name, out var service))
             {
-                _splits ??= FollowSplits();
-                service = new FollowedService(client.Root, prefix, name, _sites, _splits, logger, time, GetCompilationTime);
+                _splits ??= StartLoops();
+                service = new FollowedService(client.Root, prefix, name, _sites, _splits, _saved, logger, time, GetCompilationTime);
                 _services.Add(name, service);
             }
 
@@ -85,6 +91,13 @@ internal sealed class FollowedRegistry(
             state = service.State;
         }
 
+        if (!state.IsAnswered)
+        {
+            // Only now, because other services can have the saved addresses.
+            service.Restore();
+            state = service.State;
+        }
+
         if (state.Instances is [] && !service.IsDomain)
         {
             // Just after the start, another site may still answer with instances.
@@ -120,18 +133,25 @@ internal sealed class FollowedRegistry(
         }
     }
 
-    /// <summary>Excludes an instance that accepted no connection. Returns false if no other instance is left.</summary>
-    public bool TryAvoid(string name, Uri address)
+    /// <summary>Records whether an earlier provider, such as the configuration, has the addresses for a URL.</summary>
+    public void SetOverridden(ServiceEndpointQuery query, bool isOverridden)
     {
-        FollowedService? service;
         lock (_lock)
         {
-            // A leader has no substitute.
-            service = RoleName.Find(name)?.Role == InstanceRole.Follower ? FindByRoleLocked(name) : null;
-            service ??= _services.GetValueOrDefault(name);
+            _ = isOverridden ? _overridden.Add(query.ToString()) : _overridden.Remove(query.ToString());
         }
+    }
 
-        return service?.TryAvoid(address) ?? false;
+    /// <summary>Returns the service and the role to which a provider has resolved a URL; null for none.</summary>
+    public (FollowedService Service, RoleName? Role)? Find(ServiceEndpointQuery query)
+    {
+        lock (_lock)
+        {
+            return _overridden.Contains(query.ToString()) ? null
+                : FindByRoleLocked(query.ServiceName) is { } elected ? (elected, RoleName.Find(query.ServiceName))
+                : _services.GetValueOrDefault(query.ServiceName) is { State.Instances.Count: > 0 } named ? (named, null)
+                : null;
+        }
     }
 
     /// <inheritdoc/>
@@ -139,6 +159,7 @@ internal sealed class FollowedRegistry(
     {
         _sites.Dispose();
         _stopping.Cancel();
+        _saved?.Flush();
         lock (_lock)
         {
             foreach (var service in _services.Values)
@@ -150,10 +171,10 @@ internal sealed class FollowedRegistry(
         }
     }
 
-    private SplitFollower FollowSplits()
+    private SplitFollower StartLoops()
     {
         var splits = new SplitFollower(client.Root, prefix, time, logger);
-        _ = Task.Run(() => splits.RunAsync(_stopping.Token));
+        _ = Task.Run(() => Task.WhenAll(splits.RunAsync(_stopping.Token), _saved?.RunAsync(_stopping.Token) ?? Task.CompletedTask));
         return splits;
     }
 

@@ -3,15 +3,12 @@ using Microsoft.Extensions.Logging;
 namespace Coordination.ServiceDiscovery;
 
 /// <summary>
-/// Selects the instances of one service that get requests, from a copy of that part of the registry, until it is disposed. Instances that
-/// accept no connection are left out for a while. The own zone comes first, then other zones, then other sites. Thread-safe.
+/// Selects the instances of one service that get requests, from a copy of that part of the registry, until it is disposed. Ejected
+/// instances are left out. The own zone comes first, then other zones, then other sites. Thread-safe.
 /// </summary>
 internal sealed class FollowedService : IDisposable
 {
-    /// <summary>The time for which an instance gets no requests after it did not accept a connection.</summary>
-    public static readonly TimeSpan FailureKeep = TimeSpan.FromSeconds(10);
-
-    /// <summary>The time for which the last instances stay in use when no other is usable, for example during a restart.</summary>
+    /// <summary>The time for which the last usable instances stay in use after they have become draining or critical.</summary>
     public static readonly TimeSpan InstancesKeep = TimeSpan.FromSeconds(15);
 
     /// <summary>The interval at which the weights change while traffic returns to the local site.</summary>
@@ -28,19 +25,19 @@ internal sealed class FollowedService : IDisposable
     private readonly RegistryCopy _copy;
     private readonly TimeProvider _time;
     private readonly FollowedSites _sites;
+    private readonly SavedServices? _saved;
     private readonly Func<CancellationToken, Task<string?>> _findSpelling;
     private readonly long _began;
     private readonly Func<TimeSpan> _getCompilationTime;
     private readonly TimeSpan _compiledBefore;
 
-    /// <summary>The instances that accepted no connection.</summary>
-    private readonly HashSet<ServiceInstance> _failed = [];
     private IReadOnlyList<ServiceInstance> _instances = [];
 
     /// <summary>The local instances, including the critical ones.</summary>
     private IReadOnlyList<ServiceInstance> _registered = [];
     private (SiteStatus Local, RemoteService[] Remote) _siteView = (SiteStatus.Active, []);
     private SiteShares? _shares;
+    private ServiceSplit? _split;
     private bool _isStepPending;
     private int _updates;
     private (bool HasElection, ServiceInstance? Leader) _election;
@@ -49,10 +46,11 @@ internal sealed class FollowedService : IDisposable
     private volatile ServiceState _state = ServiceState.Of(instances: null);
 
     public FollowedService(
-        CoordinationNamespace store, string prefix, string name, FollowedSites sites, SplitFollower splits, ILogger logger,
-        TimeProvider time, Func<TimeSpan> getCompilationTime)
+        CoordinationNamespace store, string prefix, string name, FollowedSites sites, SplitFollower splits, SavedServices? saved,
+        ILogger logger, TimeProvider time, Func<TimeSpan> getCompilationTime)
     {
-        _sites = sites;
+        (_sites, _saved) = (sites, saved);
+        Observed = new ObservedInstances(new AddressGuard(store.Leases.ReadRemainingAsync, time), time);
         (_getCompilationTime, _compiledBefore) = (getCompilationTime, getCompilationTime());
         _copy = new RegistryCopy(string.Empty, prefix, RegistryCopy.KeepDefault, time, logger);
         _time = time;
@@ -62,7 +60,8 @@ internal sealed class FollowedService : IDisposable
         var selection = new RetryLoop($"update the endpoints of {name}", advice: "", logger, time);
         sites.Changed += OnSitesChanged;
         _ = Task.Run(() => Task.WhenAll(
-            FollowAsync(store, splits, logger), SearchAsync(), selection.RunAsync(SelectAsync, _stopping.Token)));
+            FollowAsync(store, splits, logger), SearchAsync(), selection.RunAsync(SelectAsync, _stopping.Token),
+            Observed.Guard.RunAsync(_stopping.Token)));
     }
 
     public string Name { get; }
@@ -79,28 +78,37 @@ internal sealed class FollowedService : IDisposable
 
     public ServiceState State => _state;
 
+    public ObservedInstances Observed { get; }
+
     /// <summary>Gets or sets the number of providers that use the service. Guarded by the lock of <see cref="FollowedRegistry"/>.</summary>
     public int Users { get; set; }
 
-    /// <summary>
-    /// Excludes an instance for a while, because it accepted no connection. Returns false if no other instance is left, or if no instance
-    /// has the address.
-    /// </summary>
-    public bool TryAvoid(Uri address)
+    /// <summary>Records the outcome of an attempt, and applies an ejection.</summary>
+    /// <param name="target">The instance.</param>
+    /// <param name="outcome">The outcome.</param>
+    /// <param name="isBalanced">Whether any instance could have got the request.</param>
+    /// <param name="now">The time.</param>
+    public void Count(CallTarget target, CallOutcome outcome, bool isBalanced, TimeSpan now)
     {
-        ServiceInstance? failed;
-        lock (_lock)
+        if (Observed.Count(target, outcome, isBalanced, _state, now) is { } length)
         {
-            failed = GetCandidatesLocked().FirstOrDefault(instance => InstanceEndpoints.IsAt(instance, address));
-            if (failed is null || GetCandidatesLocked().All(instance => instance == failed || _failed.Contains(instance)))
-            {
-                return false;
-            }
+            _ = EjectAsync(target.State, length);
         }
+    }
 
-        Update(() => _failed.Add(failed));
-        _ = UpdateLaterAsync(FailureKeep, () => _failed.Remove(failed));
-        return true;
+    /// <summary>Uses the instances in the state file, unless the registry has responded.</summary>
+    public void Restore()
+    {
+        if (_saved?.Find(Name) is { } saved)
+        {
+            Update(() =>
+            {
+                if (_updates == 0)
+                {
+                    SetLocked([.. saved.Instances.Select(static one => one.ToInstance())], saved.Split is null ? null : new(saved.Split));
+                }
+            });
+        }
     }
 
     /// <inheritdoc/>
@@ -172,19 +180,49 @@ internal sealed class FollowedService : IDisposable
 
     private void Set(IReadOnlyList<ServiceInstance> all)
     {
-        IReadOnlyList<ServiceInstance> instances = [.. all.Where(InstanceFilter.Usable.Matches)];
-        var leader = ServiceLeader.Find(all) is { Health: < InstanceHealth.Critical } usable ? usable : null;
-        var election = (_election.HasElection || ServiceLeader.HasElection(all), leader);
-        if (instances.Count > 0 || _state.Local.Count == 0)
+        var split = _copy.Current.Splits.Find(Name);
+        Observed.Guard.Update(Name, all, areClaims: false);
+        if (all.Count > 0 || !IsDomain || _saved?.Find(Name) is not null)
         {
-            Update(() => (_registered, _instances, _updates, _election) = (all, instances, _updates + 1, election));
+            _saved?.Set(Name, all, split);
+        }
+
+        Update(() => SetLocked(all, split));
+    }
+
+    private void SetLocked(IReadOnlyList<ServiceInstance> all, ServiceSplit? split)
+    {
+        var leader = ServiceLeader.Find(all) is { Health: < InstanceHealth.Critical } healthy ? healthy : null;
+        (_registered, _split, _election) = (all, split, (_election.HasElection || ServiceLeader.HasElection(all), leader));
+
+        // The last instances stay in use unless another site has some. Deregistered ones do not: another service can have their address.
+        IReadOnlyList<ServiceInstance> usable = [.. all.Where(InstanceFilter.Usable.Matches)];
+        _instances = usable.Count > 0
+            ? usable
+            : [.. _instances.IntersectBy(all.Where(static one => !one.IsUnconfirmed).Select(PlaceOf), PlaceOf)];
+        if (usable.Count == _instances.Count)
+        {
+            _updates++;
             return;
         }
 
-        // The last instances stay in use unless another site has some, but a former leader does not.
-        Update(() => (_registered, _election) = (all, election));
         var last = _updates;
-        _ = UpdateLaterAsync(InstancesKeep, () => _instances = _updates == last ? instances : _instances);
+        _ = UpdateLaterAsync(InstancesKeep, () => _instances = _updates == last ? [] : _instances);
+
+        static (string, string, int) PlaceOf(ServiceInstance one) => (one.Id, one.Address, one.Port);
+    }
+
+    private async Task EjectAsync(InstanceState instance, TimeSpan length)
+    {
+        Update(static () => { });
+
+        // Timers can fire slightly early.
+        for (var wait = length; instance.IsEjected(_time.GetMonotonic()); wait = ReturnStep)
+        {
+            await Task.Delay(wait, _time, _stopping.Token).ConfigureAwait(false);
+        }
+
+        Update(static () => { });
     }
 
     private async Task UpdateLaterAsync(TimeSpan delay, Action change)
@@ -199,12 +237,17 @@ internal sealed class FollowedService : IDisposable
         change();
 
         _siteView = (_sites.Current.LocalStatus, _sites.Current.Find(Name));
-
-        // A registration that has changed is another value, and gets requests again.
-        _failed.IntersectWith(GetCandidatesLocked());
+        Observed.Retain(_registered.Concat(_instances).Concat(_siteView.Remote.SelectMany(static site => site.Instances.Values)));
         var local = SelectLocked(_instances, _registered);
         var state = ServiceState.Of(_siteView.Remote.Length == 0 ? local : AddRemoteLocked(local));
-        return state with { Local = local, HasElection = _election.HasElection, Leader = _election.Leader };
+        return state with
+        {
+            Local = local,
+            Registered = _registered,
+            Split = _split,
+            HasElection = _election.HasElection,
+            Leader = _election.Leader,
+        };
     });
 
     private void OnSitesChanged()
@@ -221,14 +264,11 @@ internal sealed class FollowedService : IDisposable
         Update(static () => { });
     }
 
-    private IEnumerable<ServiceInstance> GetCandidatesLocked() =>
-        _instances.Concat(_siteView.Remote.SelectMany(static site => site.Instances.Values).Where(InstanceFilter.Usable.Matches));
-
-    /// <summary>Returns the instances of one site without the failed ones, or all of them if all have failed.</summary>
+    /// <summary>Returns the instances of one site without the ejected ones, or all of them if all are ejected.</summary>
     private IReadOnlyList<ServiceInstance> SelectLocked(IReadOnlyList<ServiceInstance> instances, IEnumerable<ServiceInstance> registered)
     {
-        IReadOnlyList<ServiceInstance> usable = [.. instances.Where(instance => !_failed.Contains(instance))];
-        return InstanceWeights.Weigh(usable.Count > 0 ? usable : instances, registered, _copy.Current.Splits.Find(Name), _sites.Zone);
+        IReadOnlyList<ServiceInstance> usable = [.. instances.Where(Observed.IsAvailable)];
+        return InstanceWeights.Weigh(usable.Count > 0 ? usable : instances, registered, _split, _sites.Zone);
     }
 
     private IReadOnlyList<ServiceInstance> AddRemoteLocked(IReadOnlyList<ServiceInstance> local)
@@ -236,8 +276,8 @@ internal sealed class FollowedService : IDisposable
         var remote = _siteView.Remote;
         Level[] levels =
         [
-            Level.Of(_registered, _siteView.Local, IsHealthy),
-            .. remote.Select(site => Level.Of(site.Instances.Values, site.Status, IsHealthy)),
+            Level.Of(_registered, _siteView.Local, Observed.IsAvailable),
+            .. remote.Select(site => Level.Of(site.Instances.Values, site.Status, Observed.IsAvailable)),
         ];
         _shares = new SiteShares(levels, _shares, _sites.Current.ReturnTime, _time);
         if (_shares.IsReturning && !_isStepPending)
@@ -249,8 +289,6 @@ internal sealed class FollowedService : IDisposable
         var others = remote.Select(
             site => SelectLocked([.. site.Instances.Values.Where(InstanceFilter.Usable.Matches)], site.Instances.Values));
         return InstanceWeights.Combine([local, .. others], _shares);
-
-        bool IsHealthy(ServiceInstance instance) => !_failed.Contains(instance);
     }
 
     private void Publish(Func<ServiceState> next)

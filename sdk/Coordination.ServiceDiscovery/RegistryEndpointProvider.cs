@@ -20,6 +20,7 @@ internal sealed class RegistryEndpointProvider(FollowedRegistry registry, Servic
     public async ValueTask PopulateAsync(IServiceEndpointBuilder endpoints, CancellationToken cancellationToken)
     {
         // An earlier provider, such as the configuration, has precedence.
+        registry.SetOverridden(query, endpoints.Endpoints.Count > 0);
         if (endpoints.Endpoints.Count > 0)
         {
             return;

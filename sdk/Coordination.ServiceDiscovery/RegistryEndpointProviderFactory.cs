@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using System.Net.Http;
 using Microsoft.Extensions.ServiceDiscovery;
 
 namespace Coordination.ServiceDiscovery;
@@ -21,14 +22,13 @@ internal sealed class RegistryEndpointProviderFactory(FollowedRegistry registry,
         return provider is not null;
     }
 
-    /// <summary>
-    /// Excludes the instance at an address, because it accepted no connection. Returns false if no other instance is left.
-    /// </summary>
-    /// <param name="request">The URL that names the service.</param>
-    /// <param name="address">The URL that the request was sent to.</param>
-    public bool TryAvoid(Uri request, Uri address) =>
-        ServiceEndpointQuery.TryParse(request.GetLeftPart(UriPartial.Authority), out var query)
-        && registry.TryAvoid(query.ServiceName, address);
+    /// <summary>Returns the choice of instances for a request; null if its URL is not that of a service in this registry.</summary>
+    public ServiceCall? FindCall(Uri url, HttpRequestMessage request) =>
+        url.HostNameType is not (UriHostNameType.IPv4 or UriHostNameType.IPv6)
+        && ServiceEndpointQuery.TryParse(url.GetLeftPart(UriPartial.Authority), out var query)
+        && registry.Find(query) is var (service, role)
+            ? new ServiceCall(service, role, query, options, request)
+            : null;
 
     /// <summary>Returns a message if the registry has no instance for a URL; otherwise null.</summary>
     public string? FindMissing(Uri request) => ServiceEndpointQuery.TryParse(request.GetLeftPart(UriPartial.Authority), out var query)

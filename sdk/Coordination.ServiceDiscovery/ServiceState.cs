@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Coordination.ServiceDiscovery;
 
 /// <summary>What is known of a service, until the next state replaces it.</summary>
@@ -17,6 +19,14 @@ internal sealed record ServiceState(IReadOnlyList<ServiceInstance>? Instances, E
 
     /// <summary>Gets those of the instances that are in the local site. Only they can be followers of its leader.</summary>
     public IReadOnlyList<ServiceInstance> Local { get; init; } = [];
+
+    /// <summary>Gets all local instances, of any health.</summary>
+    public IReadOnlyList<ServiceInstance> Registered { get; init; } = [];
+
+    public ServiceSplit? Split { get; init; }
+
+    /// <summary>Gets the cached targets by the scheme and host of a URL.</summary>
+    public ConcurrentDictionary<string, CallTargets> Targets { get; } = new(StringComparer.Ordinal);
 
     public static ServiceState Of(IReadOnlyList<ServiceInstance>? instances, Exception? refusal = null) =>
         new(instances, refusal, new CancellationTokenSource());

@@ -29,7 +29,7 @@ internal static class RolloutSimulation
                 var (hasFailed, milliseconds) = scenario.Draw(random, version == 1, second);
                 hasFailed |= bursts[version];
                 var elapsed = TimeSpan.FromMilliseconds(milliseconds + (pauses[version] ? 500 : 0));
-                var result = hasFailed ? AttemptResult.Failed : AttemptResult.Succeeded;
+                var result = hasFailed ? CallOutcome.ServerError : CallOutcome.Success;
                 counter.Count(version == 1 ? rollout.To : rollout.From, result, elapsed);
                 (requests, errors) = (requests + version, errors + (hasFailed ? version : 0));
             }

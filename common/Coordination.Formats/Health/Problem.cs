@@ -61,6 +61,8 @@ internal enum Problem
     ReplicaHasNoRoom,
     BudgetIsNearlyUsed,
     ProxiesAreEvicted,
+    ProxyEjectsInstance,
+    ProxyIsMissing,
     ClientMemoryIsShort,
     SeveralClusters,
     MemberChangeWaits,

@@ -13,6 +13,9 @@ internal sealed record ProxyReport
 
     public IReadOnlyList<FailingService>? Failing { get; init; }
 
+    /// <summary>Gets the registered instances that fail for this proxy.</summary>
+    public IReadOnlyList<EjectedInstance>? Ejected { get; init; }
+
     /// <summary>Gets the number of rejected declarations, including those that are not listed.</summary>
     public int? Refused { get; init; }
 
@@ -46,6 +49,9 @@ internal sealed record ProxyReport
 /// <param name="Errors">The number of failed requests.</param>
 /// <param name="Cause">The status and the reason of the last failure; null if it is unknown.</param>
 internal sealed record FailingService(string Service, long Requests, long Errors, string? Cause);
+
+/// <summary>An instance that a proxy uses only as a last resort. The reason is a clause, such as "it does not respond".</summary>
+internal sealed record EjectedInstance(string Service, string Id, string Reason);
 
 /// <summary>A rejected declaration. The service is null unless it has lost a route.</summary>
 internal sealed record ReportedRefusal(string Subject, string Source, string Reason, string? Service);

@@ -25,6 +25,9 @@ internal static class ProxyRules
                where IsFailing(one.Item.Requests, one.Item.Errors)
                group one by one.Item.Service into service
                select RequestsFail([.. service.Select(static one => one.Item)], Where(service)),
+            .. from one in All(static report => report.Ejected)
+               group one by (one.Item.Service, one.Item.Id) into instance
+               select IsEjected(instance.First().Item, Where(instance)),
             .. from one in All(static report => report.Issuers)
                group one by one.Item.Issuer into issuer
                select IssuerFails(issuer.First().Item, Where(issuer)),
@@ -87,6 +90,14 @@ internal static class ProxyRules
             $"{errors:0} of {requests:0} requests for {reports[0].Service} failed at {where}.{cause}",
             "Read the log of the service. Its page in the console shows which instances and versions fail.");
     }
+
+    private static Finding IsEjected(EjectedInstance instance, string where) => Finding.Warning(
+        Problem.ProxyEjectsInstance, instance.Service,
+        $"The instance {instance.Service}/{instance.Id} is ejected at {where}, because {instance.Reason}.",
+        "Read its log, and restart or drain it. It gets requests again when it has recovered.") with
+    {
+        Page = "reference/instance-choice.md",
+    };
 
     private static Finding IssuerFails(FailingIssuer issuer, string where) => Finding.Critical(
         Problem.ProxyIssuerFails, issuer.Issuer, $"Tokens of the issuer {issuer.Issuer} are refused at {where}: {issuer.Reason}",

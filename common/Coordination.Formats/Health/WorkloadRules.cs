@@ -8,6 +8,13 @@ internal static class WorkloadRules
     public static IEnumerable<Finding> Run(WorkloadState state, DateTimeOffset now) =>
     [
         .. state.Services.Select(Find).OfType<Finding>(),
+        .. state.LostServices.Select(static service => Finding.Critical(
+            Problem.ServiceHasNoInstance, service, $"Service {service} is down: it has lost its last instance.",
+            "Start an instance. If the service is no longer needed, run 'coordctl services --retire SERVICE'.")),
+        .. state.MissingProxies.Select(static missing => Finding.Warning(
+            Problem.ProxyIsMissing, missing.Proxy,
+            $"The proxy {missing.Proxy} has stopped reporting. It has crashed, or cannot reach the cluster and serves outdated routes.",
+            $"Read its log. If it is gone for good, delete the key {missing.Key}, or wait for a day.")),
         .. ProxyRules.Run(state.Proxies, now),
         .. state.Jobs.Select(Find).OfType<Finding>(),
         .. state.DeadLetters.Where(static queue => queue.Dead > 0).OrderByDescending(static queue => queue.Dead).Select(

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Coordination.Formats;
 
 /// <summary>What the store knows about services, jobs, queues and proxies. Parts that could not be read are empty.</summary>
@@ -30,6 +32,12 @@ internal sealed record WorkloadState
 
     public IReadOnlyList<(string Proxy, ProxyReport Report)> Proxies { get; init; } = [];
 
+    /// <summary>Gets the expected services whose last instance vanished without draining.</summary>
+    public IReadOnlyList<string> LostServices { get; init; } = [];
+
+    /// <summary>Gets the expected proxies without a report, and the keys that list them.</summary>
+    public IReadOnlyList<(string Proxy, string Key)> MissingProxies { get; init; } = [];
+
     /// <summary>Gets a sentence for each reason why something was not checked.</summary>
     public IReadOnlyList<string> NotChecked { get; init; } = [];
 
@@ -38,6 +46,8 @@ internal sealed record WorkloadState
 
     public static async Task<WorkloadState> ReadAsync(IWorkloadSource source)
     {
+        var expectedServices = source.ReadAsync(ExpectedKeys.Default.Services, ExpectedKeys.ServicesMax);
+        var expectedProxies = source.ReadAsync(ExpectedKeys.Default.Proxies, ProxiesMax);
         var (services, queues) = (source.ListServicesAsync(), source.ListDeadLettersAsync());
         var (reports, summaries) = (source.ReadAsync(ReportPrefix, ProxiesMax), source.ReadAsync(SummaryPrefix, ProxiesMax));
         var (jobs, running) = (source.ReadAsync(JobRun.Prefix, JobKeysMax), source.ReadAsync(RunningPrefix, ProxiesMax));
@@ -70,12 +80,24 @@ internal sealed record WorkloadState
             gaps.Add(("no proxy reports, although the cluster has proxy settings", "requests through proxies"));
         }
 
+        var lost = FindLost(await TakeAsync(expectedServices, "services", []).ConfigureAwait(false), state.Services);
+        var missing = (await TakeAsync(expectedProxies, "proxies", []).ConfigureAwait(false))
+            .Select(static key => (Proxy: Encoding.UTF8.GetString(key.Value), key.Name))
+            .ExceptBy(own.Select(static one => one.Proxy), static one => one.Proxy);
         return state with
         {
+            LostServices = state.HasServices ? [.. lost] : [],
+            MissingProxies = reports.IsCompletedSuccessfully ? [.. missing] : [],
             Proxies = [.. own.UnionBy(earlier, static one => one.Proxy)],
             NotChecked = [.. gaps.GroupBy(static gap => gap.Reason, static gap => gap.Part).Select(static gap => Describe(gap.Key, gap))],
         };
     }
+
+    /// <summary>Returns the <see cref="LostServices"/> among the keys of expected services.</summary>
+    public static IEnumerable<string> FindLost(IEnumerable<StoredKey> expected, IEnumerable<ServiceSummary> registered) => expected
+        .Where(static key => ExpectedService.Find(key.Value) is { Drained: false })
+        .Select(static key => key.Name[ExpectedKeys.Default.Services.Length..])
+        .Except(registered.Select(static service => service.Name), StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the readable reports in some keys, with the names of their proxies.</summary>
     public static List<(string Proxy, ProxyReport Report)> ReadReports(IEnumerable<StoredKey> keys, string prefix) =>

@@ -112,6 +112,15 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
             Weight = weight ?? instance.Weight,
             IsDraining = request.HasDraining ? request.Draining : instance.IsDraining,
         })).ConfigureAwait(false);
+
+        // The value also has the drain, for readers of earlier releases. A stopped instance can be undrained before its next start.
+        var isMarkChanged = request.HasDraining && (changed is not null || !request.Draining) && await RecipeErrors.RunAsync(
+            () => _registry.MarkDrainedAsync(name, id, request.Draining, CancellationToken.None)).ConfigureAwait(false);
+        if (changed is null && isMarkChanged)
+        {
+            return new UpdateInstanceResponse();
+        }
+
         changed = changed ?? throw await ExplainAsync(name, id).ConfigureAwait(false);
         return new UpdateInstanceResponse { Instance = InstanceTranslation.ToMessage(changed) };
     }

@@ -11,7 +11,8 @@ internal static class GrantKeys
     public static IEnumerable<KeyAccess> Of(Grant grant) => (grant.Verb, grant.Target) switch
     {
         ("register", var name) => [Write($"{Services}{name}/*"), Read($"{DrainReport.PrefixOf(Services)}*")],
-        ("discover", var name) => [Read(Below(Services, name)), Read($"{RolloutKeys.Default.Prefix}*")],
+        ("discover", var name) =>
+            [Read(Below(Services, name)), Read($"{RolloutKeys.Default.Prefix}*"), Read($"{DocumentSplits.PrefixOf(Services)}*")],
         ("lock", var name) => [Write(Below(ShortNames.Locks, name)), .. Beside(ShortNames.Locks, name, WaiterKeys.DelaySuffix)],
         ("campaign", var name) =>
         [

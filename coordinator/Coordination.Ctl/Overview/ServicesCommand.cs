@@ -1,7 +1,10 @@
 using System.Globalization;
 using Coordination.Ctl.CommandLine;
 using Coordination.Ctl.Printing;
+using Coordination.Protocol.Etcd;
 using Coordination.Protocol.V1;
+using Google.Protobuf;
+using Grpc.Core;
 using ServiceLeader = Coordination.Recipes.ServiceLeader;
 
 namespace Coordination.Ctl.Overview;
@@ -17,19 +20,25 @@ internal static class ServicesCommand
         ArgumentsMax = 1,
         Flags =
         [
-            Flag.Text("drain", "the ID of an instance that shall get no new work"),
+            Flag.Text("drain", "the ID of an instance that shall get no new work, also after a restart"),
             Flag.Text("undrain", "the ID of a draining instance that shall get work again"),
             Flag.Text("register", "the ID of an instance to register; it stays until it is deregistered"),
             Flag.Text("address", "with --register: host and port, such as 10.0.0.7:5432"),
             Flag.Text("check", "with --register: the health check that members run, such as tcp, http:/health or grpc"),
             Flag.Text("metadata", "with --register: further properties, such as check.interval=5s,check.failures=2"),
             Flag.Text("deregister", "the ID of an instance to remove"),
+            Flag.Text("retire", "a stopped service that is no longer expected; proxies drop its routes"),
         ],
     };
 
     private static async Task<int> RunAsync(Invocation invocation)
     {
         var parsed = invocation.Parsed;
+        if (parsed.Text("retire") is { Length: > 0 } retired)
+        {
+            return await RetireAsync(invocation, retired);
+        }
+
         if (parsed.Count == 0)
         {
             return Command.Flags.FirstOrDefault(flag => parsed.Text(flag.Name).Length > 0) is { } given
@@ -39,8 +48,8 @@ internal static class ServicesCommand
 
         if (parsed.Text("drain") is { Length: > 0 } id)
         {
-            await invocation.Connection.CallAsync((server, call) => new Services.ServicesClient(server.Calls).DrainAsync(
-                new DrainRequest { Name = parsed[0], Id = id }, call));
+            await invocation.Connection.CallAsync((server, call) => new Services.ServicesClient(server.Calls).UpdateInstanceAsync(
+                new UpdateInstanceRequest { Name = parsed[0], Id = id, Draining = true }, call));
         }
 
         if (parsed.Text("undrain") is { Length: > 0 } resumed)
@@ -93,6 +102,28 @@ internal static class ServicesCommand
         return ExitCode.Success;
     }
 
+    private static async Task<int> RetireAsync(Invocation invocation, string service)
+    {
+        var request = new DeleteRangeRequest { Key = ByteString.CopyFromUtf8(ExpectedKeys.Default.Services + service) };
+        var removal = await invocation.Connection.CallAsync(
+            (server, call) => new KV.KVClient(server.Calls).DeleteRangeAsync(request, call));
+        return removal.Deleted > 0 ? await ListAsync(invocation) : throw new CommandException(
+            ExitCode.Error, $"No stopped service '{service}' is expected. Stop its instances first; 'coordctl services' lists the names.");
+    }
+
+    private static async Task<IEnumerable<string>> ListStoppedAsync(Invocation invocation)
+    {
+        try
+        {
+            var prefix = ExpectedKeys.Default.Services;
+            return (await StoredKeys.ReadAsync(invocation, prefix)).Select(key => key.Name[prefix.Length..]);
+        }
+        catch (RpcException denied) when (denied.StatusCode == StatusCode.PermissionDenied)
+        {
+            return [];
+        }
+    }
+
     private static RegisterRequest ReadRegistration(ParsedArguments parsed, string id)
     {
         var address = parsed.Text("address");
@@ -135,6 +166,11 @@ internal static class ServicesCommand
             var healthy = service.Instances - service.Unhealthy;
             var color = healthy == 0 ? CellColor.Red : service.Unhealthy > 0 ? CellColor.Yellow : CellColor.Green;
             listing.Add(service.Name, service.Instances, new Cell(healthy, color));
+        }
+
+        foreach (var name in (await ListStoppedAsync(invocation)).Except(response.Services.Select(static service => service.Name)))
+        {
+            listing.Add(name, 0, new Cell(0, CellColor.Red));
         }
 
         invocation.Output.Write(listing.ToReply("No service is registered."));

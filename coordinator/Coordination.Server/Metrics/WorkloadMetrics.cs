@@ -94,7 +94,11 @@ internal sealed class WorkloadMetrics(PartitionHost store, TimeProvider time)
                 .TakeWhile(key => (bytes += key.Key.Bytes.Length + key.Value.Bytes.Length + KeyBytes) < JobBytesMax)
                 .Select(static key => new StoredKey(key.Key.ToString(), key.Value.Bytes.ToArray(), 0, 0, 0)),
         ];
-        return ServiceSummaries.Of(registrations).Select(static service => service.Problem).OfType<Problem>()
+        var services = ServiceSummaries.Of(registrations).ToList();
+        var expected = Scan(view, ExpectedKeys.Default.Services).Take(ExpectedKeys.ServicesMax)
+            .Select(static key => new StoredKey(key.Key.ToString(), key.Value.Bytes.ToArray(), 0, 0, 0));
+        return services.Select(static service => service.Problem).OfType<Problem>()
+            .Concat(WorkloadState.FindLost(expected, services).Select(static _ => Problem.ServiceHasNoInstance))
             .Concat(StoredJob.Group(jobs).Where(static job => job.Failures.Count > 0).Select(static _ => Problem.JobFails));
     }
 }

@@ -51,8 +51,7 @@ internal sealed class RecipeApi(HttpApi http)
     public Task UpdateAsync(string service, string id, JsonObject change) =>
         SendAsync(HttpMethod.Post, $"services/{Escape(service)}/instances/{Escape(id)}/update", change);
 
-    public Task DrainAsync(string service, string id) =>
-        SendAsync(HttpMethod.Post, $"services/{Escape(service)}/instances/{Escape(id)}/drain");
+    public Task DrainAsync(string service, string id) => UpdateAsync(service, id, new JsonObject { ["draining"] = true });
 
     /// <summary>Registers an instance that stays until it is deregistered.</summary>
     public Task RegisterAsync(string service, string id, string address, string port, string check) => http.SendAsync(

@@ -25,7 +25,8 @@ public sealed record Concern(string Kind, string Text, string? Page = null)
     /// <summary>Returns a finding with the page of its subject.</summary>
     internal static Concern Of(Finding finding) => new(finding.IsCritical ? "bad" : "warning", finding.Summary, finding.Problem switch
     {
-        Problem.ServiceHasNoInstance or Problem.ServiceHasNoLeader or Problem.ProxyRequestsFail => PageOf(finding.Subject),
+        Problem.ServiceHasNoInstance or Problem.ServiceHasNoLeader or Problem.ProxyRequestsFail or Problem.ProxyEjectsInstance =>
+            PageOf(finding.Subject),
         Problem.ProxyRejectsDeclaration when finding.Subject.Length > 0 => PageOf(finding.Subject),
         Problem.ProxyCertificateIsNotRenewed or Problem.ProxyCertificateOrderFails => "proxy#certificates",
         Problem.ProxyRejectsDeclaration or Problem.ProxyIssuerFails or Problem.ProxySiteIsStale or Problem.ProxyRegistryLostInstances

@@ -11,7 +11,7 @@ internal sealed record InstancePart(ServiceInstance Instance, string? Address, d
     public long Percent => Part > 0 ? Math.Max(1, (long)Math.Round(100 * Part)) : 0;
 }
 
-/// <summary>Finds the instances for a route by the registry. Each proxy also applies its zone and its own health checks.</summary>
+/// <summary>Finds the instances for a route by the registry and the reports of proxies. Each proxy also applies its zone.</summary>
 internal static class EligibleInstances
 {
     private static readonly ServiceSplit NoSplit = new([new SplitShare(null, null, 1)]);
@@ -29,6 +29,12 @@ internal static class EligibleInstances
         }
 
         var able = Array.FindAll(all, one => FindObstacle(one) is null);
+        var reports = preview.Sources.Reports;
+        var ejections = reports.SelectMany(static report => report.Ejected ?? [])
+            .Where(one => route.Service.Equals(one?.Service, StringComparison.OrdinalIgnoreCase)).ToLookup(static one => one.Id);
+
+        // A proxy without requests reports nothing, but would eject the instance too. Ejected instances are the last resort.
+        able = Array.FindAll(able, one => !ejections.Contains(one.Id)) is { Length: > 0 } healthy ? healthy : able;
         var split = policy.Split is { } shares && new ServiceSplit(shares) is var own && own.Divide(able).Count > 0 ? own : NoSplit;
         var weights = split.Weigh(able).ToLookup(static one => one.Id, static one => one.SplitWeight ?? 0);
         var total = Math.Max(1.0, weights.Sum(static weight => weight.Sum()));
@@ -36,7 +42,7 @@ internal static class EligibleInstances
         [
             .. from one in all
                let weight = weights[one.Id].FirstOrDefault()
-               let reason = weight > 0 ? null : FindObstacle(one) ?? Explain(one)
+               let reason = weight > 0 ? null : FindObstacle(one) ?? FindEjection(one) ?? Explain(one)
                select new InstancePart(one, InstanceAddress.FindAt(one, route.Rules.Port), weight / total, reason),
         ];
 
@@ -46,6 +52,10 @@ internal static class EligibleInstances
             : InstanceAddress.FindAt(instance, route.Rules.Port) is null ? $"it has no port '{route.Rules.Port}'"
             : role == InstanceRole.Leader && instance != leader ? "it is not the leader"
             : role == InstanceRole.Follower && instance == leader ? "it is the leader, and the request is for followers"
+            : null;
+
+        string? FindEjection(ServiceInstance instance) => ejections[instance.Id].ToList() is [var first, ..] found
+            ? $"{found.Count} of {reports.Count} proxies have ejected it, because {first.Reason}"
             : null;
 
         string Explain(ServiceInstance instance) =>

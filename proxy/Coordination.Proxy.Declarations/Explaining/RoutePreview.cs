@@ -30,9 +30,13 @@ internal sealed class RoutePreview
 
         Wanted = [.. _services.Values.SelectMany(static service => service.Routes)];
         reserve?.Invoke(Wanted.Concat(Document.Routes).Sum(static route => HostBytes * route.Hosts.Count));
+        var stopped = sources.Stopped.Where(one => !documentRoutesOnly && !Instances.Contains(one.Name))
+            .SelectMany(one => ServiceDeclaration.Read(
+                one.Name, (one.Name, string.Empty), [StoppedService.ToInstance(one.Name, one.Record)],
+                Document.Services.GetValueOrDefault(one.Name, ServicePolicy.Default), inDocument.Contains(one.Name), []).Routes);
         Declared =
         [
-            .. new RouteOwnership(sources.Owners, Document).Filter(Wanted, refusals),
+            .. new RouteOwnership(sources.Owners, Document).Filter(Wanted.Concat(stopped.Select(StoppedService.Keep)), refusals),
             .. Document.Routes.Select(route => SharedPorts.Close(
                 route, Instances[route.Service].Where(static one => one.Health < InstanceHealth.Critical), InstanceAddress.FindAt,
                 refusals)),

@@ -18,6 +18,12 @@ internal sealed record RoutingSources(
 
     public KnownOwners Owners { get; init; } = KnownOwners.None;
 
+    /// <summary>Gets the reports of the running proxies; empty if the user may not read them.</summary>
+    public IReadOnlyList<ProxyReport> Reports { get; init; } = [];
+
+    /// <summary>Gets the expected services without instances; empty if the user may not read them.</summary>
+    public IReadOnlyList<(string Name, ExpectedService Record)> Stopped { get; init; } = [];
+
     /// <summary>Reads what a proxy would read at its start.</summary>
     /// <exception cref="CoordinationException">The registry or the document cannot be read.</exception>
     public static async Task<RoutingSources> ReadAsync(CoordinationNamespace root, string name, CancellationToken cancellationToken)
@@ -32,21 +38,30 @@ internal sealed record RoutingSources(
         }
 
         var rollouts = await UnlessDeniedAsync(ReadRolloutsAsync());
+        var reports = await UnlessDeniedAsync(ReadPrefixAsync(ProxyReport.PrefixOf(Prefix)));
+        var stopped = await UnlessDeniedAsync(ReadPrefixAsync(ExpectedKeys.Default.Services));
         return new(name, registry, publication, publication.Accepted ?? publication.InForce, protection, rollouts ?? [])
         {
             LacksRollouts = rollouts is null,
+            Reports = [.. (reports ?? []).Select(static key => ProxyReport.Find(key.Value.Bytes.ToArray())).OfType<ProxyReport>()],
+            Stopped =
+            [
+                .. from key in stopped ?? []
+                   let record = ExpectedService.Find(key.Value.Bytes.Span)
+                   where record is not null
+                   select (key.Key.ToString()[ExpectedKeys.Default.Services.Length..], record),
+            ],
             Owners = KnownOwners.None.With(registry, Prefix),
         };
 
         async Task<Publication> ReadDocumentAsync(string wanted) => await Publication.ReadAsync(
             root, await NamedConfiguration.FollowAsync(root, wanted, cancellationToken).FirstAsync(cancellationToken), cancellationToken);
 
-        async Task<List<RolloutSplit>> ReadRolloutsAsync()
-        {
-            var prefix = RolloutKeys.Default.Prefix;
-            var found = await root.KeyValues.GetRangeAsync(KeyRange.Prefix(prefix), cancellationToken: cancellationToken);
-            return RolloutSplit.FindAll(prefix, found.KeyValues);
-        }
+        async Task<List<RolloutSplit>> ReadRolloutsAsync() =>
+            RolloutSplit.FindAll(RolloutKeys.Default.Prefix, await ReadPrefixAsync(RolloutKeys.Default.Prefix));
+
+        async Task<IReadOnlyList<KeyValue>> ReadPrefixAsync(string prefix) =>
+            (await root.KeyValues.GetRangeAsync(KeyRange.Prefix(prefix), cancellationToken: cancellationToken)).KeyValues;
     }
 
     /// <summary>Returns the sources as they would be after a version was published.</summary>

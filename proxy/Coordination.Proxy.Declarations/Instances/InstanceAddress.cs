@@ -6,13 +6,19 @@ namespace Coordination.Proxy;
 /// <summary>Derives the URL of an instance from its registration.</summary>
 internal static class InstanceAddress
 {
-    /// <summary>Returns the URL; null, with the error, if its scheme is invalid. The copy of the registry has checked the rest.</summary>
+    /// <summary>Returns the URL; null, with the error, if a setting is invalid. The copy of the registry has checked the rest.</summary>
     public static string? Find(ServiceInstance instance, out string? error)
     {
-        var scheme = instance.Metadata.GetValueOrDefault(MetadataKeys.Scheme, Uri.UriSchemeHttp);
+        var scheme = InstanceSettings.GetScheme(instance);
         if (scheme != Uri.UriSchemeHttp && scheme != Uri.UriSchemeHttps)
         {
             error = $"{MetadataKeys.Scheme} '{scheme}' is neither 'http' nor 'https'.";
+            return null;
+        }
+
+        if (InstanceSettings.FindPathBase(instance) is null)
+        {
+            error = $"{MetadataKeys.PathBase} is not a path such as '/shop/api', with letters, digits and '-._~'.";
             return null;
         }
 

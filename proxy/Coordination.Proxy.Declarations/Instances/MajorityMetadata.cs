@@ -41,9 +41,9 @@ internal sealed record MajorityMetadata(ServiceInstance? Representative, IReadOn
         }
 
         var text = new StringBuilder();
-        foreach (var (key, value) in instance.Metadata.OrderBy(pair => pair.Key, StringComparer.Ordinal))
+        foreach (var (key, value) in MetadataKeys.Normalize(instance.Metadata))
         {
-            if (key.StartsWith(MetadataKeys.Prefix, StringComparison.Ordinal) && key != MetadataKeys.Scheme)
+            if (!MetadataKeys.IsOfInstance(key))
             {
                 // Lengths make the text unambiguous.
                 text.Append(key.Length).Append(':').Append(key).Append(value.Length).Append(':').Append(value);

@@ -10,10 +10,10 @@ internal static class MetadataKeys
     public const string Strip = "proxy.strip";
     public const string Host = "proxy.host";
     public const string Header = "proxy.header";
-    public const string Grpc = "proxy.grpc";
+    public const string Grpc = InstanceSettings.Grpc;
     public const string Order = "proxy.order";
     public const string Expose = "proxy.expose";
-    public const string Http = "proxy.http";
+    public const string Http = InstanceSettings.Http;
     public const string Balancing = "proxy.balancing";
     public const string Hash = "proxy.hash";
     public const string Sticky = "proxy.sticky";
@@ -56,7 +56,7 @@ internal static class MetadataKeys
     public const string ResponseAppend = "proxy.response.append";
     public const string ResponseRemove = "proxy.response.remove";
     public const string Port = "proxy.port";
-    public const string GrpcPort = "proxy.grpc.port";
+    public const string GrpcPort = InstanceSettings.GrpcPort;
     public const string Role = "proxy.role";
     public const string Reads = "proxy.reads";
     public const string LeaderWait = "proxy.leader-wait";
@@ -64,8 +64,8 @@ internal static class MetadataKeys
     public const string CloseCritical = "proxy.close.critical";
     public const string ProxyProtocol = "proxy.proxy-protocol";
 
-    /// <summary>Applies to the single instance, so it may differ between the instances of a service.</summary>
-    public const string Scheme = "proxy.scheme";
+    public const string Scheme = InstanceSettings.Scheme;
+    public const string PathBase = InstanceSettings.PathBase;
 
     public static IReadOnlySet<string> All { get; } = new HashSet<string>(StringComparer.Ordinal)
     {
@@ -75,6 +75,22 @@ internal static class MetadataKeys
         MirrorVersion, MirrorShare, MirrorBody,
         ProxyProtocol,
         TlsName, KeepHost, Rewrite, RequestSet, RequestAppend, RequestRemove, ResponseSet, ResponseAppend, ResponseRemove,
-        Port, GrpcPort, Role, Reads, LeaderWait, CloseFormerLeader, CloseCritical,
+        Port, GrpcPort, Role, Reads, LeaderWait, CloseFormerLeader, CloseCritical, PathBase,
     };
+
+    /// <summary>Returns whether a key applies to a single instance, so that it may differ within a service.</summary>
+    public static bool IsOfInstance(string key) => key is Scheme or Http or PathBase;
+
+    /// <summary>Returns the proxy's metadata with keys in lower case. Of several spellings, the lower-case one applies.</summary>
+    public static SortedDictionary<string, string> Normalize(IEnumerable<KeyValuePair<string, string>> metadata)
+    {
+        SortedDictionary<string, string> own = new(StringComparer.Ordinal);
+        foreach (var (key, value) in metadata.Where(static pair => pair.Key.Trim().StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
+            .OrderBy(static pair => pair.Key, StringComparer.Ordinal))
+        {
+            own[key.Trim().ToLowerInvariant()] = value;
+        }
+
+        return own;
+    }
 }

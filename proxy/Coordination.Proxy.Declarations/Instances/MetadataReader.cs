@@ -42,7 +42,8 @@ internal sealed class MetadataReader
         var reader = new MetadataReader(metadata);
         var entry = new ServiceEntry
         {
-            Expose = reader.Boolean(MetadataKeys.Expose),
+            // An unreadable value must not publish a service that was meant to be hidden.
+            Expose = metadata.ContainsKey(MetadataKeys.Expose) ? reader.Boolean(MetadataKeys.Expose) ?? false : null,
             Http = metadata.GetValueOrDefault(MetadataKeys.Http),
             Balancing = metadata.GetValueOrDefault(MetadataKeys.Balancing),
             Hash = metadata.GetValueOrDefault(MetadataKeys.Hash),
@@ -105,7 +106,8 @@ internal sealed class MetadataReader
     private bool? Boolean(string key) => _metadata.GetValueOrDefault(key) switch
     {
         null => null,
-        var text when bool.TryParse(text, out var truth) => truth,
+        var text when text.Trim().ToLowerInvariant() is "true" or "yes" or "on" or "1" => true,
+        var text when text.Trim().ToLowerInvariant() is "false" or "no" or "off" or "0" => false,
         var text => Refuse<bool>(key, text, "is neither 'true' nor 'false'"),
     };
 

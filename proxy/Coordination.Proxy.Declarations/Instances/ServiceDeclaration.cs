@@ -20,7 +20,7 @@ internal sealed record ServiceDeclaration(ServicePolicy Policy, IReadOnlyList<Ro
     {
         var majority = MajorityMetadata.Of(instances, documentPolicy);
         var source = majority.Representative is { } representative ? $"instance {service}/{representative.Id}" : "the document";
-        var metadata = majority.Representative?.Metadata ?? ImmutableDictionary<string, string>.Empty;
+        var metadata = MetadataKeys.Normalize(majority.Representative?.Metadata ?? ImmutableDictionary<string, string>.Empty);
         if (majority.Others.Count > 0)
         {
             refusals.Add(new Refusal(
@@ -29,7 +29,7 @@ internal sealed record ServiceDeclaration(ServicePolicy Policy, IReadOnlyList<Ro
                 + $"ignored: {RouteConflict.Join(majority.Others)}."));
         }
 
-        foreach (var unknown in metadata.Keys.Where(IsUnknown).Order(StringComparer.Ordinal))
+        foreach (var unknown in metadata.Keys.Except(MetadataKeys.All))
         {
             refusals.Add(new Refusal($"service {service}", source, $"'{unknown}' is unknown to this proxy."));
         }
@@ -84,7 +84,4 @@ internal sealed record ServiceDeclaration(ServicePolicy Policy, IReadOnlyList<Ro
             HasOwnPath = string.Equals(route.Path, ownPath, StringComparison.OrdinalIgnoreCase),
         })];
     }
-
-    private static bool IsUnknown(string key) =>
-        key.StartsWith(MetadataKeys.Prefix, StringComparison.Ordinal) && !MetadataKeys.All.Contains(key);
 }

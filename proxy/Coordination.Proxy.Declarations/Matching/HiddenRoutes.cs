@@ -10,8 +10,9 @@ internal static class HiddenRoutes
 
     /// <summary>Finds the routes.</summary>
     /// <param name="routes">All routes, in the order in which they are matched.</param>
-    /// <returns>One report for each route that takes the requests of others.</returns>
-    public static IEnumerable<Refusal> Find(IEnumerable<RouteDeclaration> routes)
+    /// <returns>Each route that takes the requests of others, with those routes and their hosts.</returns>
+    public static Dictionary<RouteDeclaration, List<(RouteDeclaration Route, IReadOnlyList<string> Hosts)>> Find(
+        IEnumerable<RouteDeclaration> routes)
     {
         Dictionary<(string Path, string Host), List<RouteDeclaration>> earlier = [];
         Dictionary<RouteDeclaration, List<(RouteDeclaration, IReadOnlyList<string>)>> found = new(ReferenceEqualityComparer.Instance);
@@ -35,7 +36,7 @@ internal static class HiddenRoutes
             }
         }
 
-        return found.Select(hidden => RouteConflict.ReportHidden(hidden.Key, hidden.Value));
+        return found;
     }
 
     /// <summary>

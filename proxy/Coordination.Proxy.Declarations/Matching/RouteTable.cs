@@ -13,12 +13,14 @@ internal static class RouteTable
         IEnumerable<RouteDeclaration> declarations, ICollection<Refusal> refusals)
     {
         List<(RouteDeclaration Route, int Order)> used = [];
+        List<Refusal> found = [];
         HashSet<string> ids = new(StringComparer.OrdinalIgnoreCase);
         Dictionary<(int Order, string Requests), RouteDeclaration> winners = [];
         HashSet<string> taken = new(StringComparer.Ordinal);
         Dictionary<(string Path, int Rank, string Host), int> ties = [];
         HashSet<string> closed = new(StringComparer.OrdinalIgnoreCase);
-        foreach (var route in ByPrecedence(declarations))
+        var ordered = ByPrecedence(declarations).ToList();
+        foreach (var route in ordered)
         {
             var rank = RouteRank.Of(route);
             var rivals = RivalsOf(route, rank);
@@ -34,14 +36,14 @@ internal static class RouteTable
             {
                 if (!route.IsRemoved)
                 {
-                    refusals.Add(new Refusal($"route {route.Name}", route.Source, obstacle) { Service = route.Service });
+                    found.Add(new Refusal($"route {route.Name}", route.Source, obstacle) { Service = route.Service });
                 }
 
                 // Without a winner that takes the same requests, another route of the service would.
                 if (route.IsRestricted && !winners.ContainsKey((route.Order, requests)) && closed.Add(route.Service))
                 {
                     var reason = ClosedReason(route.Name);
-                    refusals.Add(new Refusal($"service {route.Service}", route.Source, reason) { Service = route.Service });
+                    found.Add(new Refusal($"service {route.Service}", route.Source, reason) { Service = route.Service });
                 }
 
                 continue;
@@ -57,12 +59,22 @@ internal static class RouteTable
             used.Add((route, rank + position));
         }
 
-        foreach (var report in HiddenRoutes.Find(used.OrderBy(route => route.Order).Select(route => route.Route)))
+        var hiding = HiddenRoutes.Find(used.OrderBy(route => route.Order).Select(route => route.Route));
+        found.AddRange(hiding.Select(static one => RouteConflict.ReportHidden(one.Key, one.Value)));
+        if (hiding.Keys.Any(route => !ReferenceEquals(Yield(route), route)))
         {
-            refusals.Add(report);
+            return Arrange(ordered.ConvertAll(Yield), refusals);
         }
 
+        found.ForEach(refusals.Add);
+
         return used.ConvertAll(one => closed.Contains(one.Route.Service) ? (one.Route.With(RouteProtection.Closed), one.Order) : one);
+
+        // The route of a stopped service stays until the service is retired, and must not hide a running one because of its order.
+        RouteDeclaration Yield(RouteDeclaration route) => route is { IsRemoved: true, Service: not RouteReservations.Service }
+            && hiding.GetValueOrDefault(route)?.Max(static hidden => hidden.Route.Order) is { } order && order > route.Order
+                ? route with { Order = order }
+                : route;
     }
 
     /// <summary>Returns why a service is closed after one of its rules was left out.</summary>

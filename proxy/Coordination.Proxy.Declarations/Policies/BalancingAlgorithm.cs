@@ -17,4 +17,7 @@ internal enum BalancingAlgorithm
 
     /// <summary>The same instance for requests with the same key, while it is available.</summary>
     Hash = 4,
+
+    /// <summary>By weight, but avoiding instances that are clearly slower, busier or failing. The default.</summary>
+    Adaptive = 5,
 }

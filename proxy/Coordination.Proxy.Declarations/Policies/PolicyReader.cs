@@ -9,7 +9,7 @@ internal static class PolicyReader
 
     private const int EjectAfterMax = 1_000;
     private const int RetriesMax = 10;
-    private const string BalancingProblem = "is not 'power-of-two', 'round-robin', 'least-requests', 'random' or 'hash'";
+    private const string BalancingProblem = "is not 'adaptive', 'power-of-two', 'round-robin', 'least-requests', 'random' or 'hash'";
 
     public static ServicePolicy Read(ServiceEntry entry, string service, string source, ICollection<Refusal> refusals)
     {
@@ -64,6 +64,7 @@ internal static class PolicyReader
 
     private static BalancingAlgorithm? FindBalancing(string text) => text switch
     {
+        "adaptive" => BalancingAlgorithm.Adaptive,
         "power-of-two" => BalancingAlgorithm.PowerOfTwo,
         "round-robin" => BalancingAlgorithm.RoundRobin,
         "least-requests" => BalancingAlgorithm.LeastRequests,

@@ -13,6 +13,9 @@ internal sealed class AuthenticationInstances(
 {
     private const int AttemptsMax = 3;
 
+    /// <summary>Classifies the response to a check, where a redirect is a refusal.</summary>
+    public static CallOutcome OutcomeOf(int status) => status is >= 300 and < 400 ? CallOutcome.ClientError : CallOutcomes.OfStatus(status);
+
     /// <summary>Sends a request. If an instance fails without a response, another one is tried.</summary>
     /// <param name="service">The service.</param>
     /// <param name="context">The client's request.</param>
@@ -102,38 +105,34 @@ internal sealed class AuthenticationInstances(
         CancellationToken cancellationToken)
     {
         var request = create(instance.Model.Config.Address.TrimEnd('/'));
-        request.Version = cluster.Model.Config.HttpRequest?.Version ?? request.Version;
+        InstancePathBase.Add(request, instance);
+        request.Version = DestinationTraits.FindHttpVersion(instance) ?? cluster.Model.Config.HttpRequest?.Version ?? request.Version;
         request.VersionPolicy = HttpVersionPolicy.RequestVersionExact;
         LeaderHeader.Set(request, token);
         var begin = time.GetTimestamp();
         try
         {
             var response = await cluster.Model.HttpClient.SendAsync(request, cancellationToken);
-            Count((int)response.StatusCode);
+            Count(OutcomeOf((int)response.StatusCode));
             return response;
         }
         catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested
-            && (failure is OperationCanceledException || AttemptOutcome.IsOfInstance(failure)))
+            && (failure is OperationCanceledException || CallOutcomes.OfException(failure).IsOutage()))
         {
-            Count(status: null);
+            Count(CallOutcome.Unanswered);
             throw;
         }
         catch (OperationCanceledException)
         {
-            var waited = time.GetElapsedTime(begin);
-            if (waited >= ResponseWaits.Min)
-            {
-                outliers.Count(cluster, instance, isFailed: true);
-            }
-
-            rollouts.Count(cluster.ClusterId, instance, RolloutCounters.ResultOfAbandoned(waited), waited);
+            // A check is never a long poll.
+            Count(time.GetElapsedTime(begin) >= ServiceTraffic.HangMin ? CallOutcome.Unanswered : CallOutcome.Abandoned);
             throw;
         }
 
-        void Count(int? status)
+        void Count(CallOutcome outcome)
         {
-            outliers.Count(cluster, instance, isFailed: status is null);
-            rollouts.Count(cluster.ClusterId, instance, RolloutCounters.ResultOfCheck(status), time.GetElapsedTime(begin));
+            outliers.Count(cluster, instance, outcome);
+            rollouts.Count(cluster.ClusterId, instance, outcome, time.GetElapsedTime(begin));
         }
     }
 }

@@ -184,7 +184,7 @@ internal sealed class ForwardCheck(ForwardEntry forward, AuthenticationService s
     /// <summary>A check is never a long poll, so a client that has waited long shows that the service hangs.</summary>
     private AccessRefusal Abandon(HttpContext context, TimeSpan waited)
     {
-        if (waited >= ResponseWaits.Min)
+        if (waited >= ServiceTraffic.HangMin)
         {
             service.ReportFailure("it did not respond before the client cancelled the request");
             context.Features.Set(HiddenFailure.AbandonedCheck);

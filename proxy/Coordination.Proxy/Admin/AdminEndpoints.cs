@@ -22,8 +22,9 @@ internal static class AdminEndpoints
     /// <summary>Maps the readiness check for load balancers.</summary>
     public static IEndpointConventionBuilder MapReadiness(IEndpointRouteBuilder endpoints, AdminView view, ProxyLifetime lifetime) =>
         endpoints.MapGet("/readyz", () => lifetime.AskIsStopping() ? NotReady("the proxy is stopping")
-            : view.IsReady ? Results.Text("ok\n")
-            : NotReady("the registry has not responded yet"));
+            : !view.IsReady ? NotReady("the registry has not responded yet")
+            : !lifetime.IsListening ? NotReady("the ports are not open yet")
+            : Results.Text("ok\n"));
 
     private static IResult NotReady(string reason) =>
         Results.Text($"not ready: {reason}\n", statusCode: StatusCodes.Status503ServiceUnavailable);

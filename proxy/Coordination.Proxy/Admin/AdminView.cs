@@ -115,7 +115,8 @@ internal sealed class AdminView(
     {
         if (removed is not null)
         {
-            yield return $"It is no longer registered. It was the last instance, and the service's routes stay until {removed.Until:u}.";
+            yield return "It is no longer registered. It was the last instance, and the service's routes stay until "
+                + (removed.IsExpected ? "it is retired." : $"{removed.Until:u}.");
             yield break;
         }
 

@@ -1,4 +1,3 @@
-using Coordination.Discovery;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
@@ -8,8 +7,8 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class Candidates
 {
-    private readonly double[] _weights;
-    private readonly double[] _ends;
+    private readonly WeightedDraw _weights;
+    private readonly InstanceState[] _states;
     private readonly ulong[] _hashes;
     private readonly ConnectionCount?[] _connections;
 
@@ -21,15 +20,8 @@ internal sealed class Candidates
         var weighty = Array.FindAll(all, member => member.Weight > 0);
         var used = weighty.Length > 0 ? weighty : Array.ConvertAll(all, member => (member.Destination, Weight: 1.0));
         Destinations = Array.ConvertAll(used, member => member.Destination);
-        _weights = Array.ConvertAll(used, member => member.Weight);
-        _ends = new double[used.Length];
-        for (var i = 0; i < used.Length; i++)
-        {
-            Total += _weights[i];
-            _ends[i] = Total;
-        }
-
-        IsUniform = Array.TrueForAll(_weights, weight => weight == _weights[0]);
+        _weights = new WeightedDraw(Array.ConvertAll(used, member => member.Weight));
+        _states = Array.ConvertAll(Destinations, TrafficStates.Of);
         _hashes = Array.ConvertAll(Destinations, destination => StableHash.Of(destination.DestinationId));
         _connections = Array.ConvertAll(Destinations, destination => connections?.Of(destination));
     }
@@ -38,23 +30,18 @@ internal sealed class Candidates
 
     public int Count => Destinations.Length;
 
-    public double Total { get; }
+    public double Total => _weights.Total;
 
     /// <summary>Gets a value that indicates whether all weights are the same.</summary>
-    public bool IsUniform { get; }
+    public bool IsUniform => _weights.IsUniform;
 
     /// <summary>Returns the index of the destination at a position of the total weight.</summary>
     /// <param name="point">The position, from 0 to below 1.</param>
-    public int At(double point)
-    {
-        if (IsUniform)
-        {
-            return Math.Min((int)(point * Count), Count - 1);
-        }
+    public int At(double point) => _weights.At(point);
 
-        var found = Array.BinarySearch(_ends, point * Total);
-        return Math.Min(found < 0 ? ~found : found + 1, Count - 1);
-    }
+    /// <summary>Chooses by latency, pending requests and failures.</summary>
+    public DestinationState ChooseAdaptively(ServiceTraffic service, Random random, TimeSpan now) =>
+        Destinations[AdaptiveChoice.Choose(_states, _weights, service, random, now)];
 
     /// <summary>Returns the load of a destination relative to its weight, including the next request or connection.</summary>
     public double LoadOf(int place) =>
@@ -70,7 +57,7 @@ internal sealed class Candidates
         var best = double.NegativeInfinity;
         for (var i = 0; i < Count; i++)
         {
-            var score = _weights[i] / -Math.Log(StableHash.ToUnit(StableHash.Mix(key ^ _hashes[i])));
+            var score = StableHash.Score(key, _hashes[i], _weights[i]);
             if (score > best)
             {
                 (owner, best) = (i, score);

@@ -1,4 +1,3 @@
-using Coordination.Discovery;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Coordination.Discovery;
 using Microsoft.Extensions.Options;
 using Yarp.ReverseProxy.LoadBalancing;
 using Yarp.ReverseProxy.Model;
@@ -35,7 +34,10 @@ internal sealed class ServiceBalancer(
         }
 
         var policy = ClusterPolicy.Of(cluster.Model.Config);
-        return Pick(cluster, policy, availableDestinations, policy.FindHashKey(context));
+        var headers = context.Request.Headers;
+        var staysOpen =
+            headers.Upgrade.Count > 0 || HttpMethods.IsConnect(context.Request.Method) || CallOutcomes.IsEventStream(headers.Accept);
+        return Pick(cluster, policy, availableDestinations, policy.FindHashKey(context), isTimed: !staysOpen);
     }
 
     /// <summary>The middleware that chooses the site. It runs before the traffic split, which then applies within that site.</summary>
@@ -62,8 +64,9 @@ internal sealed class ServiceBalancer(
     /// <param name="policy">Its policy.</param>
     /// <param name="available">The destinations to choose from.</param>
     /// <param name="hashed">The text to hash; null for no hashing.</param>
+    /// <param name="isTimed">Whether it is a request whose latency is recorded. Connections are balanced by their number.</param>
     public DestinationState? Pick(
-        ClusterState cluster, ServicePolicy policy, IReadOnlyList<DestinationState> available, string? hashed)
+        ClusterState cluster, ServicePolicy policy, IReadOnlyList<DestinationState> available, string? hashed, bool isTimed = false)
     {
         available = SelectSite(cluster, policy, available, hashed);
         if (available.Count <= 1)
@@ -85,6 +88,8 @@ internal sealed class ServiceBalancer(
             BalancingAlgorithm.RoundRobin => DestinationPicker.RoundRobin(candidates, _turns.GetOrCreateValue(cluster).Next()),
             BalancingAlgorithm.LeastRequests => DestinationPicker.LeastRequests(candidates, random),
             BalancingAlgorithm.Random or BalancingAlgorithm.Hash => DestinationPicker.Any(candidates, random),
+            null or BalancingAlgorithm.Adaptive when isTimed =>
+                candidates.ChooseAdaptively(TrafficStates.Of(cluster), random, time.GetMonotonic()),
             _ => DestinationPicker.PowerOfTwo(candidates, random),
         };
     }

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Coordination.Discovery;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;

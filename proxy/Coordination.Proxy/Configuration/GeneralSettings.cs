@@ -65,7 +65,7 @@ internal static class GeneralSettings
             (settings, time) => settings.Proxy.ForgottenKeep = time),
         ProxySetting.Duration(
             "keep-routes",
-            "How long a service keeps its routes after its last instance was removed: requests get 503, and later 404; 10m by default.",
+            "How long a service keeps its routes without instances: requests get 503, and later 404; until it is retired by default.",
             (settings, time) => settings.Proxy.RouteKeep = time),
         ProxySetting.Boolean(
             "share-findings", "Whether proxies report unhealthy instances to each other in the registry; true by default.",

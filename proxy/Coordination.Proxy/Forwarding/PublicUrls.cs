@@ -4,14 +4,15 @@ namespace Coordination.Proxy;
 /// <param name="prefix">The encoded prefix that was removed from the path of the request; empty for none.</param>
 /// <param name="instance">The URL at which the instance was asked.</param>
 /// <param name="sentHost">The <c>Host</c> that the instance received; null for its own address.</param>
-internal sealed class PublicUrls(string prefix, Uri instance, string? sentHost)
+/// <param name="pathBase">The prefix that was added to the path for this instance; empty for none.</param>
+internal sealed class PublicUrls(string prefix, Uri instance, string? sentHost, string pathBase = "")
 {
     /// <summary>Rewrites a URL of the instance. Those of other servers, and paths that are relative to the request, stay.</summary>
     public string RewriteUrl(string url)
     {
         if (IsPath(url))
         {
-            return AddPrefix(url);
+            return ToRelative(AddPrefix(url));
         }
 
         var begin = url.IndexOf("://", StringComparison.Ordinal);
@@ -32,8 +33,8 @@ internal sealed class PublicUrls(string prefix, Uri instance, string? sentHost)
             return url;
         }
 
-        // A path is right for every name of the proxy. The dot keeps a browser from taking its first segment for a host.
-        return IsPath(path) ? path : $"/.{path}";
+        // A path is right for every name of the proxy.
+        return ToRelative(path);
     }
 
     /// <summary>Rewrites the path of a cookie, and removes a domain that is the instance's own name.</summary>
@@ -49,19 +50,34 @@ internal sealed class PublicUrls(string prefix, Uri instance, string? sentHost)
 
     private static bool IsPath(string url) => url is "/" or ['/', not ('/' or '\\'), ..];
 
+    /// <summary>The dot keeps a browser from taking the first segment for a host.</summary>
+    private static string ToRelative(string path) => IsPath(path) ? path : $"/.{path}";
+
+    private static bool IsBelow(string path, string start) =>
+        path.StartsWith(start, StringComparison.OrdinalIgnoreCase) && path.AsSpan(start.Length) is [] or ['/' or '?' or '#', ..];
+
     private static bool AreSame(string left, string right) => left.Equals(right, StringComparison.OrdinalIgnoreCase);
 
     private string? RewriteAttribute(string attribute) => attribute.Split('=', 2, StringSplitOptions.TrimEntries) switch
     {
-        [var name, ['/', ..] path] when AreSame(name, "Path") && prefix.Length > 0 =>
-            $" {name}={(path == "/" ? prefix : AddPrefix(path)).Replace(";", "%3B", StringComparison.Ordinal)}",
+        [var name, ['/', ..] path] when AreSame(name, "Path") && prefix.Length + pathBase.Length > 0 =>
+            $" {name}={(path == "/" && prefix.Length > 0 ? prefix : AddPrefix(path)).Replace(";", "%3B", StringComparison.Ordinal)}",
         [var name, var domain] when AreSame(name, "Domain") && sentHost is null && AreSame(domain.TrimStart('.'), instance.IdnHost) => null,
         _ => attribute,
     };
 
-    /// <summary>An instance that reads <c>X-Forwarded-Prefix</c> has added the prefix itself.</summary>
-    private string AddPrefix(string path) =>
-        path.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) && path.AsSpan(prefix.Length) is [] or ['/' or '?' or '#', ..]
-            ? path
-            : prefix + path;
+    /// <summary>
+    /// An instance that reads <c>X-Forwarded-Prefix</c> has added the prefix itself. But if the path that it received begins with the
+    /// prefix too, as <c>/orders</c> does for the service <c>orders</c>, the first occurrence is part of its own paths.
+    /// </summary>
+    private string AddPrefix(string path)
+    {
+        if (pathBase.Length > 0 && IsBelow(path, pathBase))
+        {
+            var outside = prefix + path[pathBase.Length..];
+            return outside.StartsWith('/') ? outside : $"/{outside}";
+        }
+
+        return IsBelow(path, IsBelow(instance.PathAndQuery, prefix) ? prefix + prefix : prefix) ? path : prefix + path;
+    }
 }

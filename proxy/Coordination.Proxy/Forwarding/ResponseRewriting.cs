@@ -50,7 +50,8 @@ internal sealed class ResponseRewriting : ITransformFactory
         // Routes ignore the case of letters, but the paths of cookies do not. So the prefix is spelled as in the request.
         var request = context.HttpContext.Request;
         request.Path.StartsWithSegments(new PathString(removedPrefix), out var matched, out _);
-        var urls = new PublicUrls(request.PathBase.Add(matched).ToUriComponent(), instance, forwarded.Headers.Host);
+        var urls = new PublicUrls(
+            request.PathBase.Add(matched).ToUriComponent(), instance, forwarded.Headers.Host, InstancePathBase.Of(forwarded));
         foreach (var name in UrlHeaders)
         {
             headers[name] = Map(headers[name], urls.RewriteUrl);

@@ -7,7 +7,7 @@ namespace Coordination.Proxy;
 /// Wraps the transforms of a route. It restores the client's spelling of the path, and reports the response headers to circuit breaker and
 /// outlier ejection as soon as they arrive. Any thread.
 /// </summary>
-internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEjection outliers) : HttpTransformer
+internal sealed class UpstreamTransformer(HttpTransformer transforms) : HttpTransformer
 {
     /// <inheritdoc/>
     public override async ValueTask TransformRequestAsync(
@@ -20,7 +20,12 @@ internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEje
             proxyRequest.RequestUri ?? RequestUtilities.MakeDestinationAddress(destinationPrefix, request.Path, request.QueryString),
             request);
         OtherUpgrades.Offer(httpContext, proxyRequest);
-        LeaderHeader.Set(proxyRequest, InstanceSelection.Find(httpContext)?.LeaderToken);
+        var selection = InstanceSelection.Find(httpContext);
+        LeaderHeader.Set(proxyRequest, selection?.LeaderToken);
+        if (selection?.Port is null && httpContext.GetReverseProxyFeature().ProxiedDestination is { } destination)
+        {
+            InstancePathBase.Add(proxyRequest, destination);
+        }
     }
 
     /// <inheritdoc/>
@@ -32,8 +37,7 @@ internal sealed class UpstreamTransformer(HttpTransformer transforms, OutlierEje
             var status = (int)proxyResponse.StatusCode;
             InstanceResponse.Set(httpContext, status);
             httpContext.Features.Get<CircuitAttempt>()?.OnResponse(httpContext, status);
-            var proxied = httpContext.GetReverseProxyFeature();
-            outliers.Count(proxied.Route.Cluster!, proxied.ProxiedDestination!, isFailed: false);
+            AttemptRecorder.Find(httpContext)?.End(httpContext, proxyResponse);
             if (status == ServiceLeader.RefusedStatus && InstanceSelection.Find(httpContext) is { LeaderToken: not null } selection)
             {
                 // The response is discarded, and the request goes to the next leader.

@@ -1,63 +1,56 @@
+using Microsoft.AspNetCore.Http.Features;
 using Yarp.ReverseProxy.Forwarder;
+using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
-/// <summary>
-/// Decides whether an attempt shows that the instance is unhealthy. An instance fails if it does not respond. Any response, whatever its
-/// status, and any error of the client count as healthy or as unknown.
-/// </summary>
+/// <summary>Translates what YARP reports about an attempt to a <see cref="CallOutcome"/>.</summary>
 internal static class AttemptOutcome
 {
-    /// <summary>
-    /// HTTP/2 error codes that a server uses to reject a single request, for example because its path is too long (RFC 9113, section 7).
-    /// </summary>
-    private const long NoError = 0x0;
-    private const long ProtocolError = 0x1;
-    private const long Cancel = 0x8;
-    private const long EnhanceYourCalm = 0xb;
-
-    /// <summary>Returns whether the instance failed; null if the attempt says nothing about it.</summary>
-    public static bool? IsFailed(HttpContext context)
+    /// <summary>Returns the outcome of an attempt that has ended, including its body and trailers.</summary>
+    public static CallOutcome Of(HttpContext context)
     {
-        if (InstanceResponse.Find(context) is not null)
+        if (InstanceResponse.Find(context) is { } response)
         {
-            return false;
+            return IsBroken(context) ? CallOutcome.ServerError : CallOutcomes.OfStatus(response.Status, FindGrpcStatus(context));
         }
 
-        if (context.Features.Get<IForwarderErrorFeature>() is not { } failure)
-        {
-            return null;
-        }
-
+        // If the client is still sending the request, the client may be the slow one.
         var body = context.Request.Body as ObservedBody;
-        if (failure.Error == ForwarderError.RequestTimedOut || context.Features.Get<Attempt>() is { IsTimedOut: true })
+        var isUploading = body is { IsUnfinished: true };
+        return context.Features.Get<IForwarderErrorFeature>() switch
         {
-            // If the client is still sending the request, the client may be the slow one.
-            return body is { IsUnfinished: true } ? null : true;
-        }
+            null => CallOutcome.Unknown,
+            _ when context.Features.Get<Attempt>() is { IsTimedOut: true } => isUploading ? CallOutcome.Unknown : CallOutcome.Unanswered,
+            { Error: ForwarderError.RequestTimedOut } when !isUploading && !IsSubscription(context.Request) => CallOutcome.Unanswered,
+            { Error: ForwarderError.RequestCanceled } when !isUploading => CallOutcome.Abandoned,
 
-        // An instance may close the connection during an upload to reject it. If the instance has really failed, the next request shows
-        // it.
-        return failure.Error == ForwarderError.Request && body is not { IsRejected: true } && IsOfInstance(failure.Exception) ? true : null;
+            // An instance may close the connection during an upload to reject it. If it has really failed, the next request shows that.
+            { Error: ForwarderError.Request } failure when body is not { IsRejected: true } => CallOutcomes.OfException(failure.Exception),
+            _ => CallOutcome.Unknown,
+        };
     }
 
-    /// <summary>Returns whether the client sent its whole request, and cancelled it before the instance began to respond.</summary>
-    public static bool IsAbandoned(HttpContext context) =>
-        context.Features.Get<IForwarderErrorFeature>() is { Error: ForwarderError.RequestCanceled }
-        && InstanceResponse.Find(context) is null && context.Features.Get<Attempt>() is not { IsTimedOut: true }
-        && context.Request.Body is not ObservedBody { IsUnfinished: true };
+    /// <summary>Returns whether the instance failed to respond; null if the attempt says nothing about it.</summary>
+    public static bool? IsFailed(HttpContext context) =>
+        InstanceResponse.Find(context) is not null ? false : Of(context).IsOutage() ? true : null;
 
-    /// <summary>Returns whether an exception of the HTTP client means that the instance is unavailable or broken.</summary>
-    public static bool IsOfInstance(Exception? exception) =>
-        exception is HttpRequestException failure && !LocalFaults.Contains(failure) && !IsRefusal(failure);
+    /// <summary>Returns whether the instance aborted its response, or paused it until the idle timeout.</summary>
+    public static bool IsBroken(HttpContext context) =>
+        context.Features.Get<IForwarderErrorFeature>() is { Error: ForwarderError.ResponseBodyDestination } && !IsPlannedEnd(context);
 
-    private static bool IsRefusal(HttpRequestException failure) => failure.HttpRequestError switch
-    {
-        HttpRequestError.ConfigurationLimitExceeded or HttpRequestError.ExtendedConnectNotSupported => true,
-        HttpRequestError.HttpProtocolError => failure.InnerException is HttpProtocolException
-        {
-            ErrorCode: NoError or ProtocolError or Cancel or EnhanceYourCalm,
-        },
-        _ => false,
-    };
+    /// <summary>Returns the status of a gRPC call. A response without messages has it in the headers.</summary>
+    public static string? FindGrpcStatus(HttpContext context) =>
+        (string?)context.Response.Headers.GrpcStatus
+            ?? (IsPlannedEnd(context) ? null : (string?)context.Features.Get<IHttpResponseTrailersFeature>()?.Trailers?.GrpcStatus);
+
+    /// <inheritdoc cref="CallOutcomes.IsSubscription"/>
+    public static bool IsSubscription(HttpRequest request) =>
+        CallOutcomes.IsSubscription(request.ContentType, request.Headers.GrpcTimeout.Count > 0, request.Headers.Accept);
+
+    /// <summary>A subscription never completes, so every deployment has to cut it. Its client reconnects.</summary>
+    private static bool IsPlannedEnd(HttpContext context) =>
+        context.Features.Get<IReverseProxyFeature>()?.ProxiedDestination is { } instance
+        && DrainingReserve.IsDraining(instance)
+        && (IsSubscription(context.Request) || CallOutcomes.IsEventStream(context.Response.ContentType));
 }

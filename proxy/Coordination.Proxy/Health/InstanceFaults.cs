@@ -1,12 +1,25 @@
+using Coordination.Formats;
+using Yarp.ReverseProxy;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
 /// <summary>Describes the health problems of an instance for operators. Any thread.</summary>
-internal sealed class InstanceFaults(RegistryView registries, InstanceProber prober, InstanceGuard guard, ReceivedReports reports)
+internal sealed class InstanceFaults(
+    RegistryView registries, InstanceProber prober, InstanceGuard guard, ReceivedReports reports, IProxyStateLookup state,
+    TimeProvider time)
 {
     /// <summary>Returns whether the instance's circuit is open.</summary>
     public bool IsBroken(DestinationState destination) => guard.LimiterOf(destination).IsBroken;
+
+    /// <summary>Returns the instances that fail for this proxy. Draining ones are about to stop, so their failures are expected.</summary>
+    public IEnumerable<EjectedInstance> FindEjected() => (
+        from cluster in state.GetClusters()
+        from destination in cluster.DestinationsState.AllDestinations
+        let reason = FindReason(destination)
+        where reason is not null && !DrainingReserve.IsDraining(destination)
+        select new EjectedInstance(cluster.ClusterId, destination.DestinationId, reason))
+        .OrderBy(static one => one.Service, StringComparer.Ordinal).ThenBy(static one => one.Id, StringComparer.Ordinal);
 
     /// <summary>Returns the problems of an instance; empty if it is healthy.</summary>
     /// <param name="instance">The instance.</param>
@@ -46,4 +59,16 @@ internal sealed class InstanceFaults(RegistryView registries, InstanceProber pro
             yield return $"Other proxies report it as unhealthy: {string.Join(", ", proxies)}.";
         }
     }
+
+    private string? FindReason(DestinationState destination) => TrafficStates.Of(destination) switch
+    {
+        var observed when observed.IsUnhealthy(time.GetMonotonic()) => observed.EjectionCause switch
+        {
+            CallOutcome.ServerError => "it returns errors",
+            CallOutcome.Unreachable => "it accepts no connections",
+            _ => "it does not respond",
+        },
+        _ when destination.Health.Active == DestinationHealth.Unhealthy => "its health check fails",
+        _ => IsBroken(destination) ? "its circuit breaker is open" : null,
+    };
 }

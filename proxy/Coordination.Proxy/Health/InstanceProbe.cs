@@ -14,19 +14,21 @@ internal static class InstanceProbe
     /// The probe was cancelled, or this machine could not create a connection. A timeout is a fault of the instance.
     /// </exception>
     public static async Task<string?> FindFaultAsync(
-        CheckDefinition check, ClusterState cluster, Uri instance, TimeProvider time, CancellationToken cancellationToken)
+        CheckDefinition check, ClusterState cluster, DestinationState destination, TimeProvider time, CancellationToken cancellationToken)
     {
+        var instance = new Uri(destination.Model.Config.Address);
         using var limit = new CancellationTokenSource(check.Timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         ProbeResult result;
         try
         {
             var server = new UriBuilder(check.Scheme ?? instance.Scheme, check.Address ?? instance.IdnHost, check.Port ?? instance.Port);
-            var prober = new Prober(cluster.Model.HttpClient, SystemResolver.GetAddressesAsync)
+            using var client = new HttpMessageInvoker(new SuspectGate.Bypass(cluster.Model.HttpClient));
+            var prober = new Prober(client, SystemResolver.GetAddressesAsync)
             {
                 KeepsConnections = true,
                 Version = server.Port == instance.Port
-                    ? ClusterFactory.VersionOf(ClusterPolicy.Of(cluster.Model.Config))
+                    ? DestinationTraits.FindHttpVersion(destination) ?? ClusterFactory.VersionOf(ClusterPolicy.Of(cluster.Model.Config))
                     : HttpVersion.Version11,
             };
             result = await prober.RunAsync(check.Probe, server.Uri, either.Token);

@@ -105,7 +105,7 @@ internal sealed class InstanceProber(IProxyStateLookup state, IDestinationHealth
         var (cluster, destination, isReported) = target;
         try
         {
-            probes.Fault = await InstanceProbe.FindFaultAsync(probes.Check, cluster, new Uri(probes.Address), time, cancellationToken);
+            probes.Fault = await InstanceProbe.FindFaultAsync(probes.Check, cluster, destination, time, cancellationToken);
 
             // The checks of an instance can end at the same time.
             lock (all)

@@ -9,7 +9,7 @@ namespace Coordination.Proxy;
 /// changed service, one at a time.
 /// </summary>
 internal sealed class MovedInstances(
-    IDestinationHealthUpdater health, OutlierEjection ejection, InstanceGuard guard, SlowStart slowStart) : IClusterChangeListener
+    IDestinationHealthUpdater health, InstanceGuard guard, SlowStart slowStart) : IClusterChangeListener
 {
     private readonly ConditionalWeakTable<DestinationState, string> _addresses = [];
 
@@ -36,7 +36,7 @@ internal sealed class MovedInstances(
             else if (before != address)
             {
                 _addresses.AddOrUpdate(destination, address);
-                ejection.Forget(destination);
+                TrafficStates.Of(destination).Reset();
                 guard.Forget(destination);
                 slowStart.Forget(destination);
                 health.SetPassive(cluster, destination, DestinationHealth.Unknown, TimeSpan.Zero);

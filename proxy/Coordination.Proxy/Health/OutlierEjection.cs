@@ -1,75 +1,39 @@
-using System.Runtime.CompilerServices;
 using Yarp.ReverseProxy.Health;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
 
-/// <summary>
-/// Ejects an instance for a time when it does not respond to several requests in a row; see <see cref="AttemptOutcome"/>. When it returns,
-/// the first failure ejects it again, for longer. Any thread.
-/// </summary>
+/// <summary>Passes outcomes and the service's settings to <see cref="InstanceState"/>, and its ejections to YARP. Any thread.</summary>
 internal sealed class OutlierEjection(IDestinationHealthUpdater health, ReceivedReports reports, ProxyMetrics metrics, TimeProvider time)
 {
-    public const int FailuresDefault = 3;
-
-    public static readonly TimeSpan TimeMin = TimeSpan.FromSeconds(5);
-    public static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(1);
-
-    private readonly ConditionalWeakTable<DestinationState, Streak> _streaks = [];
-
-    /// <summary>Counts a response or a failure. If other proxies report the instance, one failure is enough.</summary>
-    public void Count(ClusterState cluster, DestinationState destination, bool isFailed)
+    public void Count(ClusterState cluster, DestinationState destination, CallOutcome outcome)
     {
-        var limit = isFailed ? ClusterPolicy.Of(cluster.Model.Config).EjectAfter ?? FailuresDefault : 0;
-        var isReported = isFailed && reports.Of(cluster.ClusterId, destination.DestinationId).Count > 0;
-        if (_streaks.GetOrCreateValue(destination).Count(isFailed, limit, isReported, time) is { } length)
+        var rule = outcome.IsFailure() ? GetRule(cluster, destination, outcome) : default;
+        if (TrafficStates.Of(destination).Count(outcome, rule, TrafficStates.Of(cluster), time.GetMonotonic()) is { } length)
         {
             metrics.OnEjected(cluster.ClusterId);
             health.SetPassive(cluster, destination, DestinationHealth.Unhealthy, length);
         }
     }
 
-    /// <summary>Resets an instance.</summary>
-    public void Forget(DestinationState destination) => _streaks.Remove(destination);
+    /// <summary>Errors must not move requests to another share or site. A rollout needs them to judge its version.</summary>
+    private static IEnumerable<InstanceState> GetPeers(ClusterState cluster, ServicePolicy policy, DestinationState destination) =>
+        from other in cluster.DestinationsState.AllDestinations
+        where other != destination && other.Health.Active != DestinationHealth.Unhealthy
+            && DestinationTraits.Read(other.Model.Config.Metadata) is { Weight: > 0, IsDraining: false }
+            && RemoteInstances.SiteOf(other) == RemoteInstances.SiteOf(destination)
+            && TrafficSplit.FindShare(policy, other) == TrafficSplit.FindShare(policy, destination)
+        select TrafficStates.Of(other);
 
-    /// <summary>The consecutive failures of one instance.</summary>
-    private sealed class Streak
+    private EjectionRule GetRule(ClusterState cluster, DestinationState destination, CallOutcome outcome)
     {
-        private readonly Lock _lock = new();
-        private int _failures;
-        private int _ejections;
-        private TimeSpan _length;
-        private long _ejectedAt;
+        var policy = ClusterPolicy.Of(cluster.Model.Config);
+        var limit = policy.EjectAfter ?? EjectionRule.OutagesDefault;
+        var isReported = reports.Of(cluster.ClusterId, destination.DestinationId).Count > 0;
 
-        /// <summary>Counts a request. Returns how long the instance is ejected; null if it is not.</summary>
-        public TimeSpan? Count(bool isFailed, int limit, bool isReported, TimeProvider time)
-        {
-            if (!isFailed && Volatile.Read(ref _failures) == 0 && Volatile.Read(ref _ejections) == 0)
-            {
-                return null;
-            }
-
-            lock (_lock)
-            {
-                if (!isFailed)
-                {
-                    (_failures, _ejections) = (0, 0);
-                    return null;
-                }
-
-                // Requests that were pending together when the instance was ejected count as one reason.
-                var isOut = _ejections > 0 && time.GetElapsedTime(_ejectedAt) < _length;
-                if (isOut || limit == 0 || (++_failures < limit && !isReported))
-                {
-                    return null;
-                }
-
-                // After the ejection, one more failure is enough.
-                _failures = limit - 1;
-                _length = Backoff.GetLimit(TimeMin, TimeMax, _ejections++);
-                _ejectedAt = time.GetTimestamp();
-                return _length;
-            }
-        }
+        // With sessions, keys or a leader, instances get different requests, so their errors cannot be compared.
+        var isComparable = outcome != CallOutcome.ServerError
+            || policy is { Sticky: null, Balancing: not BalancingAlgorithm.Hash, Role: not InstanceRole.Leader, Breaker: null };
+        return new EjectionRule(isReported ? Math.Min(limit, 1) : limit, isComparable ? GetPeers(cluster, policy, destination) : null);
     }
 }

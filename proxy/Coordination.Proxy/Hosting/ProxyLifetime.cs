@@ -19,6 +19,9 @@ internal sealed partial class ProxyLifetime(
     private int _stops;
     private volatile bool _isReplaced;
 
+    /// <summary>Gets a value that indicates whether the ports for requests have been opened.</summary>
+    public bool IsListening => application.ApplicationStarted.IsCancellationRequested;
+
     /// <summary>Records a readiness request, and returns whether the program is stopping.</summary>
     public bool AskIsStopping()
     {

@@ -30,7 +30,7 @@ internal static class ProxyOptionsRules
         Check(nameof(options.SiteReturnTime), options.SiteReturnTime);
         errors.AddRange(FindRegistryErrors(options));
         Check(nameof(options.ForgottenKeep), options.ForgottenKeep);
-        Check(nameof(options.RouteKeep), options.RouteKeep);
+        Check(nameof(options.RouteKeep), options.RouteKeep, min: Timeout.InfiniteTimeSpan);
         if (options.StateFile is { Length: > 0 } file && Path.GetDirectoryName(Path.GetFullPath(file)) is { } folder
             && !Directory.Exists(folder))
         {

@@ -19,6 +19,7 @@ internal static class ReportingServices
         services.AddHostedService<StatusPublisher>();
         services.AddSingleton<ServiceFailures>();
         services.AddSingleton<ProblemView>();
+        services.AddSingleton<ProxyPresence>();
         services.AddHostedService<ProblemReporter>();
     }
 
@@ -34,5 +35,6 @@ internal static class ReportingServices
         services.AddSingleton<RolloutFollower>();
         services.AddHostedService<RolloutDriver>();
         services.AddHostedService<RolloutSupersession>();
+        services.AddHostedService<SplitPublisher>();
     }
 }

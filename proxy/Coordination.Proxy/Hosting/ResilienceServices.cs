@@ -16,6 +16,8 @@ internal static class ResilienceServices
         services.AddSingleton<Hedging>();
         services.AddHostedService<KeptInstanceChecker>();
         services.AddSingleton<InstanceFaults>();
+        services.AddSingleton<AddressGuards>();
+        services.AddHostedService(provider => provider.GetRequiredService<AddressGuards>());
         services.AddSingleton<IClusterChangeListener, MovedInstances>();
         services.AddSingleton<MirrorSender>();
         services.AddSingleton<InstanceProber>();
@@ -30,6 +32,6 @@ internal static class ResilienceServices
         services.Remove(inner);
         services.AddSingleton<IHttpForwarder>(provider => new UpstreamForwarder(
             (IHttpForwarder)ActivatorUtilities.CreateInstance(provider, inner.ImplementationType!),
-            provider.GetRequiredService<Hedging>(), provider.GetRequiredService<OutlierEjection>()));
+            provider.GetRequiredService<Hedging>()));
     }
 }

@@ -9,7 +9,8 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class RouteMiddleware(
     HttpsRedirect https, RouteAccess access, AccessLog log, IOptions<CoordinationProxyOptions> options, IServiceProvider services,
-    ILoggerFactory loggers)
+    ILoggerFactory loggers,
+    ServiceFailures failures)
 {
     public static void AddTo(IServiceCollection services)
     {
@@ -65,9 +66,10 @@ internal sealed class RouteMiddleware(
         return context => https.InvokeAsync(context, next);
     }
 
-    private static Task RefuseReservedAsync(HttpContext context)
+    private Task RefuseReservedAsync(HttpContext context)
     {
         ErrorResponse.Set(context, StatusCodes.Status503ServiceUnavailable, ProxyError.DestinationUnavailable, RouteReservations.Reason);
+        failures.Count(ServiceFailures.NoService, context);
         return Task.CompletedTask;
     }
 }

@@ -25,7 +25,7 @@ internal sealed class MirroredRequest(MirrorSender sender, string service, Clust
         }
 
         _copy = RequestCopy.Of(request, destination);
-        _copy.Version = target.Model.Config.HttpRequest?.Version ?? _copy.Version;
+        _copy.Version = DestinationTraits.FindHttpVersion(destination) ?? target.Model.Config.HttpRequest?.Version ?? _copy.Version;
         _copy.Headers.TryAddWithoutValidation(Mirroring.MarkHeader, "true");
         if (!hasBody)
         {

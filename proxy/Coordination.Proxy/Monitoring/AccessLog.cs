@@ -64,7 +64,7 @@ internal sealed partial class AccessLog(ILoggerFactory loggers)
     }
 
     private static string FindUnsentReason(HttpContext context) =>
-        AttemptOutcome.IsAbandoned(context) ? Abandoned : ErrorResponse.FindSet(context)?.Text ?? None;
+        AttemptOutcome.Of(context) == CallOutcome.Abandoned ? Abandoned : ErrorResponse.FindSet(context)?.Text ?? None;
 
     private static partial class Log
     {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
@@ -9,11 +8,9 @@ namespace Coordination.Proxy;
 /// request an allocation. Only the program has <c>edge</c>. Any thread.
 /// </summary>
 internal sealed class RequestObserver(
-    ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ServiceFailures failures, TimeProvider time,
+    ProxyMetrics metrics, RequestWindow requests, RequestHistory history, ServiceFailures failures,
     EdgeErrorResponses? edge = null)
 {
-    private readonly ConditionalWeakTable<ClusterState, ResponseWaits> _waits = [];
-
     /// <summary>Returns the middleware around all other steps of a route.</summary>
     public RequestDelegate Wrap(ClusterState cluster, RequestDelegate next)
     {
@@ -28,6 +25,13 @@ internal sealed class RequestObserver(
         try
         {
             await next(context);
+        }
+        catch (Exception failure) when (failure is not BadHttpRequestException
+            && !context.Response.HasStarted && !context.RequestAborted.IsCancellationRequested)
+        {
+            // The server sets this status only after the request was counted.
+            context.Response.StatusCode = StatusCodes.Status500InternalServerError;
+            throw;
         }
         finally
         {
@@ -46,7 +50,7 @@ internal sealed class RequestObserver(
         var proxied = context.GetReverseProxyFeature();
         var (service, status) = (proxied.Cluster.Config.ClusterId, context.Response.StatusCode);
         metrics.OnEnded(service, status, elapsed);
-        if ((HiddenFailure.Find(context) ?? (elapsed < ResponseWaits.Min ? null : FindHang(context, proxied, elapsed))) is { } hidden)
+        if (HiddenFailure.Find(context) is { } hidden)
         {
             // The console's figures must show the same errors as the verdict.
             status = StatusCodes.Status500InternalServerError;
@@ -62,10 +66,4 @@ internal sealed class RequestObserver(
         history.Count(status);
         ProxyTraces.Describe(context, proxied);
     }
-
-    private HiddenFailure? FindHang(HttpContext context, IReverseProxyFeature proxied, TimeSpan elapsed) =>
-        context.Features.Get<HiddenFailure>()
-        ?? (_waits.GetValue(proxied.Route.Cluster!, _ => new ResponseWaits(time)).Record(context, elapsed)
-            ? HiddenFailure.Abandoned(context)
-            : null);
 }

@@ -1,6 +1,3 @@
-using Microsoft.AspNetCore.Http.Features;
-using Yarp.ReverseProxy.Forwarder;
-
 namespace Coordination.Proxy;
 
 /// <summary>A failure that no status of 500 or above shows.</summary>
@@ -16,10 +13,6 @@ internal sealed record HiddenFailure(string Kind, string Cause)
     public static HiddenFailure AbandonedCheck { get; } =
         new("abandoned", "no response from the authentication service before the client cancelled it");
 
-    /// <summary>Returns the failure of a request that hung; see <see cref="ResponseWaits"/>.</summary>
-    public static HiddenFailure Abandoned(HttpContext context) =>
-        new("abandoned", $"no response from instance {InstanceOf(context)} before the client cancelled it");
-
     /// <summary>Returns the failure of a completed request whose response began with a lower status; otherwise null.</summary>
     public static HiddenFailure? Find(HttpContext context)
     {
@@ -28,31 +21,22 @@ internal sealed record HiddenFailure(string Kind, string Cause)
             return null;
         }
 
-        if (context.Features.Get<IForwarderErrorFeature>() is { Error: ForwarderError.ResponseBodyDestination })
+        if (InstanceResponse.Find(context) is null)
+        {
+            return AttemptRecorder.Find(context)?.Outcome == CallOutcome.Hung
+                ? new("abandoned", $"no response from instance {InstanceOf(context)} before the client cancelled it")
+                : context.Features.Get<HiddenFailure>();
+        }
+
+        if (AttemptOutcome.IsBroken(context))
         {
             return new("aborted", $"an incomplete response from instance {InstanceOf(context)}");
         }
 
-        return ErrorResponses.IsGrpc(context.Request) && FindServerError(FindGrpcStatus(context)) is { } name
+        return ErrorResponses.IsGrpc(context.Request) && CallOutcomes.FindServerError(AttemptOutcome.FindGrpcStatus(context)) is { } name
             ? new("grpc", $"the gRPC status {name} from instance {InstanceOf(context)}")
             : null;
     }
-
-    /// <summary>Returns the status of a gRPC call. A response without messages has it in the headers.</summary>
-    public static string? FindGrpcStatus(HttpContext context) => (string?)context.Response.Headers["grpc-status"]
-        ?? context.Features.Get<IHttpResponseTrailersFeature>()?.Trailers?["grpc-status"];
-
-    /// <summary>Returns the name of a gRPC status that corresponds to 5xx; null for any other status.</summary>
-    public static string? FindServerError(string? grpcStatus) => grpcStatus switch
-    {
-        "2" => "UNKNOWN",
-        "4" => "DEADLINE_EXCEEDED",
-        "12" => "UNIMPLEMENTED",
-        "13" => "INTERNAL",
-        "14" => "UNAVAILABLE",
-        "15" => "DATA_LOSS",
-        _ => null,
-    };
 
     private static string? InstanceOf(HttpContext context) => context.GetReverseProxyFeature().ProxiedDestination?.DestinationId;
 }

@@ -11,6 +11,7 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed partial class ProblemReporter(
     RegistrySet registries, AppliedConfig applied, IProxyStateLookup state, ServiceFailures failures, ProblemView view, ProxyIdentity self,
+    ProxyPresence presence,
     IMeterFactory meters, IOptions<CoordinationProxyOptions> options, TimeProvider time, ILogger<ProblemReporter> logger)
     : BackgroundService
 {
@@ -60,7 +61,8 @@ internal sealed partial class ProblemReporter(
         while (true)
         {
             await Task.Delay(Interval, time, stoppingToken);
-            _failing = failures.Read(service => state.TryGetCluster(service, out _) || ofPorts.Contains(service));
+            _failing = failures.Read(
+                service => state.TryGetCluster(service, out _) || ofPorts.Contains(service) || service == ServiceFailures.NoService);
             log.Write(_failing);
             _measured.Raise();
         }
@@ -82,6 +84,7 @@ internal sealed partial class ProblemReporter(
         var (written, checkedAt, hasChanged) = (view.Report(_failing), time.GetTimestamp(), false);
         await using var key = await ReportKeys.CreateAsync(
             registry, prefix + self.Id, TimeToLive, written.Write(), reason => Log.Refused(logger, prefix, reason), stoppingToken);
+        await using var expected = presence.Announce(registry, stoppingToken);
         while (true)
         {
             var next = _measured.Next;

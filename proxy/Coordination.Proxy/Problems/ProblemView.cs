@@ -6,7 +6,8 @@ namespace Coordination.Proxy;
 
 /// <summary>Collects the problems of this proxy for its <see cref="ProxyReport"/> and its metrics. Any thread.</summary>
 internal sealed class ProblemView(
-    AppliedConfig applied, RegistryView registries, RegistryNames names, Issuers issuers, ConnectionsView connections, TimeProvider time)
+    AppliedConfig applied, RegistryView registries, RegistryNames names, Issuers issuers, ConnectionsView connections,
+    InstanceFaults faults, TimeProvider time)
 {
     private const int TextLengthMax = 500;
 
@@ -28,6 +29,7 @@ internal sealed class ProblemView(
         return new ProxyReport
         {
             Failing = Limit(failing.Select(static one => one with { Cause = Shorten(one.Cause) })),
+            Ejected = Limit(faults.FindEjected().Select(static one => one with { Id = Shorten(one.Id) })),
             Refused = plan.Refusals.Count > 0 ? plan.Refusals.Count : null,
             Refusals = Limit(plan.Refusals.OrderBy(static refusal => refusal.Service is null).Select(static refusal =>
                 new ReportedRefusal(Shorten(refusal.Subject), Shorten(refusal.Source), Shorten(refusal.Reason), refusal.Service))),

@@ -10,6 +10,9 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class ServiceFailures
 {
+    /// <summary>The name for requests that fail without a service, such as those for the reserved route of an application.</summary>
+    public const string NoService = "(no service)";
+
     private readonly ConcurrentDictionary<string, ErrorWindow> _windows = new(StringComparer.Ordinal);
     private volatile bool _isCounting;
 

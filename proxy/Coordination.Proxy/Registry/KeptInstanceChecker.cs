@@ -113,7 +113,7 @@ internal sealed partial class KeptInstanceChecker(
         var check = InstanceChecks.Find(policy, destination.Model.Config) is [var first, ..]
             ? first
             : InstanceChecks.GetFallback(policy)[0];
-        return await InstanceProbe.FindFaultAsync(check, cluster, new Uri(destination.Model.Config.Address), time, cancellationToken);
+        return await InstanceProbe.FindFaultAsync(check, cluster, destination, time, cancellationToken);
     }
 
     private static partial class Log

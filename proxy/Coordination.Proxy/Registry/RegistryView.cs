@@ -37,7 +37,8 @@ internal sealed class RegistryView
         RegistryNames names, IOptions<CoordinationProxyOptions> options, TimeProvider time, ILogger<ServiceRegistry>? logger = null)
     {
         var proxy = options.Value;
-        (_names, _documentName, _routeKeep, _time) = (names, proxy.ConfigurationName, proxy.RouteKeep, time);
+        (_names, _documentName, _time) = (names, proxy.ConfigurationName, time);
+        _routeKeep = proxy.RouteKeep == Timeout.InfiniteTimeSpan ? RemovedService.KeepDefault : proxy.RouteKeep;
         _copies = proxy.Registries.Prepend(new RegistryOptions()).ToDictionary(
             registry => registry.Name,
             registry => new RegistryCopy(
@@ -197,6 +198,21 @@ internal sealed class RegistryView
             }
 
             return isOwn[false];
+        }
+    }
+
+    /// <summary>Keeps the routes of a service without instances until it is retired, which null stands for.</summary>
+    public void SetExpected(string service, RemovedService? expected)
+    {
+        lock (_lock)
+        {
+            var (all, known) = (_snapshot.RemovedServices, _snapshot.RemovedServices.GetValueOrDefault(service));
+            if (expected is null ? known is { IsExpected: true } : !_snapshot.Services.ContainsKey(service))
+            {
+                all = expected is null ? all.Remove(service) : all.SetItem(service, (known ?? expected) with { Until = expected.Until });
+                _snapshot = _snapshot with { RemovedServices = all };
+                _changed.Writer.TryWrite(true);
+            }
         }
     }
 

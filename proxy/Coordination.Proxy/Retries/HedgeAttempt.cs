@@ -26,7 +26,7 @@ internal sealed class HedgeAttempt(DestinationState destination)
         and not (StatusCodes.Status408RequestTimeout or StatusCodes.Status429TooManyRequests);
 
     /// <summary>Gets a value that indicates whether the instance did not respond.</summary>
-    public bool IsUnresponsive => _failure is { } failure && AttemptOutcome.IsOfInstance(failure);
+    public bool IsUnresponsive => CallOutcomes.OfException(_failure).IsOutage();
 
     /// <summary>Gets a value that indicates whether the attempt counts as failed for a circuit breaker.</summary>
     public bool IsFailed => Status >= StatusCodes.Status500InternalServerError || IsUnresponsive;

@@ -82,7 +82,7 @@ internal sealed class HedgedRequest(
         var best = last.IsSuccess ? last : _attempts.Where(attempt => attempt.HasEnded).MinBy(attempt => attempt.Rank)!;
         foreach (var other in _attempts.Where(attempt => attempt != best && attempt.IsUnresponsive))
         {
-            ejection.Count(Cluster, other.Destination, isFailed: true);
+            ejection.Count(Cluster, other.Destination, CallOutcome.Unanswered);
         }
 
         if (best != _attempts[0])

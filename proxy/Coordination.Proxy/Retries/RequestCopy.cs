@@ -13,14 +13,20 @@ internal static class RequestCopy
     {
         // Joined as text: a relative path that begins with two slashes would change the host.
         var address = (DestinationTraits.FindAddress(destination, port) ?? destination.Model.Config.Address).TrimEnd('/');
-        var copy = new HttpRequestMessage(request.Method, RequestTarget.At(address, request.RequestUri!.PathAndQuery))
+        var target = request.RequestUri!.PathAndQuery[InstancePathBase.Of(request).Length..];
+        var copy = new HttpRequestMessage(request.Method, RequestTarget.At(address, target))
         {
-            Version = request.Version,
+            Version = (port is null ? DestinationTraits.FindHttpVersion(destination) : null) ?? request.Version,
             VersionPolicy = request.VersionPolicy,
         };
         foreach (var (name, values) in request.Headers.NonValidated)
         {
             copy.Headers.TryAddWithoutValidation(name, (IEnumerable<string>)values);
+        }
+
+        if (port is null)
+        {
+            InstancePathBase.Add(copy, destination);
         }
 
         // The other instance is not the leader.

@@ -22,13 +22,15 @@ internal sealed class RetryMiddleware(
     /// <summary>Returns the middleware for a service.</summary>
     public RequestDelegate Wrap(ClusterState cluster, ServicePolicy policy, RequestDelegate next)
     {
-        var budget = budgets.Of(cluster);
-        return context => InvokeAsync(context, next, policy, budget);
+        var (budget, traffic) = (budgets.Of(cluster), TrafficStates.Of(cluster));
+        return context => InvokeAsync(context, next, policy, budget, new AttemptRecorder(cluster, traffic, outliers, time));
     }
 
-    private async Task InvokeAsync(HttpContext context, RequestDelegate next, ServicePolicy policy, RetryBudget budget)
+    private async Task InvokeAsync(
+        HttpContext context, RequestDelegate next, ServicePolicy policy, RetryBudget budget, AttemptRecorder recorder)
     {
         var proxied = context.GetReverseProxyFeature();
+        context.Features[typeof(AttemptRecorder)] = recorder;
         budget.Deposit();
         InitialHeaders.Note(context);
         var body = Observe(context);
@@ -44,10 +46,13 @@ internal sealed class RetryMiddleware(
             }
 
             var timeMax = Shorter(left, policy.TryTimeout);
-            await (timeMax == Timeout.InfiniteTimeSpan ? next(context) : TryAsync(context, next, timeMax));
-            if (proxied.ProxiedDestination is { } asked && AttemptOutcome.IsFailed(context) is true)
+            try
             {
-                outliers.Count(proxied.Route.Cluster!, asked, isFailed: true);
+                await (timeMax == Timeout.InfiniteTimeSpan ? next(context) : TryAsync(context, next, timeMax));
+            }
+            finally
+            {
+                recorder.End(context);
             }
 
             if (InstanceGuard.IsGuarded(policy) && context.Features.Get<RejectedAttempt>() is { Destination: var full })

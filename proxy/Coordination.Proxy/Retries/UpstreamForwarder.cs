@@ -6,8 +6,11 @@ using Yarp.ReverseProxy.Model;
 namespace Coordination.Proxy;
 
 /// <summary>Wraps YARP's forwarder for hedging, mirroring, sign-ins, named ports and the spelling of the path. Any thread.</summary>
-internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedging, OutlierEjection outliers) : IHttpForwarder
+internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedging) : IHttpForwarder
 {
+    /// <summary>The default idle timeout of gRPC calls and event streams. It only frees those whose client has vanished.</summary>
+    private static readonly TimeSpan StreamIdleTimeout = TimeSpan.FromDays(1);
+
     private static readonly UnusedHandler Unused = new();
 
     private readonly ConditionalWeakTable<HttpTransformer, UpstreamTransformer> _transformers = [];
@@ -25,6 +28,13 @@ internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedgin
     {
         GrpcReset.Install(context);
         var call = context.Features.Get<UpstreamCall>();
+        var proxied = context.Features.Get<IReverseProxyFeature>();
+        if (proxied?.ProxiedDestination is { } chosen && AttemptRecorder.Find(context) is { } recorder)
+        {
+            recorder.Begin(chosen);
+            requestConfig = Adapt(requestConfig, context.Request, proxied, chosen);
+        }
+
         if (call?.Selection?.Port is { } port)
         {
             // The protocol of the service is that of its main port.
@@ -40,12 +50,26 @@ internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedgin
         }
 
         // Requests that an application forwards itself, without a route, are not changed.
-        if (context.Features.Get<IReverseProxyFeature>() is not null)
+        if (proxied is not null)
         {
-            transformer = _transformers.GetOrAdd(transformer, static (inner, outliers) => new(inner, outliers), outliers);
+            transformer = _transformers.GetOrAdd(transformer, static inner => new(inner));
         }
 
         return forwarder.SendAsync(context, destinationPrefix, httpClient, requestConfig, transformer, cancellationToken);
+    }
+
+    private static ForwarderRequestConfig Adapt(
+        ForwarderRequestConfig config, HttpRequest request, IReverseProxyFeature proxied, DestinationState destination)
+    {
+        if (DestinationTraits.FindHttpVersion(destination) is { } version && version != config.Version)
+        {
+            config = config with { Version = version };
+        }
+
+        return (ErrorResponses.IsGrpc(request) || CallOutcomes.IsEventStream(request.Headers.Accept))
+            && ClusterPolicy.Of(proxied.Cluster.Config).IdleTimeout is null
+            ? config with { ActivityTimeout = StreamIdleTimeout }
+            : config;
     }
 
     /// <summary>Replaces the HTTP client for one request.</summary>

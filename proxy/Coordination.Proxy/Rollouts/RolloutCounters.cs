@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Yarp.ReverseProxy.Forwarder;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
@@ -10,9 +9,6 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class RolloutCounters(TimeProvider time)
 {
-    /// <summary>The wait after which a cancelled request is an error. Clients often cancel sooner for their own reasons.</summary>
-    private static readonly TimeSpan AbandonedMin = TimeSpan.FromSeconds(1);
-
     private volatile ImmutableDictionary<string, StepCounter> _steps =
         ImmutableDictionary.Create<string, StepCounter>(StringComparer.OrdinalIgnoreCase);
 
@@ -32,47 +28,12 @@ internal sealed class RolloutCounters(TimeProvider time)
             : MeasureAsync(context, next);
 
     /// <summary>Counts an attempt for the step in which it ends, so that timeouts longer than a step are not lost.</summary>
-    public void Count(string service, DestinationState instance, AttemptResult result, TimeSpan elapsed)
+    public void Count(string service, DestinationState instance, CallOutcome result, TimeSpan elapsed)
     {
         if (Find(service) is { } counter && !RemoteInstances.IsRemote(instance))
         {
             counter.Count(DestinationTraits.FindVersion(instance), result, elapsed);
         }
-    }
-
-    /// <summary>Returns the result for the status of a response; null stands for no response.</summary>
-    public static AttemptResult ResultOf(int? status) => status switch
-    {
-        < StatusCodes.Status400BadRequest => AttemptResult.Succeeded,
-        < StatusCodes.Status500InternalServerError => AttemptResult.ClientError,
-        _ => AttemptResult.Failed,
-    };
-
-    /// <summary>Returns the result for an authentication service's response to a check, where a redirect is a refusal.</summary>
-    public static AttemptResult ResultOfCheck(int? status) =>
-        status is >= StatusCodes.Status300MultipleChoices and < StatusCodes.Status400BadRequest
-            ? AttemptResult.ClientError
-            : ResultOf(status);
-
-    /// <summary>Returns the result of an attempt that the client cancelled before a response.</summary>
-    public static AttemptResult ResultOfAbandoned(TimeSpan waited) =>
-        waited >= AbandonedMin ? AttemptResult.Failed : AttemptResult.ClientError;
-
-    /// <summary>Returns the result of an attempt. Only a response from the instance can be a success.</summary>
-    public static AttemptResult ResultOf(HttpContext context, TimeSpan elapsed)
-    {
-        if (InstanceResponse.Find(context) is not { } response)
-        {
-            return AttemptOutcome.IsFailed(context) is true ? AttemptResult.Failed
-                : AttemptOutcome.IsAbandoned(context) ? ResultOfAbandoned(elapsed)
-                : AttemptResult.ClientError;
-        }
-
-        var grpc = HiddenFailure.FindGrpcStatus(context);
-        var isBroken = context.Features.Get<IForwarderErrorFeature>() is { Error: ForwarderError.ResponseBodyDestination };
-        return isBroken || HiddenFailure.FindServerError(grpc) is not null ? AttemptResult.Failed
-            : response.Status == StatusCodes.Status200OK && grpc is not (null or "0" or "1") ? AttemptResult.ClientError
-            : ResultOf(response.Status);
     }
 
     private async Task MeasureAsync(HttpContext context, RequestDelegate next)
@@ -83,7 +44,7 @@ internal sealed class RolloutCounters(TimeProvider time)
         if (proxied.ProxiedDestination is { } instance)
         {
             var elapsed = time.GetElapsedTime(begin);
-            Count(proxied.Cluster.Config.ClusterId, instance, ResultOf(context, elapsed), elapsed);
+            Count(proxied.Cluster.Config.ClusterId, instance, AttemptOutcome.Of(context), elapsed);
         }
     }
 }

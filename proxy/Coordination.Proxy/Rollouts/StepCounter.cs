@@ -9,6 +9,9 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class StepCounter(Rollout rollout, TimeProvider time)
 {
+    /// <summary>The wait after which a cancelled request is an error. It can be short, because both versions are judged alike.</summary>
+    private static readonly TimeSpan AbandonedMin = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
     private readonly Tally _old = new();
     private readonly Tally _new = new();
@@ -21,20 +24,21 @@ internal sealed class StepCounter(Rollout rollout, TimeProvider time)
 
     public bool IsFor(Rollout other) => (other.Id, other.Step) == (rollout.Id, rollout.Step);
 
-    public void Count(string? version, AttemptResult result, TimeSpan elapsed)
+    public void Count(string? version, CallOutcome result, TimeSpan elapsed)
     {
         if ((version == rollout.To ? _new : version == rollout.From ? _old : null) is not { } tally)
         {
             return;
         }
 
+        var isError = result.IsFailure() || (result == CallOutcome.Abandoned && elapsed >= AbandonedMin);
         var bucket = VersionCounts.BucketOf(elapsed.TotalMilliseconds);
         lock (_lock)
         {
             _origin ??= tally == _new ? (time.GetTimestamp(), 0) : null;
             tally.Requests++;
-            tally.ClientErrors += result == AttemptResult.ClientError ? 1 : 0;
-            if (result == AttemptResult.Failed)
+            tally.ClientErrors += isError || result == CallOutcome.Success ? 0 : 1;
+            if (isError)
             {
                 tally.Errors++;
             }

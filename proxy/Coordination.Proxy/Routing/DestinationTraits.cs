@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Coordination.Discovery;
 using Yarp.ReverseProxy.Configuration;
 using Yarp.ReverseProxy.Model;
@@ -19,9 +20,13 @@ internal sealed record DestinationTraits(int Weight, string? Zone, string? Versi
     private const string VersionKey = "version";
     private const string TagsKey = "tags";
     private const string DrainingKey = "draining";
+    private const string HttpKey = "http";
+    private const string PathBaseKey = "path-base";
     private const string PortPrefix = "port.";
 
-    public static IReadOnlyDictionary<string, string> Write(ServiceInstance instance)
+    /// <param name="instance">The instance.</param>
+    /// <param name="hasOwnProtocol">Whether the instances of its service differ in their HTTP versions.</param>
+    public static IReadOnlyDictionary<string, string> Write(ServiceInstance instance, bool hasOwnProtocol = false)
     {
         Dictionary<string, string> metadata = new(StringComparer.OrdinalIgnoreCase)
         {
@@ -47,6 +52,16 @@ internal sealed record DestinationTraits(int Weight, string? Zone, string? Versi
             metadata[DrainingKey] = "true";
         }
 
+        if (hasOwnProtocol)
+        {
+            metadata[HttpKey] = InstanceSettings.IsHttp2(instance) ? "2" : "1.1";
+        }
+
+        if (InstanceSettings.FindPathBase(instance) is { Length: > 0 } pathBase)
+        {
+            metadata[PathBaseKey] = pathBase;
+        }
+
         foreach (var (name, port) in instance.Ports)
         {
             metadata[PortPrefix + name] = InstanceAddress.Find(instance with { Port = port }, out _)!;
@@ -69,6 +84,17 @@ internal sealed record DestinationTraits(int Weight, string? Zone, string? Versi
         port is null ? destination.Address : destination.Metadata?.GetValueOrDefault(PortPrefix + port);
 
     public static string? FindVersion(DestinationState destination) => destination.Model.Config.Metadata?.GetValueOrDefault(VersionKey);
+
+    public static string? FindPathBase(DestinationState destination) => destination.Model.Config.Metadata?.GetValueOrDefault(PathBaseKey);
+
+    /// <summary>Returns the HTTP version of a destination; null if that of its service applies.</summary>
+    public static Version? FindHttpVersion(DestinationState destination) =>
+        destination.Model.Config.Metadata?.GetValueOrDefault(HttpKey) switch
+        {
+            null => null,
+            "2" => HttpVersion.Version20,
+            _ => HttpVersion.Version11,
+        };
 
     public bool IsIn(SplitShare share) => share.Takes(Version, Tags);
 

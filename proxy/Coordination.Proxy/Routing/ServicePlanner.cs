@@ -25,24 +25,24 @@ internal static class ServicePlanner
         List<Refusal> refusals = [];
         var settings = (input.IsHidden ? input.Policy with { Expose = false } : input.Policy).With(input.Rollout);
         var (policy, routes) = ServiceDeclaration.Read(service, origin, declaring, settings, input.HasDocumentRoutes, refusals);
-        var destinations = FindDestinations(service, local, refusals);
+        ServiceInstance[] others = [.. sites?.Remote.SelectMany(RemoteInstances.Of) ?? []];
+        var isMixed = input.Policy.Http is null && local.Concat(others).DistinctBy(InstanceSettings.IsHttp2).Count() > 1;
+        var destinations = FindDestinations(service, local, isMixed, refusals);
 
         // The errors of remote instances are reported for SERVICE@SITE.
-        foreach (var (id, remote) in sites is null ? [] : FindDestinations(service, [.. sites.Remote.SelectMany(RemoteInstances.Of)], []))
+        foreach (var (id, remote) in FindDestinations(service, others, isMixed, []))
         {
             destinations[id] = remote;
         }
 
         var cluster = ClusterFactory.Create(service, policy with { Sites = sites?.Describe() }, destinations);
-
-        // The order of a service without instances is at least 0, so that it does not take requests from available services.
         return input.IsRemoved && sites is null
-            ? new(cluster, [.. routes.Select(static route => route with { IsRemoved = true, Order = Math.Max(route.Order, 0) })], [])
+            ? new(cluster, [.. routes.Select(StoppedService.Keep)], [])
             : new(cluster, routes, refusals);
     }
 
     private static Dictionary<string, DestinationConfig> FindDestinations(
-        string service, IReadOnlyList<ServiceInstance> instances, List<Refusal> refusals)
+        string service, IReadOnlyList<ServiceInstance> instances, bool hasMixedProtocols, List<Refusal> refusals)
     {
         Dictionary<string, DestinationConfig> destinations = new(StringComparer.OrdinalIgnoreCase);
         foreach (var instance in instances.Where(Routable.Matches))
@@ -51,7 +51,7 @@ internal static class ServicePlanner
             if (address is not null && !destinations.TryAdd(instance.Id, new DestinationConfig
             {
                 Address = address,
-                Metadata = DestinationTraits.Write(instance),
+                Metadata = DestinationTraits.Write(instance, hasMixedProtocols),
             }))
             {
                 error = "another instance has the same id, or one that differs only in upper and lower case.";

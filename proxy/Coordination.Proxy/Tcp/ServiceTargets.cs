@@ -17,23 +17,31 @@ internal sealed class ServiceTargets(
     ConnectionCloser closer,
     ConnectionCounts connections,
     ServiceFailures failures,
-    ProxyMetrics metrics) : ITargetSource
+    ProxyMetrics metrics,
+    AddressGuards guards) : ITargetSource
 {
     /// <inheritdoc/>
     public async ValueTask<IRelayTarget?> ChooseAsync(
         IPAddress client, IReadOnlyList<IRelayTarget> tried, CancellationToken cancellationToken)
     {
-        var policy = state.TryGetCluster(selection.Service, out var cluster)
-            ? ClusterPolicy.Of(cluster.Model.Config)
-            : ServicePolicy.Default;
-        if (cluster is null || (selection.Role ?? policy.Role) != InstanceRole.Leader)
+        try
         {
-            return Choose(client, tried);
+            while (await ChooseByRoleAsync(client, tried, cancellationToken) is InstanceTarget target)
+            {
+                if (!await target.IsSuspectAsync(cancellationToken))
+                {
+                    return target;
+                }
+
+                tried = [.. tried, target];
+            }
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The proxy stops.
         }
 
-        var search = (tried is [InstanceTarget first, ..] ? first.Search : null)
-            ?? new LeaderSearch(leaders, cluster, policy.LeaderWait ?? ServiceLeader.WaitDefault);
-        return await search.NextAsync(cancellationToken) is var (leader, _) ? FindTarget(cluster, policy, leader, search) : null;
+        return null;
     }
 
     /// <inheritdoc/>
@@ -65,9 +73,25 @@ internal sealed class ServiceTargets(
         metrics.OnHiddenFailure(selection.Service, failure);
     }
 
+    private async ValueTask<IRelayTarget?> ChooseByRoleAsync(
+        IPAddress client, IReadOnlyList<IRelayTarget> tried, CancellationToken cancellationToken)
+    {
+        var policy = state.TryGetCluster(selection.Service, out var cluster)
+            ? ClusterPolicy.Of(cluster.Model.Config)
+            : ServicePolicy.Default;
+        if (cluster is null || (selection.Role ?? policy.Role) != InstanceRole.Leader)
+        {
+            return Choose(client, tried);
+        }
+
+        var search = (tried is [InstanceTarget first, ..] ? first.Search : null)
+            ?? new LeaderSearch(leaders, cluster, policy.LeaderWait ?? ServiceLeader.WaitDefault);
+        return await search.NextAsync(cancellationToken) is var (leader, _) ? FindTarget(cluster, policy, leader, search) : null;
+    }
+
     private InstanceTarget? FindTarget(ClusterState cluster, ServicePolicy policy, DestinationState destination, LeaderSearch? search) =>
         DestinationTraits.FindAddress(destination, selection.Port) is { } url && !ProtectedPorts.Contains(policy, destination, url)
-            ? new InstanceTarget(cluster, destination, url, connections.Of(destination), outliers)
+            ? new InstanceTarget(cluster, destination, url, connections.Of(destination), outliers, guards)
             {
                 Search = search,
                 ProxyProtocol = policy.ProxyProtocol ?? 0,

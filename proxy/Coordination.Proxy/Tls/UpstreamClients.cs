@@ -12,7 +12,7 @@ namespace Coordination.Proxy;
 /// that would send the host name of the request, and could only change certificates by closing all connections. Any thread.
 /// </summary>
 internal sealed class UpstreamClients(
-    OutgoingTls tls, IOptions<CoordinationProxyOptions> options, ILogger<ForwarderHttpClientFactory> logger)
+    OutgoingTls tls, AddressGuards guards, IOptions<CoordinationProxyOptions> options, ILogger<ForwarderHttpClientFactory> logger)
     : ForwarderHttpClientFactory(logger)
 {
     private readonly CoordinationProxyOptions _options = options.Value;
@@ -25,13 +25,13 @@ internal sealed class UpstreamClients(
     protected override void ConfigureHandler(ForwarderHttpClientContext context, SocketsHttpHandler handler)
     {
         base.ConfigureHandler(context, handler);
-        var serverName = ServerNameOf(context.NewMetadata);
+        var (service, serverName) = (context.ClusterId, ServerNameOf(context.NewMetadata));
         handler.ActivityHeadersPropagator = null;
         handler.RequestHeaderEncodingSelector = static (_, _) => HeaderEncoding.Instance;
         handler.ResponseHeaderEncodingSelector = static (_, _) => HeaderEncoding.Instance;
         handler.ConnectTimeout = Timeout.InfiniteTimeSpan;
         handler.PooledConnectionLifetime = _options.ConnectionLifetime;
-        handler.ConnectCallback = (connection, cancellationToken) => ConnectAsync(connection, serverName, cancellationToken);
+        handler.ConnectCallback = (connection, cancellationToken) => ConnectAsync(connection, service, serverName, cancellationToken);
         if (_options.UpstreamPingInterval > TimeSpan.Zero)
         {
             handler.KeepAlivePingDelay = _options.UpstreamPingInterval;
@@ -51,7 +51,7 @@ internal sealed class UpstreamClients(
             NewMetadata = context.NewMetadata,
         };
         var connections = new SignInHandler(handler, () => CreatePrivateHandler(settings));
-        return new AttemptTracingHandler(new SingleSendHandler(connections), context.ClusterId);
+        return new AttemptTracingHandler(new SuspectGate(new SingleSendHandler(connections), guards, context.ClusterId), context.ClusterId);
     }
 
     private SocketsHttpHandler CreatePrivateHandler(ForwarderHttpClientContext context)
@@ -72,7 +72,7 @@ internal sealed class UpstreamClients(
     /// tried safely.
     /// </summary>
     private async ValueTask<Stream> ConnectAsync(
-        SocketsHttpConnectionContext connection, string? serverName, CancellationToken cancellationToken)
+        SocketsHttpConnectionContext connection, string service, string? serverName, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(_options.ConnectTimeout);
@@ -87,7 +87,14 @@ internal sealed class UpstreamClients(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new SocketException((int)SocketError.TimedOut);
+            var timeout = new SocketException((int)SocketError.TimedOut);
+            guards.Report(service, connection.InitialRequestMessage.RequestUri!, timeout);
+            throw timeout;
+        }
+        catch (SocketException failure)
+        {
+            guards.Report(service, connection.InitialRequestMessage.RequestUri!, failure);
+            throw;
         }
     }
 

@@ -39,6 +39,8 @@ internal sealed record InstanceDocument
 
     public long? LeaderToken { get; init; }
 
+    public string? ProcessToken { get; init; }
+
     /// <summary>Unknown fields. They are kept when the instance is changed.</summary>
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Others { get; set; }
@@ -95,6 +97,7 @@ internal sealed record InstanceDocument
             Draining = instance.IsDraining ? true : null,
             Election = instance.Election,
             LeaderToken = instance.LeaderToken?.Value,
+            ProcessToken = instance.Process,
         },
         RecipesJson.Default.InstanceDocument);
 
@@ -121,6 +124,7 @@ internal sealed record InstanceDocument
         IsDraining = Draining ?? false,
         Election = Election is "" ? null : Election,
         LeaderToken = LeaderToken > 0 ? new FencingToken(LeaderToken.Value) : null,
+        Process = ProcessToken,
         Lease = key.Lease,
         Revision = key.ModRevision,
     };

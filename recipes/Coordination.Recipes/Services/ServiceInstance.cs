@@ -86,6 +86,9 @@ public sealed record ServiceInstance
     /// <summary>Gets a value that indicates whether it has <see cref="UnconfirmedNote"/>, which a proxy's state file also keeps.</summary>
     internal bool IsUnconfirmed => Health == InstanceHealth.Critical && Note == UnconfirmedNote;
 
+    /// <summary>Gets a random id that all registrations of one process share; null if it is unknown.</summary>
+    internal string? Process { get; init; }
+
     /// <summary>Gets the weight that results from the service's traffic split; 0 if it gets no traffic, and null without a split.</summary>
     internal int? SplitWeight { get; init; }
 

@@ -179,7 +179,7 @@ public sealed partial class ServiceRegistration : IInstanceRegistration
     internal async Task StartAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAll(_options.Checks.Select((check, index) => RunCheckAsync(check, index, cancellationToken))).ConfigureAwait(false);
-        await _key.StartAsync(InstanceDocument.Write(Instance), cancellationToken).ConfigureAwait(false);
+        await _key.StartAsync(Write(Instance), cancellationToken).ConfigureAwait(false);
 
         // The instance may have been critical for too long while no server could be reached.
         UpdateKey();
@@ -220,6 +220,8 @@ public sealed partial class ServiceRegistration : IInstanceRegistration
             await _proxies.AwaitLastRequestAsync(timeout, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    private static Value Write(ServiceInstance instance) => InstanceDocument.Write(instance with { Process = UniqueId.Process });
 
     private async Task RunPeriodicallyAsync(HealthCheck check, int index)
     {
@@ -318,7 +320,7 @@ public sealed partial class ServiceRegistration : IInstanceRegistration
         _instance.Health == InstanceHealth.Critical && _options.DeregisterCriticalAfter is { } limit
         && _options.TimeProvider.GetElapsedTime(_criticalSince) >= limit
             ? (Value?)null
-            : InstanceDocument.Write(_instance);
+            : Write(_instance);
 
     private static partial class Log
     {

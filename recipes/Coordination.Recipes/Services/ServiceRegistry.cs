@@ -148,8 +148,20 @@ public sealed class ServiceRegistry
     /// <exception cref="UnavailableException">No server responded in time.</exception>
     public async Task<ServiceInstance?> FindInstanceAsync(string service, string id, CancellationToken cancellationToken = default)
     {
-        var read = await _store.KeyValues.GetAsync(KeyOf(service, id), cancellationToken: cancellationToken).ConfigureAwait(false);
-        return _reader.Find(read.KeyValue);
+        var key = KeyOf(service, id);
+        try
+        {
+            var read = await _store.KeyValues.When(Condition.Exists(OperatorDrain.MarkOf(key)))
+                .Then(Operation.Get(key)).Else(Operation.Get(key)).CommitAsync(cancellationToken).ConfigureAwait(false);
+            var found = _reader.Find(((GetResult)read.Results[0]).KeyValue);
+            return found is not null && read.Succeeded ? found with { IsDraining = true } : found;
+        }
+        catch (RequestRefusedException)
+        {
+            // The user may have a permission for only this key.
+            var read = await _store.KeyValues.GetAsync(key, cancellationToken: cancellationToken).ConfigureAwait(false);
+            return _reader.Find(read.KeyValue);
+        }
     }
 
     /// <summary>
@@ -163,6 +175,15 @@ public sealed class ServiceRegistry
     {
         ArgumentNullException.ThrowIfNull(service);
         return ServiceLeader.Find((await ReadAllAsync(service, cancellationToken).ConfigureAwait(false)).Instances);
+    }
+
+    /// <summary>Sets or removes the mark of an <see cref="OperatorDrain"/>. Returns false if there was none to remove.</summary>
+    internal async Task<bool> MarkDrainedAsync(string service, string id, bool isDrained, CancellationToken cancellationToken)
+    {
+        var (keys, mark) = (_store.KeyValues, OperatorDrain.MarkOf(KeyOf(service, id)));
+        return isDrained
+            ? (await keys.PutAsync(mark, string.Empty, cancellationToken: cancellationToken).ConfigureAwait(false)).Revision > 0
+            : (await keys.DeleteAsync(mark, cancellationToken: cancellationToken).ConfigureAwait(false)).Deleted > 0;
     }
 
     /// <summary>Returns why an instance cannot be read; null if it can be read or does not exist.</summary>
@@ -263,25 +284,26 @@ public sealed class ServiceRegistry
     {
         filter ??= InstanceFilter.Usable;
         var unreadable = ImmutableSortedDictionary.Create<string, UnreadableInstance>(StringComparer.Ordinal);
-        var isFirst = true;
+        CacheSnapshot? before = null;
         await foreach (var change in PrefixFeed.FollowAsync(_store, PrefixOf(service), cancellationToken).ConfigureAwait(false))
         {
             List<ServiceChange> changes = [];
             var known = unreadable;
-            foreach (var key in change.Changes)
+            foreach (var key in OperatorDrain.AddAffectedKeys(change).Changes)
             {
                 var (after, failure) = key.After is null ? default : _reader.Read(key.After);
                 var name = key.Key.ToString();
                 unreadable = failure is null ? unreadable.Remove(name) : unreadable.SetItem(name, failure);
-                if (FindChange(_reader.Find(key.Before), after, filter) is { } visible)
+                var old = OperatorDrain.Apply(_reader.Find(key.Before), key.Key, before);
+                if (FindChange(old, OperatorDrain.Apply(after, key.Key, change.Keys), filter) is { } visible)
                 {
                     changes.Add(visible);
                 }
             }
 
+            (var isFirst, before) = (before is null, change.Keys);
             if (isFirst || changes.Count > 0 || (filter.IncludesUnreadable && unreadable != known))
             {
-                isFirst = false;
                 yield return new ServiceChanges(change.Revision, changes)
                 {
                     Unreadable = filter.IncludesUnreadable ? [.. unreadable.Values] : [],
@@ -297,9 +319,11 @@ public sealed class ServiceRegistry
     {
         List<ServiceInstance> instances = [];
         List<UnreadableInstance> unreadable = [];
+        HashSet<Key> drained = [];
         var pages = _store.KeyValues.GetPagesAsync(KeyRange.Prefix(PrefixOf(service)), cancellationToken: cancellationToken);
         await foreach (var page in pages.ConfigureAwait(false))
         {
+            drained.UnionWith(page.KeyValues.Select(static key => OperatorDrain.FindInstance(key.Key)).OfType<Key>());
             foreach (var (instance, failure) in page.KeyValues.Select(_reader.Read))
             {
                 if (instance is not null)
@@ -313,7 +337,10 @@ public sealed class ServiceRegistry
             }
         }
 
-        return (instances, unreadable);
+        return (drained.Count == 0 ? instances : instances.ConvertAll(ApplyDrain), unreadable);
+
+        ServiceInstance ApplyDrain(ServiceInstance one) =>
+            drained.Contains(KeyOf(one.Service, one.Id)) ? one with { IsDraining = true } : one;
     }
 
     private static void Check(string name, string what)

@@ -226,6 +226,15 @@ public sealed class LeaseClient
             stream.ResponseHeadersAsync, stream.GetStatus, stream.GetTrailers, stream.Dispose);
     }
 
+    /// <summary>Returns the remaining and the granted seconds of any lease, and the term. It needs no permission for the keys.</summary>
+    internal async Task<(long Seconds, long Granted, ulong Term)> ReadRemainingAsync(LeaseId id, CancellationToken cancellationToken)
+    {
+        var response = await _caller.CallAsync(
+            Rpc.TimeToLive, (endpoint, call) => endpoint.Leases.LeaseTimeToLiveAsync(new() { ID = id.Value }, call), cancellationToken)
+            .ConfigureAwait(false);
+        return (response.TTL, response.GrantedTTL, response.Header?.RaftTerm ?? 0);
+    }
+
     /// <summary>Returns the leases that have ended, or have not been renewed since a restore. etcd and 0.3.0 report none.</summary>
     internal async Task<List<LeaseId>> FindUnconfirmedAsync(IEnumerable<LeaseId> leases, CancellationToken cancellationToken)
     {

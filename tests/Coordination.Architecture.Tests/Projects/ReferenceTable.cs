@@ -322,7 +322,7 @@ internal static class ReferenceTable
                 "Coordination.Proxy", "Coordination.Client", "Coordination.Recipes", "Coordination.Server", "Coordination.Processes",
                 "Coordination.Certificates", "Coordination.Discovery", "Coordination.Programs", "Coordination.AspNetCore",
                 "Coordination.Proxy.Declarations", "Coordination.ServiceDiscovery", "Coordination.Formats", "Coordination.ProxyScenarios",
-                "Coordination.Tokens", "Coordination.Rollouts",
+                "Coordination.Tokens", "Coordination.Rollouts", "Coordination.Ctl",
             ],
             ["xunit.v3", "Microsoft.Extensions.TimeProvider.Testing", "Yarp.", .. Grpc]),
 

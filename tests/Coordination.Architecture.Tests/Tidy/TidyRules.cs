@@ -33,6 +33,10 @@ internal static partial class TidyRules
 
         // A measurement, in which responses have a latency.
         "tests/Coordination.Benchmarks/Rollouts/RealRollouts.cs",
+        "tests/Coordination.ProxyScenarios/FaultyInstance.cs",
+
+        // A load with a fixed rate.
+        "tests/Coordination.ProxyScenarios/FixedRateLoad.cs",
     ];
 
     /// <summary>The files and folders of tests that may have a periodic timer, each with a comment that says why.</summary>

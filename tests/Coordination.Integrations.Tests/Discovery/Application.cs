@@ -25,6 +25,8 @@ internal sealed class Application : IAsyncDisposable
         _services = services.BuildServiceProvider();
     }
 
+    public IHttpMessageHandlerFactory Handlers => _services.GetRequiredService<IHttpMessageHandlerFactory>();
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     public HttpClient CreateHttpClient(string name = "") => _services.GetRequiredService<IHttpClientFactory>().CreateClient(name);

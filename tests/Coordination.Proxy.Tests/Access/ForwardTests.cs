@@ -71,10 +71,10 @@ public sealed class ForwardTests(GuardedSite site)
     [Fact]
     public void A_rollout_counts_a_redirect_as_a_refusal_only_for_checks()
     {
-        Assert.Equal(AttemptResult.ClientError, RolloutCounters.ResultOfCheck(302));
-        Assert.Equal(AttemptResult.Succeeded, RolloutCounters.ResultOfCheck(204));
-        Assert.Equal(AttemptResult.Failed, RolloutCounters.ResultOfCheck(null));
-        Assert.Equal(AttemptResult.Succeeded, RolloutCounters.ResultOf(302));
+        Assert.Equal(CallOutcome.ClientError, AuthenticationInstances.OutcomeOf(302));
+        Assert.Equal(CallOutcome.Success, AuthenticationInstances.OutcomeOf(204));
+        Assert.Equal(CallOutcome.ServerError, AuthenticationInstances.OutcomeOf(500));
+        Assert.Equal(CallOutcome.Success, CallOutcomes.OfStatus(302));
     }
 
     [Fact]

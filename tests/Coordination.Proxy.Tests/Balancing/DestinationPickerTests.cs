@@ -1,5 +1,5 @@
 using Yarp.ReverseProxy.Model;
-using StableHash = Coordination.Discovery.StableHash;
+using StableHash = Coordination.Recipes.StableHash;
 
 namespace Coordination.Proxy.Tests.Balancing;
 

@@ -90,7 +90,7 @@ public sealed class RetryTests(TestStore store) : IClassFixture<TestStore>
         }
 
         // The first timeout ejected the instance. On a busy machine the ejection can end before the last request.
-        Assert.InRange(silent.Requests, 1, 1 + (int)(clock.Elapsed / OutlierEjection.TimeMin));
+        Assert.InRange(silent.Requests, 1, 1 + (int)(clock.Elapsed / InstanceState.EjectionMin));
         end.SetResult();
     }
 

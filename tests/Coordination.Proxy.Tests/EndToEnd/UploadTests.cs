@@ -13,7 +13,7 @@ namespace Coordination.Proxy.Tests.EndToEnd;
 /// <summary>Tests uploads that instances reject or clients abort. They do not make the instance unhealthy.</summary>
 public sealed class UploadTests(TestStore store) : IClassFixture<TestStore>
 {
-    private const int Requests = 2 * OutlierEjection.FailuresDefault;
+    private const int Requests = 2 * EjectionRule.OutagesDefault;
     private const int Large = 16 * 1024 * 1024;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

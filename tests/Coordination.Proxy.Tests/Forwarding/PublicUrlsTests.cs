@@ -27,6 +27,15 @@ public sealed class PublicUrlsTests
     [InlineData("")]
     public void Other_urls_stay(string url) => Assert.Equal(url, new PublicUrls("/site", Instance, null).RewriteUrl(url));
 
+    [Theory]
+    [InlineData("/orders", "", "/orders", "/orders/42", "/orders/orders/42")]
+    [InlineData("/orders", "", "/orders?new", "/orders/orders/42", "/orders/orders/42")]
+    [InlineData("/orders", "/v2", "/v2/new", "/v2/42", "/orders/42")]
+    [InlineData("", "/v2", "/v2/new", "/v2?a", "/?a")]
+    [InlineData("", "/v2", "/v2/new", "/v2//other.test/", "/.//other.test/")]
+    public void Own_paths_of_the_instance_are_recognized(string prefix, string pathBase, string received, string url, string expected) =>
+        Assert.Equal(expected, new PublicUrls(prefix, new Uri(Instance, received), null, pathBase).RewriteUrl(url));
+
     [Fact]
     public void Url_with_the_kept_host_gets_the_prefix() =>
         Assert.Equal("https://shop.test/site/docs/", new PublicUrls("/site", Instance, "shop.test").RewriteUrl("https://shop.test/docs/"));

@@ -37,7 +37,7 @@ public sealed class AttemptOutcomeTests
     [InlineData(HttpRequestError.ExtendedConnectNotSupported, false)]
     [InlineData(HttpRequestError.ConfigurationLimitExceeded, false)]
     public void Errors_of_the_request_are_not_failures_of_the_instance(HttpRequestError error, bool isOfInstance) =>
-        Assert.Equal(isOfInstance, AttemptOutcome.IsOfInstance(new HttpRequestException(error)));
+        Assert.Equal(isOfInstance, IsOfInstance(new HttpRequestException(error)));
 
     [Theory]
     [InlineData(SocketError.ConnectionRefused, true)]
@@ -46,7 +46,7 @@ public sealed class AttemptOutcomeTests
     [InlineData(SocketError.AddressNotAvailable, false)]
     public void Local_connection_errors_are_not_failures_of_the_instance(SocketError error, bool isOfInstance) => Assert.Equal(
         isOfInstance,
-        AttemptOutcome.IsOfInstance(
+        IsOfInstance(
             new HttpRequestException(HttpRequestError.ConnectionError, "no connection", new SocketException((int)error))));
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class AttemptOutcomeTests
     [InlineData(0xb, false)]
     public void A_rejected_stream_is_not_a_failure_of_the_instance(long code, bool isOfInstance) => Assert.Equal(
         isOfInstance,
-        AttemptOutcome.IsOfInstance(new HttpRequestException(
+        IsOfInstance(new HttpRequestException(
             HttpRequestError.HttpProtocolError, "reset", new HttpProtocolException(code, "reset", null))));
 
     [Fact]
@@ -69,6 +69,8 @@ public sealed class AttemptOutcomeTests
 
         Assert.Null(AttemptOutcome.IsFailed(context));
     }
+
+    private static bool IsOfInstance(Exception failure) => CallOutcomes.OfException(failure).IsOutage();
 
     private static DefaultHttpContext Context(ForwarderError error, Exception exception)
     {

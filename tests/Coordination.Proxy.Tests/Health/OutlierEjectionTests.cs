@@ -33,9 +33,9 @@ public sealed class OutlierEjectionTests : IDisposable
         Assert.Empty(_updates.Times);
 
         Report(cluster, false);
-        _time.Advance(OutlierEjection.TimeMin);
+        _time.Advance(InstanceState.EjectionMin);
         Report(cluster, false);
-        Assert.Equal([OutlierEjection.TimeMin, OutlierEjection.TimeMin * 2], _updates.Times);
+        Assert.Equal([InstanceState.EjectionMin, InstanceState.EjectionMin * 2], _updates.Times);
     }
 
     [Fact]
@@ -43,10 +43,10 @@ public sealed class OutlierEjectionTests : IDisposable
     {
         var cluster = Cluster(new ServicePolicy());
         Report(cluster, Enumerable.Repeat(false, 100));
-        _time.Advance(OutlierEjection.TimeMin);
+        _time.Advance(InstanceState.EjectionMin);
         Report(cluster, Enumerable.Repeat(false, 100));
 
-        Assert.Equal([OutlierEjection.TimeMin, OutlierEjection.TimeMin * 2], _updates.Times);
+        Assert.Equal([InstanceState.EjectionMin, InstanceState.EjectionMin * 2], _updates.Times);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class OutlierEjectionTests : IDisposable
         Report(cluster, false);
         Assert.Single(_updates.Times);
 
-        _time.Advance(OutlierEjection.TimeMin);
+        _time.Advance(InstanceState.EjectionMin);
         Report(cluster, true);
         _reports.Reset(RegistryNames.First, []);
         Report(cluster, false);
@@ -79,7 +79,7 @@ public sealed class OutlierEjectionTests : IDisposable
     {
         foreach (var isHealthy in successes)
         {
-            _ejection.Count(cluster, _destination, isFailed: !isHealthy);
+            _ejection.Count(cluster, _destination, isHealthy ? CallOutcome.Success : CallOutcome.Unanswered);
         }
     }
 

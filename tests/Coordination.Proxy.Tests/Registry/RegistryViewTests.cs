@@ -263,7 +263,7 @@ public sealed class RegistryViewTests
     [Fact]
     public void A_service_without_instances_is_kept_for_the_configured_time()
     {
-        var keep = new CoordinationProxyOptions().RouteKeep;
+        var keep = RemovedService.KeepDefault;
         _view.Load("", "orders/1", "orders/2", "carts/1");
         _view.Deregister("orders/1");
         Assert.Empty(RemovedServices());

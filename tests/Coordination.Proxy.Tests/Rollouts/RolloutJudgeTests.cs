@@ -121,13 +121,13 @@ public sealed class RolloutJudgeTests
     {
         var time = new FakeTimeProvider();
         var counter = new StepCounter(Running, time);
-        counter.Count("1", AttemptResult.Succeeded, TimeSpan.Zero);
-        counter.Count("3", AttemptResult.Failed, TimeSpan.Zero);
+        counter.Count("1", CallOutcome.Success, TimeSpan.Zero);
+        counter.Count("3", CallOutcome.ServerError, TimeSpan.Zero);
         time.Advance(TimeSpan.FromHours(1));
         Assert.Equal((0, 1, 0), (counter.Read().Seconds, counter.Read().Old.Requests, counter.Read().New.Requests));
 
         counter.CatchUp(40);
-        counter.Count("2", AttemptResult.Succeeded, TimeSpan.FromMilliseconds(2));
+        counter.Count("2", CallOutcome.Success, TimeSpan.FromMilliseconds(2));
         time.Advance(TimeSpan.FromSeconds(2));
         counter.CatchUp(41);
 

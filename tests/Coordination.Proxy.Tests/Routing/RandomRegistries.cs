@@ -97,7 +97,7 @@ internal sealed class RandomRegistries
 
     private void PassTime()
     {
-        _time.Advance(_options.Value.RouteKeep / 2);
+        _time.Advance(RemovedService.KeepDefault / 2);
         _view.DropRemovedServices();
     }
 

@@ -84,7 +84,7 @@ internal sealed partial class TargetConnector(RelayListener listener, ITargetSou
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             await SystemResolver.ConnectAsync(socket, target.Address, either.Token);
             Prepare(socket);
-            UpstreamSocket.LimitSilence(socket, listener.SilenceMax);
+            SilenceLimit.Set(socket, listener.SilenceMax);
             if (header is not null && target.ProxyProtocol > 0)
             {
                 await socket.SendAsync(header.Write(target.ProxyProtocol), either.Token);

@@ -90,7 +90,7 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
     public void Apply(PrefixChange change, bool isFirst, ImmutableHashSet<LeaseId>? unconfirmed = null)
     {
         unconfirmed ??= Current.Unconfirmed;
-        change = UnconfirmedInstances.AddAffectedKeys(change, Current.Unconfirmed, unconfirmed);
+        change = UnconfirmedInstances.AddAffectedKeys(OperatorDrain.AddAffectedKeys(change), Current.Unconfirmed, unconfirmed);
         List<(string Service, string Id, ServiceInstance? Instance)> instances = [];
         Dictionary<Key, UnreadableInstance> unreadable = [];
         foreach (var (key, _, after) in change.Changes)
@@ -99,6 +99,7 @@ internal sealed class RegistryCopy(string name, Key prefix, TimeSpan keep, TimeP
             {
                 var service = RegistryState.Qualify(own, name);
                 var (instance, problem) = after is null ? default : _reader.Read(after);
+                instance = OperatorDrain.Apply(instance, key, change.Keys);
                 instances.Add((service, id, instance is null ? null : instance with { Service = service }));
                 if (problem is not null)
                 {

@@ -16,12 +16,12 @@ internal static class ReusedAddresses
         }
 
         var claims = (from instance in registered
-                      from port in PortsOf(instance)
+                      from port in HostPort.AllOf(instance)
                       select (Port: port, Owner: instance)).ToLookup(static claim => claim.Port, static claim => claim.Owner);
         return claims.Count == 0 ? [] : [.. after.Kept.Where(kept => IsClaimed(after.Services[kept.Service][kept.Id]))];
 
         // A process registers all its names in the same way, so an entry without a lease is no second name of one with a lease.
-        bool IsClaimed(ServiceInstance kept) => PortsOf(kept).Any(port => claims[port].Any(owner => owner.Service != kept.Service
+        bool IsClaimed(ServiceInstance kept) => HostPort.AllOf(kept).Any(port => claims[port].Any(owner => owner.Service != kept.Service
             && (NewPortsOf(owner, before).Contains(port) || (kept.Lease == LeaseId.None && owner.Lease != LeaseId.None))));
     }
 
@@ -38,20 +38,15 @@ internal static class ReusedAddresses
 
         var owners = (from instance in state.Services.Values.SelectMany(static service => service.Values)
                       where !instance.IsUnconfirmed && !state.Kept.Contains((instance.Service, instance.Id))
-                      from port in PortsOf(instance)
+                      from port in HostPort.AllOf(instance)
                       select (Port: port, instance.Service)).ToLookup(static owner => owner.Port, static owner => owner.Service);
         return [.. state.Kept.Where(kept => IsShared(state.Services[kept.Service][kept.Id]))];
 
-        bool IsShared(ServiceInstance kept) => PortsOf(kept).Any(port => owners[port].Any(owner => owner != kept.Service));
+        bool IsShared(ServiceInstance kept) => HostPort.AllOf(kept).Any(port => owners[port].Any(owner => owner != kept.Service));
     }
 
-    private static IEnumerable<(string Host, int Port)> NewPortsOf(ServiceInstance instance, RegistryState state) =>
+    private static IEnumerable<HostPort> NewPortsOf(ServiceInstance instance, RegistryState state) =>
         state.Services.GetValueOrDefault(instance.Service)?.GetValueOrDefault(instance.Id) is { IsUnconfirmed: false } known
-            ? PortsOf(instance).Except(PortsOf(known))
-            : PortsOf(instance);
-
-    private static IEnumerable<(string Host, int Port)> PortsOf(ServiceInstance instance) =>
-        from port in instance.Ports.Values.Append(instance.Port)
-        where port != 0
-        select (instance.Address.ToUpperInvariant(), port);
+            ? HostPort.AllOf(instance).Except(HostPort.AllOf(known))
+            : HostPort.AllOf(instance);
 }

@@ -8,6 +8,21 @@ internal static partial class DocumentSplits
 {
     private static readonly DocumentReader Reader = new(Json.Default);
 
+    /// <summary>Returns the prefix of the copies that have only the splits. The document itself can contain secrets.</summary>
+    public static string PrefixOf(string registryPrefix) => $"{registryPrefix.TrimEnd('/')}-splits/";
+
+    /// <summary>Returns a document with only these splits.</summary>
+    public static byte[] Write(IEnumerable<(string Service, IReadOnlyList<SplitShare> Shares)> splits)
+    {
+        Dictionary<string, ServicePart> services = [];
+        foreach (var (service, shares) in splits)
+        {
+            services[service] = new([.. shares.Select(static share => new SharePart(share.Version, share.Tag, share.Weight))]);
+        }
+
+        return JsonSerializer.SerializeToUtf8Bytes(new Copy(services), CopyJson.Default.Copy);
+    }
+
     /// <summary>Returns the valid splits; null if the document is unreadable, which leaves the previous version in force.</summary>
     public static List<(string Service, IReadOnlyList<SplitShare> Shares)>? Find(ReadOnlyMemory<byte> content)
     {
@@ -28,6 +43,10 @@ internal static partial class DocumentSplits
         }
     }
 
+    /// <inheritdoc cref="Find(ReadOnlyMemory{byte})"/>
+    public static List<(string Service, IReadOnlyList<SplitShare> Shares)>? Find(NamedVersion found) =>
+        found.Version is { } version ? Find(version.Content.Bytes) : found.Problem is null ? [] : null;
+
     /// <summary>Returns the valid split of one service, whatever errors its other settings have; otherwise null.</summary>
     public static IReadOnlyList<SplitShare>? FindShares(ParsedDocument document, JsonElement service)
     {
@@ -45,6 +64,8 @@ internal static partial class DocumentSplits
         }
     }
 
+    private sealed record Copy(Dictionary<string, ServicePart> Services);
+
     private sealed record ServicePart(IReadOnlyList<SharePart>? Split);
 
     /// <summary>With a misspelt version or tag, a share would match all instances.</summary>
@@ -53,4 +74,8 @@ internal static partial class DocumentSplits
 
     [JsonSerializable(typeof(ServicePart))]
     private sealed partial class Json : JsonSerializerContext;
+
+    [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonSerializable(typeof(Copy))]
+    private sealed partial class CopyJson : JsonSerializerContext;
 }

@@ -26,7 +26,7 @@ internal sealed partial class SplitFollower(CoordinationNamespace store, string 
     /// <summary>Runs until it is cancelled.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(
         RepeatAsync("the rollouts", FollowRolloutsAsync, () => _rollouts ??= [], cancellationToken),
-        RepeatAsync($"the splits of the document '{Document}'", FollowDocumentAsync, () => _document ??= [], cancellationToken));
+        RepeatAsync($"the splits of the document '{Document}'", FollowSplitsAsync, () => _document ??= [], cancellationToken));
 
     /// <summary>Waits for the first read and passes it to a copy, so that a new process knows of a rollback.</summary>
     public async Task LoadAsync(RegistryCopy copy, CancellationToken cancellationToken)
@@ -85,12 +85,31 @@ internal sealed partial class SplitFollower(CoordinationNamespace store, string 
         }
     }
 
+    /// <summary>A user who may not read the document follows the copy that the proxies write.</summary>
+    private async Task FollowSplitsAsync(Action answered, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await FollowDocumentAsync(answered, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RequestRefusedException denied) when (denied.Error == CoordinationError.PermissionDenied)
+        {
+            var prefix = DocumentSplits.PrefixOf(registryPrefix);
+            await foreach (var change in PrefixFeed.FollowAsync(store, prefix, cancellationToken).ConfigureAwait(false))
+            {
+                answered();
+                var splits = change.Keys.Find(prefix + Document) is { } copy ? DocumentSplits.Find(copy.Value.Bytes) : [];
+                Update(() => _document = splits ?? _document ?? []);
+            }
+        }
+    }
+
     private async Task FollowDocumentAsync(Action answered, CancellationToken cancellationToken)
     {
         await foreach (var found in NamedConfiguration.FollowAsync(store, Document, cancellationToken).ConfigureAwait(false))
         {
             answered();
-            var splits = found.Version is { } version ? DocumentSplits.Find(version.Content.Bytes) : found.Problem is null ? [] : null;
+            var splits = DocumentSplits.Find(found);
             Update(() => _document = splits ?? _document ?? []);
         }
     }

@@ -1,4 +1,4 @@
-namespace Coordination.Proxy;
+namespace Coordination.Recipes;
 
 /// <summary>An instance in the state file.</summary>
 internal sealed record StoredInstance

@@ -1,4 +1,4 @@
-namespace Coordination.Proxy;
+namespace Coordination.Recipes;
 
 /// <summary>
 /// Limits the retries of a service, because retries would make an overload worse. Retries may be a share of all requests, plus a minimum
@@ -6,6 +6,10 @@ namespace Coordination.Proxy;
 /// </summary>
 internal sealed class RetryBudget(double share, double perSecondMin, TimeProvider time)
 {
+    /// <summary>The share of a service's requests that may be retried.</summary>
+    public const double Share = 0.2;
+    public const double PerSecond = 10;
+
     /// <summary>How long unused retries are saved.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 

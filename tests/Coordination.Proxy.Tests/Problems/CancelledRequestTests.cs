@@ -1,29 +1,30 @@
+using Coordination.Formats;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace Coordination.Proxy.Tests.Problems;
 
-public sealed class ResponseWaitsTests
+public sealed class CancelledRequestTests
 {
     private static readonly TimeSpan Poll = TimeSpan.FromSeconds(30);
 
     private readonly FakeTimeProvider _time = new();
+    private readonly ServiceTraffic _service = new();
 
     [Fact]
     public void A_cancelled_request_has_hung_unless_the_service_recently_succeeded_after_as_long_a_wait()
     {
-        var waits = new ResponseWaits(_time);
         var success = new DefaultHttpContext();
         InstanceResponse.Set(success, StatusCodes.Status200OK);
-        Assert.True(waits.Record(Cancelled(), Poll / 2));
+        Assert.True(HasHung(Cancelled(), Poll / 2));
 
-        Assert.False(waits.Record(success, Poll));
-        Assert.False(waits.Record(Cancelled(), Poll / 2));
-        Assert.True(waits.Record(Cancelled(), Poll * 2));
+        Assert.False(HasHung(success, Poll));
+        Assert.False(HasHung(Cancelled(), Poll / 2));
+        Assert.True(HasHung(Cancelled(), Poll * 2));
 
-        _time.Advance(ResponseWaits.Memory);
-        Assert.True(waits.Record(Cancelled(), Poll / 2));
+        _time.Advance(ServiceTraffic.SlowMemory);
+        Assert.True(HasHung(Cancelled(), Poll / 2));
     }
 
     [Theory]
@@ -34,14 +35,18 @@ public sealed class ResponseWaitsTests
         var context = Cancelled();
         context.Request.Headers[header] = value;
 
-        Assert.False(new ResponseWaits(_time).Record(context, Poll));
+        Assert.False(HasHung(context, Poll));
     }
 
     [Fact]
     public void A_cancelled_request_is_never_a_success_in_a_rollout()
     {
-        Assert.Equal(AttemptResult.ClientError, RolloutCounters.ResultOf(Cancelled(), TimeSpan.FromMilliseconds(100)));
-        Assert.Equal(AttemptResult.Failed, RolloutCounters.ResultOf(Cancelled(), TimeSpan.FromSeconds(1)));
+        var counter = new StepCounter(Rollout.Start("1", "2", RolloutSettings.Default, _time.GetUtcNow()), _time);
+
+        counter.Count("1", AttemptOutcome.Of(Cancelled()), TimeSpan.FromMilliseconds(100));
+        counter.Count("2", AttemptOutcome.Of(Cancelled()), TimeSpan.FromSeconds(1));
+
+        Assert.True(counter.Read() is { Old: { ClientErrors: 1, Errors: 0 }, New: { ClientErrors: 0, Errors: 1 } });
     }
 
     [Fact]
@@ -52,6 +57,9 @@ public sealed class ResponseWaitsTests
 
         Assert.Equal("Full.", ErrorResponse.FindSet(context)?.Text);
     }
+
+    private bool HasHung(HttpContext context, TimeSpan waited) => CallOutcome.Hung
+        == _service.Judge(AttemptOutcome.Of(context), AttemptOutcome.IsSubscription(context.Request), waited, _time.GetMonotonic());
 
     private static DefaultHttpContext Cancelled()
     {

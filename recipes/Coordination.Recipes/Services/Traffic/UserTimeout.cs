@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
-namespace Coordination.Proxy;
+namespace Coordination.Recipes;
 
 /// <summary>
 /// Manages <c>TCP_USER_TIMEOUT</c>, which closes a connection if sent data is not acknowledged in time. The timeout also fires when a slow
@@ -39,7 +39,7 @@ internal static class UserTimeout
         using var timer = new PeriodicTimer(IntervalMin + (limit / ChecksPerLimit));
         try
         {
-            for (var isOff = false; await timer.WaitForNextTickAsync();)
+            for (var isOff = false; await timer.WaitForNextTickAsync().ConfigureAwait(false);)
             {
                 if (WaitsForLiveReceiver(socket) != isOff)
                 {

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 
-namespace Coordination.Proxy;
+namespace Coordination.Recipes;
 
-/// <summary>Distinguishes errors of the proxy's own machine, such as too many open files, from errors of an instance.</summary>
+/// <summary>Distinguishes errors of the caller's own machine, such as too many open files, from errors of an instance.</summary>
 internal static class LocalFaults
 {
     /// <summary>Returns whether a connection failed before anything was sent.</summary>

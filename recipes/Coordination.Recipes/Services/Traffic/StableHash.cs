@@ -1,4 +1,4 @@
-namespace Coordination.Discovery;
+namespace Coordination.Recipes;
 
 /// <summary>Hashes that are the same in every process and version, because members and proxies must agree. Not for security.</summary>
 internal static class StableHash
@@ -26,6 +26,11 @@ internal static class StableHash
         value = (value ^ (value >> 27)) * 0x94D049BB133111EB;
         return value ^ (value >> 31);
     }
+
+    /// <summary>
+    /// Returns the score of an instance for a key in weighted rendezvous hashing (Thaler and Ravishankar, 1998). The highest one wins.
+    /// </summary>
+    public static double Score(ulong key, ulong instance, double weight) => weight / -Math.Log(ToUnit(Mix(key ^ instance)));
 
     /// <summary>Converts a hash to a number between 0 and 1, both exclusive.</summary>
     public static double ToUnit(ulong hash) => ((hash >> 11) + 0.5) / (1UL << 53);

@@ -1,0 +1,155 @@
+namespace Coordination.Recipes;
+
+/// <summary>
+/// A registration outlives a crash until its lease ends, and another process can get its address in that time. So after a failed connection
+/// or a competing claim, a service does not use the address until it renews its lease or registers there again. A probe would prove
+/// nothing, because the other process responds. It has no clock: callers pass a monotonic time. Not thread-safe.
+/// </summary>
+internal sealed class SuspectAddresses
+{
+    /// <summary>Ends a suspicion without a proof, which a long lease or an outage of the cluster delays. Twice the default TTL.</summary>
+    public static readonly TimeSpan SuspicionMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>After a false claim, claims are ignored for this multiple of its duration, so they cannot evict an instance.</summary>
+    private const int ClaimPauseFactor = 10;
+
+    private readonly Dictionary<string, ILookup<HostPort, ServiceInstance>> _services = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<HostPort, Dictionary<string, Tenant>> _addresses = [];
+    private readonly HashSet<Tenant> _suspects = [];
+
+    public bool IsEmpty => _suspects.Count == 0;
+
+    /// <summary>Gets the leases whose renewal would end a suspicion.</summary>
+    public IEnumerable<LeaseId> Leases =>
+        _suspects.SelectMany(static tenant => tenant.Instances).Select(static instance => instance.Lease).Distinct();
+
+    /// <summary>Returns why a service must not use an address; null if it may.</summary>
+    public SuspicionCause? Find(string service, HostPort address) => FindTenant(service, address)?.Cause;
+
+    /// <summary>Returns when a current suspicion began.</summary>
+    public TimeSpan GetStart(string service, HostPort address) => _addresses[address][service].Since;
+
+    /// <summary>Returns whether a service has a usable instance that is not suspect.</summary>
+    public bool HasAlternative(string service) => _services.TryGetValue(service, out var addresses)
+        && addresses.SelectMany(static instances => instances)
+            .Any(one => InstanceFilter.Usable.Matches(one) && HostPort.AllOf(one).All(address => Find(service, address) is null));
+
+    /// <summary>Replaces the registrations of a service.</summary>
+    /// <param name="service">The service.</param>
+    /// <param name="instances">All its instances.</param>
+    /// <param name="areClaims">False for the first read of a registry, whose registrations can have coexisted for a long time.</param>
+    /// <param name="now">The time.</param>
+    public void Update(string service, IEnumerable<ServiceInstance> instances, bool areClaims, TimeSpan now)
+    {
+        var current = instances.Where(static one => !one.IsUnconfirmed).SelectMany(HostPort.AllOf, static (one, address) => (one, address))
+            .ToLookup(static pair => pair.address, static pair => pair.one);
+        _services.Remove(service, out var before);
+        foreach (var left in before?.Where(address => !current.Contains(address.Key)) ?? [])
+        {
+            // A suspicion outlasts the registration, because a request may have chosen the instance already.
+            var tenant = _addresses[left.Key][service];
+            tenant.Instances = [];
+            RemoveIfUnused(tenant);
+        }
+
+        foreach (var registered in current)
+        {
+            _services[service] = current;
+            var tenant = GetTenant(service, registered.Key);
+            var added = registered.ExceptBy(tenant.Instances.Select(static one => one.Lease), static one => one.Lease).ToList();
+            tenant.Instances = [.. registered];
+            if (added.Count > 0)
+            {
+                Clear(tenant);
+                tenant.IgnoresClaimsUntil = TimeSpan.MinValue;
+                Claim(tenant, areClaims ? added : [], now);
+            }
+        }
+    }
+
+    /// <summary>Records that an address did not accept a connection.</summary>
+    public void Suspect(string service, HostPort address, SuspicionCause cause, TimeSpan now)
+    {
+        // A registration without a lease could never prove that it is alive.
+        if (FindTenant(service, address) is { } tenant && Array.TrueForAll(tenant.Instances, static one => one.Lease != LeaseId.None))
+        {
+            (tenant.Cause, tenant.Since) = (cause, now);
+            _suspects.Add(tenant);
+        }
+    }
+
+    /// <summary>Records that a lease was renewed after a certain time.</summary>
+    public void Confirm(LeaseId lease, TimeSpan after, TimeSpan now) => Acquit(
+        tenant => tenant.Since <= after && Array.Exists(tenant.Instances, one => one.Lease == lease), now);
+
+    /// <summary>Ends the suspicions that have lasted for <see cref="SuspicionMax"/>.</summary>
+    public void Expire(TimeSpan now) => Acquit(tenant => now - tenant.Since >= SuspicionMax, now);
+
+    private static bool IsSameProcess(ServiceInstance one, ServiceInstance other) =>
+        one.Lease == other.Lease || (UniqueId.FindProcess(one) is { } process && process == UniqueId.FindProcess(other));
+
+    private void Claim(Tenant claimant, List<ServiceInstance> claims, TimeSpan now)
+    {
+        foreach (var tenant in claims.Count == 0 ? [] : _addresses[claimant.Address].Values.AsEnumerable())
+        {
+            if (tenant != claimant && tenant.Cause is null && now >= tenant.IgnoresClaimsUntil
+                && !claims.Exists(claim => Array.Exists(tenant.Instances, one => IsSameProcess(one, claim))))
+            {
+                Suspect(tenant.Service, tenant.Address, SuspicionCause.Claimed, now);
+            }
+        }
+    }
+
+    private void Acquit(Func<Tenant, bool> isOver, TimeSpan now)
+    {
+        foreach (var tenant in _suspects.Where(isOver).ToList())
+        {
+            if (tenant.Cause == SuspicionCause.Claimed)
+            {
+                tenant.IgnoresClaimsUntil = now + ((now - tenant.Since) * ClaimPauseFactor);
+            }
+
+            Clear(tenant);
+            RemoveIfUnused(tenant);
+        }
+    }
+
+    private void Clear(Tenant tenant)
+    {
+        tenant.Cause = null;
+        _suspects.Remove(tenant);
+    }
+
+    private Tenant? FindTenant(string service, HostPort address) => _addresses.GetValueOrDefault(address)?.GetValueOrDefault(service);
+
+    private Tenant GetTenant(string service, HostPort address)
+    {
+        var tenants = _addresses[address] = _addresses.GetValueOrDefault(address) ?? new(StringComparer.OrdinalIgnoreCase);
+        return tenants[service] = tenants.GetValueOrDefault(service) ?? new Tenant(service, address);
+    }
+
+    private void RemoveIfUnused(Tenant tenant)
+    {
+        var tenants = _addresses[tenant.Address];
+        if (tenant is { Instances: [], Cause: null } && tenants.Remove(tenant.Service) && tenants.Count == 0)
+        {
+            _addresses.Remove(tenant.Address);
+        }
+    }
+
+    /// <summary>The registrations of one service at one address.</summary>
+    private sealed class Tenant(string service, HostPort address)
+    {
+        public string Service => service;
+
+        public HostPort Address => address;
+
+        public ServiceInstance[] Instances { get; set; } = [];
+
+        public SuspicionCause? Cause { get; set; }
+
+        public TimeSpan Since { get; set; }
+
+        public TimeSpan IgnoresClaimsUntil { get; set; }
+    }
+}

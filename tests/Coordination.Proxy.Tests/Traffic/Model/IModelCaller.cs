@@ -1,0 +1,17 @@
+namespace Coordination.Proxy.Tests.Traffic.Model;
+
+/// <summary>The production code with which a caller chooses and ejects instances, without its HTTP stack.</summary>
+internal interface IModelCaller
+{
+    ServiceTraffic Traffic { get; }
+
+    /// <summary>Gets a value that indicates whether it follows the whole registry, and so sees the claims of other services.</summary>
+    bool SeesClaims { get; }
+
+    void Update(IReadOnlyList<ServiceInstance> instances);
+
+    InstanceState StateOf(ServiceInstance instance);
+
+    /// <summary>Returns the id of an instance and the action that counts its outcome; null if all have been tried.</summary>
+    (string Id, Action<CallOutcome> Count)? Choose(IReadOnlyCollection<string> tried);
+}
