@@ -40,6 +40,7 @@ return args switch
     ["sessions", var coordinator] => await SessionsCommand.RunAsync(coordinator),
     [LockCallers.Role, var store, var address] => await LockCallers.ServeAsync(store, address),
     ["proxies", .. var rest] => await ProxiesCommand.RunAsync(rest),
+    ["bad-instance", var proxy, var coordinator, .. var faults] => await BadInstanceCommand.RunAsync(proxy, coordinator, faults),
     [PlainYarp.Role, var services, .. var settings] => await PlainYarp.RunAsync(services, settings),
     ["leaders", .. var rest] => await LeadersCommand.RunAsync(rest),
     ["rollouts", .. var rest] => await RolloutsCommand.RunAsync(rest),
@@ -65,7 +66,7 @@ static int Usage()
         + "history COORDINATOR [seconds] | outage COORDINATOR [options] | copies COORDINATOR [megabytes [copy]] | "
         + "backup COORDINATOR COORDCTL MEGABYTES | "
         + "partitions COORDINATOR | recipes COORDINATOR | locks COORDINATOR | proxies PROXY COORDINATOR | silos COORDINATOR | "
-        + "leaders PROXY COORDINATOR | rollouts simulated | rollouts PROXY COORDINATOR | "
+        + "leaders PROXY COORDINATOR | rollouts simulated | rollouts PROXY COORDINATOR | bad-instance PROXY COORDINATOR [fault] | "
         + "grains COORDINATOR | web COORDINATOR | shop | site COORDINATOR [part] | discovery COORDINATOR | console COORDINATOR | "
         + "sessions COORDINATOR | scale COORDINATOR [options] | allocations PID SECONDS");
     return 2;

@@ -49,6 +49,8 @@ internal sealed class Contender : IAsyncDisposable
     public ProcessUsage ReadUsage() => ProcessUsage.Read(ProcessTree.Of(_process.FindId()
         ?? throw new LoadException($"{Name} has ended; its last words:{Environment.NewLine}{_process.Output}")));
 
+    public long CountWakeUps() => _process.FindId() is { } id ? ProcessTree.CountWakeUps(id) : 0;
+
     /// <summary>Returns the bytes that the program has allocated so far; NaN if it does not report them.</summary>
     public async Task<double> ReadAllocatedAsync(CancellationToken cancellation)
     {

@@ -22,6 +22,8 @@ internal sealed class DiscoveryProxy : IAsyncDisposable
 
     public Contender Contender { get; }
 
+    public CoordinationClient Client => _client;
+
     public static async Task<DiscoveryProxy> StartAsync(
         string proxy, string coordinator, ProxyPort port, IReadOnlyList<ProxiedService> services, CancellationToken cancellation)
     {

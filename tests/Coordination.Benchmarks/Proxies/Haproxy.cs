@@ -18,6 +18,15 @@ internal static class Haproxy
 
         """;
 
+    private const string Checks = """
+            balance leastconn
+            option httpchk
+            option redispatch 1
+            timeout connect 2s
+            default-server check observe layer7
+
+        """;
+
     public static Contender StartProxy(string program, ProxyPort port, IReadOnlyList<ProxiedService> services) => Contender.Start(
         "haproxy", port.Url, new ServerCommand(program), folder =>
         {
@@ -44,5 +53,6 @@ internal static class Haproxy
 
     private static string Backend(ProxiedService service, string protocol) => string.Concat(
         $"backend {service.Name}\n    http-request replace-path /[^/]*(/.*) \\1\n",
+        service.IsTuned ? Checks : "",
         string.Concat(service.Instances.Select((instance, number) => $"    server i{number} {instance}{protocol}\n")));
 }

@@ -11,6 +11,9 @@ internal static class Nginx
     /// <summary>The length of a large response.</summary>
     private const int LargeBytes = 1 << 16;
 
+    /// <summary>The free nginx has only passive checks, and these always repeat the request at the next instance.</summary>
+    private const string Checks = "proxy_connect_timeout 2s; proxy_read_timeout 2s; proxy_next_upstream error timeout http_500; ";
+
     private const string Common = """
         user root;
         daemon off;
@@ -49,10 +52,12 @@ internal static class Nginx
     public static Contender StartProxy(string program, ProxyPort port, IReadOnlyList<ProxiedService> services) =>
         Start("nginx", program, port.Url, Environment.ProcessorCount, string.Concat(
             string.Concat(services.Select(static service =>
-                $"upstream {service.Name} {{\n{string.Concat(service.Instances.Select(static one => $"server {one};\n"))}keepalive 64;\n"
+                $"upstream {service.Name} {{\n{(service.IsTuned ? $"zone {service.Name} 64k;\nleast_conn;\n" : "")}"
+                + $"{string.Concat(service.Instances.Select(static one => $"server {one};\n"))}keepalive 64;\n"
                 + "keepalive_requests 1000000000;\n}\n")),
             $"server {{\n{Listen(port)}proxy_http_version 1.1;\nproxy_set_header Connection '';\n",
-            string.Concat(services.Select(service => $"location /{service.Name}/ {{ {Pass(port, service.Name)} }}\n")),
+            string.Concat(services.Select(service =>
+                $"location /{service.Name}/ {{ {(service.IsTuned ? Checks : "")}{Pass(port, service.Name)} }}\n")),
             "}\n"));
 
     private static string Listen(ProxyPort port) => port.Certificate is { } tls

@@ -12,7 +12,7 @@ internal static class ProcessTree
         {
             foreach (var task in Directory.EnumerateDirectories($"/proc/{found[i]}/task"))
             {
-                found.AddRange(ReadChildren(task).Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                found.AddRange(Read(task, "children").Split(' ', StringSplitOptions.RemoveEmptyEntries)
                     .Select(static id => int.Parse(id, CultureInfo.InvariantCulture)));
             }
         }
@@ -20,11 +20,19 @@ internal static class ProcessTree
         return found;
     }
 
-    private static string ReadChildren(string task)
+    /// <summary>Returns how often the running threads have slept and were woken.</summary>
+    public static long CountWakeUps(int root) => (
+        from process in Of(root)
+        from task in Directory.EnumerateDirectories($"/proc/{process}/task")
+        from line in Read(task, "status").Split('\n')
+        where line.StartsWith("voluntary_ctxt_switches:", StringComparison.Ordinal)
+        select long.Parse(line.Split(':')[1], CultureInfo.InvariantCulture)).Sum();
+
+    private static string Read(string task, string file)
     {
         try
         {
-            return File.ReadAllText(Path.Combine(task, "children"));
+            return File.ReadAllText(Path.Combine(task, file));
         }
         catch (IOException) when (!Directory.Exists(task))
         {

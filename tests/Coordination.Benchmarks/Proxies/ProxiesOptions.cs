@@ -15,8 +15,8 @@ internal sealed record ProxiesOptions(string Proxy, string Coordinator)
           --jit PROGRAM  also measures this build of the proxy; PROXY is then the Native AOT binary
           --rows LIST    some of {string.Join(',', ProxyWorkload.All.Select(static workload => workload.Key))}
           --peers LIST   some of {string.Join(',', AllPeers)}. By default, Traefik and Caddy take part if they are on the PATH
-          --seconds N    the time of one run; 30 by default
-          --rounds N     the runs of each proxy in each row; 1 by default
+          --seconds N    the time of one run; 5 by default
+          --rounds N     the runs of each proxy in each row, in turns; 7 by default
         """;
 
     public string? JitProxy { get; private init; }
@@ -26,9 +26,9 @@ internal sealed record ProxiesOptions(string Proxy, string Coordinator)
     /// <summary>Gets the other proxies to measure; null for all that are available.</summary>
     public IReadOnlyList<string>? Peers { get; private init; }
 
-    public TimeSpan Time { get; private init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan Time { get; private init; } = TimeSpan.FromSeconds(5);
 
-    public int Rounds { get; private init; } = 1;
+    public int Rounds { get; private init; } = 7;
 
     /// <summary>Returns null if the arguments are invalid.</summary>
     public static ProxiesOptions? Find(IReadOnlyList<string> arguments)

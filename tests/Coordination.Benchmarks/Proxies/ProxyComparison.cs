@@ -59,7 +59,9 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
             foreach (var (proxy, own) in proxies.Zip(figures))
             {
                 var (allocated, before) = (await proxy.ReadAllocatedAsync(cancellation), proxy.ReadUsage());
+                var wakeUps = proxy.CountWakeUps();
                 var run = await LoadAsync(proxy, paths, options.Time, cancellation);
+                own.AddWakeUps((proxy.CountWakeUps() - wakeUps) / run.Requests);
                 own.Add(run, before, proxy.ReadUsage(), await proxy.ReadAllocatedAsync(cancellation) - allocated);
             }
         }

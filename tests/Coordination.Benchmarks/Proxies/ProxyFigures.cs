@@ -12,6 +12,7 @@ internal sealed class ProxyFigures(string name, TimeSpan start, double bytesAtRe
     private const double MiB = 1 << 20;
 
     private readonly List<(LoadRun Load, double Microseconds, double Bytes, double Allocated)> _runs = [];
+    private readonly List<double> _wakeUps = [];
 
     private string Name => name;
 
@@ -25,8 +26,8 @@ internal sealed class ProxyFigures(string name, TimeSpan start, double bytesAtRe
         Console.WriteLine($"\n**{title}**\n");
         Console.WriteLine(
             "| Proxy | Requests/s | to Traefik | to YARP | p50 | p99 | CPU per request | Allocated per request, B "
-            + "| Memory at rest, loaded | Start |");
-        Console.WriteLine("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
+            + "| Wake-ups per request | Memory at rest, loaded | Start |");
+        Console.WriteLine("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
         foreach (var proxy in proxies)
         {
             Console.WriteLine(proxy.Format(PerSecondOf("traefik"), PerSecondOf("yarp")));
@@ -35,6 +36,8 @@ internal sealed class ProxyFigures(string name, TimeSpan start, double bytesAtRe
 
     public void Add(LoadRun run, ProcessUsage before, ProcessUsage after, double allocatedBytes) => _runs.Add(
         (run, (after.CpuSeconds - before.CpuSeconds) * 1_000_000 / run.Requests, after.PrivateBytes, allocatedBytes / run.Requests));
+
+    public void AddWakeUps(double perRequest) => _wakeUps.Add(perRequest);
 
     private static string IfKnown(double figure, string format) =>
         double.IsNaN(figure) ? "" : figure.ToString(format, CultureInfo.InvariantCulture);
@@ -51,6 +54,6 @@ internal sealed class ProxyFigures(string name, TimeSpan start, double bytesAtRe
         + $"| {Median(_runs.Select(static run => run.Load.Median)):#,0} µs "
         + $"| {Median(_runs.Select(static run => run.Load.Percentile99)):#,0} µs "
         + $"| {Median(_runs.Select(static run => run.Microseconds)):0.0} µs "
-        + $"| {IfKnown(Median(_runs.Select(static run => run.Allocated)), "#,0")} "
+        + $"| {IfKnown(Median(_runs.Select(static run => run.Allocated)), "#,0")} | {Median(_wakeUps):0.00} "
         + $"| {bytesAtRest / MiB:0}, {Median(_runs.Select(static run => run.Bytes)) / MiB:0} MiB | {start.TotalSeconds:0.00} s |");
 }

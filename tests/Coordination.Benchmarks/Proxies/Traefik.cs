@@ -34,7 +34,7 @@ internal static class Traefik
                     static each => each.Name, static each => new { stripPrefix = new { prefixes = new[] { $"/{each.Name}" } } }),
                 services = services.ToDictionary(
                     static each => each.Name,
-                    each => new { loadBalancer = new { servers = each.Instances.Select(one => new { url = $"{scheme}://{one}" }) } }),
+                    each => new { loadBalancer = BalancerOf(each, scheme) }),
             },
         };
         if (port.Certificate is { } tls)
@@ -46,5 +46,14 @@ internal static class Traefik
         }
 
         return routes;
+    }
+
+    /// <summary>Traefik's p2c takes the one of two instances that has fewer connections.</summary>
+    private static object BalancerOf(ProxiedService service, string scheme)
+    {
+        var servers = service.Instances.Select(one => new { url = $"{scheme}://{one}" });
+        return service.IsTuned
+            ? new { servers, strategy = "p2c", healthCheck = new { path = "/", interval = "2s", timeout = "1s" } }
+            : (object)new { servers };
     }
 }
