@@ -128,6 +128,8 @@
     href: reference/proxy-access.md
   - name: Checking routes
     href: reference/proxy-routes.md
+  - name: How callers choose instances
+    href: reference/instance-choice.md
   - name: DNS
     href: reference/dns.md
   - name: Registry cache and lists
