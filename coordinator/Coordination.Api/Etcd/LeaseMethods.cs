@@ -11,8 +11,8 @@ internal sealed class LeaseMethods(LeaseService service, CallSetup calls, TimePr
     public void Bind(ServiceMethodProviderContext<ApiService> context)
     {
         var methods = new MethodBinder(ServiceNames.Leases, context, calls);
-        methods.Unary("LeaseGrant", LeaseGrantRequest.Parser, LeaseGrantResponse.Parser, service.GrantAsync);
-        methods.Unary("LeaseRevoke", LeaseRevokeRequest.Parser, LeaseRevokeResponse.Parser, service.RevokeAsync);
+        service.BoundGrant = methods.Unary("LeaseGrant", LeaseGrantRequest.Parser, LeaseGrantResponse.Parser, service.GrantAsync);
+        service.BoundRevoke = methods.Unary("LeaseRevoke", LeaseRevokeRequest.Parser, LeaseRevokeResponse.Parser, service.RevokeAsync);
         methods.Unary("LeaseTimeToLive", LeaseTimeToLiveRequest.Parser, LeaseTimeToLiveResponse.Parser, service.TimeToLiveAsync);
         methods.Unary("LeaseLeases", LeaseLeasesRequest.Parser, LeaseLeasesResponse.Parser, service.LeasesAsync);
         methods.Duplex(

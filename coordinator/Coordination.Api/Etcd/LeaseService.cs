@@ -28,6 +28,12 @@ internal sealed class LeaseService(
 {
     private const int CandidatesMax = 1000;
 
+    /// <summary>Gets or sets the grant with its limits and audit log, for sessions. It is set before the node serves clients.</summary>
+    public Calls.BoundMethod<LeaseGrantRequest, LeaseGrantResponse>? BoundGrant { get; set; }
+
+    /// <summary>Gets or sets the revocation in the same form.</summary>
+    public Calls.BoundMethod<LeaseRevokeRequest, LeaseRevokeResponse>? BoundRevoke { get; set; }
+
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, Caller caller)
     {
         await bypass.WaitForShortStallAsync().ConfigureAwait(false);

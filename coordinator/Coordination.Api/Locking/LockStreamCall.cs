@@ -108,7 +108,7 @@ internal sealed class LockStreamCall(
 
         while (_server.TakeRenewal() is { } renewal)
         {
-            _ = RenewAsync(new Result { Number = renewal.Number }, renewal.Renew.LeaseId);
+            _ = RenewAsync(new Result { Number = renewal.Number }, renewal);
         }
 
         while (_server.TakeStep() is { } step)
@@ -257,12 +257,12 @@ internal sealed class LockStreamCall(
         return response;
     }
 
-    private async Task RenewAsync(Result result, long lease)
+    private async Task RenewAsync(Result result, LockOperation operation)
     {
         Interlocked.Increment(ref _running);
         try
         {
-            result.Response = await store.RenewAsync(lease).ConfigureAwait(false);
+            result.Response = await store.RunAsync(operation).ConfigureAwait(false);
         }
         catch (Exception failure) when (FindStatus(failure) is { } status)
         {

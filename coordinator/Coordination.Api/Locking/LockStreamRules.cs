@@ -50,7 +50,7 @@ internal static class LockStreamRules
             "has an invalid fencing token",
         { Release: { FencingToken: not 0, Key.IsEmpty: true } } or { Register.Key.IsEmpty: true } or { Observe.Key.IsEmpty: true } =>
             "needs a key",
-        { Renew.LeaseId: 0 } or { Register: { HasValue: true, LeaseId: 0 } } => "needs a lease",
+        { Renew.LeaseId: 0 } or { Revoke.LeaseId: 0 } or { Register: { HasValue: true, LeaseId: 0 } } => "needs a lease",
         _ => null,
     };
 }

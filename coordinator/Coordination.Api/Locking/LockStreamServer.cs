@@ -138,6 +138,7 @@ internal sealed class LockStreamServer
     /// <inheritdoc cref="StepQueue.Take"/>
     public LockStep? TakeStep() => _steps.Take();
 
+    /// <summary>Returns the next renewal, grant or revocation. All have the result of a renewal.</summary>
     public LockOperation? TakeRenewal() => _unbegunRenewals.TryDequeue(out var renewal) ? renewal : null;
 
     public LockStreamResponse? TakeResponse()

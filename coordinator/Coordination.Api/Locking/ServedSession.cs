@@ -64,6 +64,7 @@ internal sealed class ServedSession(LocalPartition home, ClusterMembers members,
         {
             Token = token ?? string.Empty,
             ClusterId = members.ClusterId,
+            GrantsLeases = true,
             Members = { _members.Select(GetUrls).Where(Enumerable.Any).Select(static urls => new SessionMember { ClientUrls = { urls } }) },
         };
     }

@@ -4,10 +4,12 @@ using Coordination.Api.Calls;
 using Coordination.Api.Etcd;
 using Coordination.Api.Locking.Writes;
 using Coordination.Partitioning.Maps;
+using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Routing;
 using Coordination.Protocol.Etcd;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http.Features;
+using LockOperation = Coordination.Protocol.V1.LockOperation;
 
 namespace Coordination.Api.Locking;
 
@@ -43,8 +45,27 @@ internal sealed class StreamStore(
         writes.Add(write);
     }
 
-    public ValueTask<LeaseKeepAliveResponse> RenewAsync(long lease) =>
-        leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = lease }, Caller, canWait: true);
+    /// <summary>Renews, grants or revokes a lease.</summary>
+    public ValueTask<LeaseKeepAliveResponse> RunAsync(LockOperation operation) => operation.Renew is { } renewal
+        ? leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = renewal.LeaseId }, Caller, canWait: true)
+        : ChangeLeaseAsync(operation);
+
+    private async ValueTask<LeaseKeepAliveResponse> ChangeLeaseAsync(LockOperation operation)
+    {
+        // The stream can run on a replica's thread.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        using var call = new CallMemory(boundary.Memory, CallMemory.BufferedCopies);
+        call.Enter();
+        if (operation.Grant is { } grant)
+        {
+            var request = new LeaseGrantRequest { ID = grant.LeaseId, TTL = grant.Ttl, ForSession = true };
+            var granted = await leases.BoundGrant!(request, Origin).ConfigureAwait(false);
+            return new() { Header = granted.Header, ID = granted.ID, TTL = granted.TTL };
+        }
+
+        var revoked = await leases.BoundRevoke!(new() { ID = operation.Revoke.LeaseId }, Origin).ConfigureAwait(false);
+        return new() { Header = revoked.Header, ID = operation.Revoke.LeaseId };
+    }
 
     private LockStep Sample(LockStep step)
     {

@@ -102,6 +102,9 @@ internal static class InstanceTranslation
         LeaderToken = instance.LeaderToken?.Value ?? 0,
     };
 
+    public static Instance ToWeightedMessage(ServiceInstance instance) =>
+        instance.SplitWeight is { } weight ? new(ToMessage(instance)) { SplitWeight = (uint)weight } : ToMessage(instance);
+
     /// <summary>The changes of one revision; several messages when there are so many that clients would not take them in one.</summary>
     public static IEnumerable<InstanceChanges> ToMessages(ServiceChanges changes, bool isSnapshot)
     {

@@ -146,6 +146,11 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
         var filter = InstanceTranslation.ReadFilter(request);
         var (instances, unreadable) = await RecipeErrors.RunAsync(() => _registry.ReadAllAsync(name, CancellationToken.None))
             .ConfigureAwait(false);
+        if (request.Split)
+        {
+            instances = await RecipeErrors.RunAsync(() => SplitReader.WeighAsync(client.Root, name, instances)).ConfigureAwait(false);
+        }
+
         var matching = instances.FindAll(instance => filter.Matches(instance) && InstanceListing.Contains(instance, request.Search));
         matching = request.ProblemsFirst ? InstanceListing.SortProblemsFirst(matching, request.First) : matching;
         unreadable = [.. unreadable.Where(instance => InstanceListing.Contains(instance.Id, request.Search))];
@@ -153,7 +158,7 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
         var length = request.Limit == 0 ? matching.Count - offset : (int)Math.Min(request.Limit, matching.Count - offset);
         return new QueryResponse
         {
-            Instances = { matching.GetRange(offset, length).Select(InstanceTranslation.ToMessage) },
+            Instances = { matching.GetRange(offset, length).Select(InstanceTranslation.ToWeightedMessage) },
             Count = (uint)matching.Count,
             Unhealthy = (uint)matching.Count(static instance => !InstanceFilter.Usable.Matches(instance)),
             Unreadable = { filter.IncludesUnreadable ? unreadable.Select(InstanceTranslation.ToMessage) : [] },
@@ -183,9 +188,9 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
             throw RequestField.Refuse(request.Limit > 0 ? "limit" : "offset", "does not go with a watch");
         }
 
-        if (request.Search.Length > 0 || request.ProblemsFirst)
+        if (request.Search.Length > 0 || request.ProblemsFirst || request.Split)
         {
-            throw RequestField.Refuse(request.ProblemsFirst ? "problems_first" : "search", "does not go with a watch");
+            throw RequestField.Refuse(request.Split ? "split" : request.ProblemsFirst ? "problems_first" : "search", "does not go with a watch");
         }
 
         var filter = InstanceTranslation.ReadFilter(request);

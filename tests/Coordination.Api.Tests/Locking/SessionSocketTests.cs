@@ -42,6 +42,28 @@ public sealed class SessionSocketTests
         Assert.Equal([Kind.Granted, Kind.Granted, Kind.Confirmed], [granted.Kind, resumed.Events[0].Kind, confirmed.Events[0].Kind]);
     }
 
+    [Fact]
+    public async Task A_session_grants_and_revokes_leases_with_the_permissions_of_its_user()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var root = await node.SignInAsync("root");
+        await node.Leases.LeaseGrantAsync(new() { ID = 7, TTL = 3600 }, root, cancellationToken: Cancelled);
+        await node.KeyValues.PutAsync(new() { Key = Key("secret"), Lease = 7 }, root, cancellationToken: Cancelled);
+        using var socket = await ConnectAsync(node);
+        Assert.True((await AskAsync(socket, new() { Hello = Ada })).Session.GrantsLeases);
+
+        var granted = await RunAsync(new() { Number = 1, Grant = new() { Ttl = 60 } });
+        var taken = await RunAsync(new() { Number = 2, Grant = new() { Ttl = 60, LeaseId = 7 } });
+        var foreign = await RunAsync(new() { Number = 3, Revoke = new() { LeaseId = 7 } });
+        var revoked = await RunAsync(new() { Number = 4, Revoke = new() { LeaseId = granted.LeaseId } });
+        var renewed = await RunAsync(new() { Number = 5, Renew = new() { LeaseId = granted.LeaseId } });
+
+        Assert.Equal((Kind.Renewed, 60L, Kind.Renewed, 0L), (granted.Kind, granted.Ttl, revoked.Kind, renewed.Ttl));
+        Assert.Equal((StatusCode.FailedPrecondition, StatusCode.PermissionDenied), ((StatusCode)taken.Code, (StatusCode)foreign.Code));
+
+        async Task<LockEvent> RunAsync(LockOperation operation) => (await AskAsync(socket, new() { Operations = { operation } })).Events[0];
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task A_session_gets_new_tokens_until_its_user_is_deleted_or_has_a_new_password(bool deletes)
     {
