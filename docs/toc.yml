@@ -114,6 +114,8 @@
     href: reference/metrics.md
   - name: .NET client
     href: reference/client.md
+  - name: The clients for Node and Python
+    href: reference/node-and-python.md
   - name: HTTP and gRPC API
     href: reference/http-api.md
   - name: HTTP requests and responses

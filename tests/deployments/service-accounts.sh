@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Signs in with the tokens of a real API server. The clients for .NET, Node and Python each hold a lock while their token is replaced, and
-# while the member restarts without the API server. Run "npm ci" in sdk/node first.
+# while the member restarts without the API server. Run "npm ci" in sdk/node first, and install python3-aiohttp and python3-protobuf.
 set -euo pipefail
 if [ $# -ne 1 ]; then echo "usage: service-accounts.sh FOLDER-WITH-PROGRAMS" >&2 && exit 2; fi
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -57,7 +57,7 @@ give_token tickets --audience=coordination
 eventually coordctl --endpoints="$setting" put tickets/a 1
 export ETCDCTL_ENDPOINTS=$setting
 coordctl lock --ttl=10 locks/tickets/dotnet &> dotnet.log &
-PYTHONPATH=$repository/sdk/python PYTHONDONTWRITEBYTECODE=1 python3 -c '
+PYTHONPATH=$repository/sdk/python PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3 -c '
 import os, coordination
 coordination.Client([os.environ["ETCDCTL_ENDPOINTS"]]).lock("tickets/python").wait_lost(600)
 os._exit(1)' &> python.log &

@@ -1,25 +1,15 @@
-import { randomUUID } from "node:crypto";
-import { setMaxListeners } from "node:events";
 import { hostname } from "node:os";
-import { CoordinationError, hasStatus, UnavailableError } from "./errors.js";
-import { Lock, nextHolder, type HolderResponse } from "./lock.js";
-import { Registration, type Instance, type InstanceOptions } from "./registration.js";
-import { Session } from "./session.js";
-import { withAny } from "./signals.js";
-import { duration, Moment } from "./time.js";
-import { POLL_MS, segment, Transport, type ConnectionOptions } from "./transport.js";
-
-export interface ClientOptions extends ConnectionOptions {
-  /** The time after which the locks and instances of a crashed process are removed. The default is 15 seconds. */
-  ttlMs?: number;
-}
-
-export interface AcquireOptions {
-  /** Cancels the wait and leaves the queue. It has no effect on a lock that is already held. */
-  signal?: AbortSignal;
-  /** Overrides the client's TTL. */
-  ttlMs?: number;
-}
+import { segment } from "./connection/http.js";
+import { type ClientOptions, Context } from "./context.js";
+import { CoordinationError } from "./errors.js";
+import { Acquisition, type CampaignOptions, type LockOptions } from "./recipes/acquisition.js";
+import { type Instance, readFirst, readService, Service } from "./recipes/discovery.js";
+import { Holds } from "./recipes/holds.js";
+import type { Lock } from "./recipes/lock.js";
+import { type InstanceOptions, Registration } from "./recipes/registration.js";
+import { type LeaderOptions, runAsLeader, runUnder, type Work } from "./recipes/work.js";
+import type { HolderResponse } from "./session/fallback.js";
+import { onAbort, withAny } from "./signals.js";
 
 /** The leader of an election. */
 export interface Holder {
@@ -27,183 +17,139 @@ export interface Holder {
   fencingToken: bigint;
 }
 
-/**
- * A client of a cluster. Each lock, leadership and registration has its own session, and ending that session releases it. So no delayed
- * request can acquire a lock again, and a cancelled wait leaves nothing behind.
- */
+/** A client of a cluster. All its locks, leaderships and registrations share one session, so create one client per process. */
 export class Client implements AsyncDisposable {
-  readonly #transport: Transport;
-  readonly #ttlMs: number;
-  readonly #closed = new AbortController();
-  readonly #sessions = new Set<Session>();
+  readonly #context: Context;
+  readonly #holds: Holds;
   readonly #registrations = new Set<Registration>();
+  readonly #services = new Map<string, Service>();
+  #closed: Promise<void> | undefined;
 
   /** Sends no request. */
   constructor(options: ClientOptions) {
-    this.#transport = new Transport(options);
-    this.#ttlMs = options.ttlMs ?? 15_000;
-    setMaxListeners(0, this.#closed.signal);
+    this.#context = new Context(options);
+    this.#holds = new Holds(this.#context);
+  }
+
+  /** Runs work under a lock, and releases it when the work has ended. Rejects with a LockLostError if it was lost before that. */
+  async withLock<T>(name: string, work: Work<T>, options: LockOptions = {}): Promise<T> {
+    checkWork(work);
+    return runUnder(await this.lock(name, options), work, options.signal);
   }
 
   /** Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl. */
-  async lock(name: string, options: AcquireOptions = {}): Promise<Lock> {
-    return (await this.#acquire(`/v1/locks/${segment(name)}`, "acquire", describeProcess(), Infinity, options))!;
+  async lock(name: string, options: LockOptions = {}): Promise<Lock> {
+    return (await this.#holds.acquire(new Acquisition(this.#context, name, undefined, Infinity, options), options.signal))!;
   }
 
   /** Acquires the lock if it becomes available within `waitMs` (0). Returns null if another process still holds it. */
-  async tryLock(name: string, options: AcquireOptions & { waitMs?: number } = {}): Promise<Lock | null> {
-    const path = `/v1/locks/${segment(name)}`;
-    const waitMs = options.waitMs ?? 0;
-
-    // A failed try needs no session, so it writes nothing.
-    const isHeld = waitMs <= 0 && (await this.#get<HolderResponse>(path, options.signal)).holder;
-    return isHeld ? null : this.#acquire(path, "acquire", describeProcess(), waitMs, options);
+  async tryLock(name: string, options: LockOptions & { waitMs?: number } = {}): Promise<Lock | null> {
+    return this.#holds.acquire(new Acquisition(this.#context, name, undefined, options.waitMs ?? 0, options), options.signal);
   }
 
-  /** Waits in FIFO order until this process leads. Others see the value. The election is `elections/NAME` in etcdctl. */
-  async campaign(name: string, value: string, options: AcquireOptions = {}): Promise<Lock> {
-    return (await this.#acquire(`/v1/elections/${segment(name)}`, "campaign", value, Infinity, options))!;
+  /**
+   * Runs work whenever this process leads, and resigns when it has ended. Work that was signalled or has failed starts again with the
+   * next leadership. Resolves when the work returns by itself, the signal aborts, or the client closes.
+   */
+  async runAsLeader(name: string, work: Work<unknown>, options: LeaderOptions = {}): Promise<void> {
+    checkWork(work);
+    const { registration, value = registration?.id ?? `${hostname()}-${process.pid}` } = options;
+    const campaign = (signal: AbortSignal) => this.campaign(name, value, { ...options, signal });
+    const signals = [options.signal, this.#context.closing.signal, registration?.closing];
+    if (!signals.some((signal) => signal?.aborted)) {
+      await withAny(signals, (signal) => runAsLeader(this.#context, name, campaign, work, registration, signal));
+    }
+  }
+
+  /** Waits until this process leads. Others see the value. The election is `elections/NAME` in etcdctl. */
+  async campaign(name: string, value: string, options: CampaignOptions = {}): Promise<Lock> {
+    if (typeof (value ?? "") !== "string") {
+      throw new TypeError("the value of a candidate must be a string");
+    }
+
+    return (await this.#holds.acquire(new Acquisition(this.#context, name, value ?? "", Infinity, options), options.signal))!;
   }
 
   /** Returns the leader of an election, or null. */
   async leader(name: string, options: { signal?: AbortSignal } = {}): Promise<Holder | null> {
-    return toHolder(await this.#get(`/v1/elections/${segment(name)}`, options.signal));
+    const path = `/v1/elections/${segment(name)}`;
+    const { holder } = await this.#run(options.signal, (any) => this.#context.http.call<HolderResponse>({ method: "GET", path }, any));
+    return holder ? { value: holder.value, fencingToken: BigInt(holder.fencing_token) } : null;
   }
 
   /** Yields the leader (or null), and then each change. It waits through outages, and can skip a leader that is quickly replaced. */
   async *observe(name: string, options: { signal?: AbortSignal } = {}): AsyncGenerator<Holder | null, never> {
     let known = await this.leader(name, options);
     yield known;
-    for (;;) {
-      const request = nextHolder(`/v1/elections/${segment(name)}`, known?.fencingToken ?? 0n);
-      const leader = await this.#cancellable(options.signal, (signal) => this.#transport.call<HolderResponse>(request, signal)).then(
-        toHolder,
-        (error: unknown) => (error instanceof UnavailableError ? known : Promise.reject(error)),
-      );
-      if (leader?.fencingToken !== known?.fencingToken || leader?.value !== known?.value) {
-        known = leader;
-        yield known;
-      }
-    }
-  }
-
-  /** Registers an instance of a service, and keeps it registered until the result or the client is closed. */
-  async register(service: string, instance: InstanceOptions): Promise<Registration> {
-    this.#closed.signal.throwIfAborted();
-    const { id = `${hostname()}-${randomUUID().slice(0, 8)}`, ...fields } = instance;
-    if ([fields.port, fields.weight].some(Number.isNaN)) {
-      // JSON would send null, which stands for the default.
-      throw new RangeError("The port or the weight of the instance is NaN. Give a number.");
-    }
-
-    const path = `/v1/services/${segment(service)}/instances/${segment(id)}`;
-    const registration = new Registration(this.#transport, path, id, fields, this.#ttlMs);
-    this.#registrations.add(registration);
-    registration.closed.addEventListener("abort", () => void registration.close().then(() => this.#registrations.delete(registration)));
+    const stop = new AbortController();
+    const ends = [options.signal, this.#context.closing.signal].map((signal) => onAbort(signal, () => stop.abort(signal!.reason)));
+    const leaders = this.#context.watcher.follow([`elections/${name}/`], () => this.leader(name, options), stop.signal);
     try {
-      await registration.start();
-      return registration;
-    } catch (error) {
-      await registration.close();
-      throw error;
+      for (;;) {
+        const { value: leader } = await this.#context.retaining(leaders.next());
+        if (leader?.fencingToken !== known?.fencingToken || leader?.value !== known?.value) {
+          yield (known = leader);
+        }
+      }
+    } finally {
+      ends.forEach((end) => end());
+      await leaders.return(undefined as never);
     }
   }
 
-  /** Returns the instances of a service that accept work. */
-  async instances(service: string, options: { signal?: AbortSignal } = {}): Promise<Instance[]> {
-    return (await this.#get<{ instances: Instance[] }>(`/v1/services/${segment(service)}`, options.signal)).instances;
+  /** Keeps an instance registered until the result or the client is closed. During an outage it returns, and registers later. */
+  async register(service: string, instance: InstanceOptions): Promise<Registration> {
+    if (this.#closed) {
+      throw new CoordinationError("the client is closed");
+    }
+
+    const registration: Registration = new Registration(this.#context, service, instance, () => this.#registrations.delete(registration));
+    this.#registrations.add(registration);
+    await registration.start();
+    return registration;
   }
 
-  /** Cancels all waits, releases all locks and removes all instances. */
-  async close(): Promise<void> {
-    this.#closed.abort(new CoordinationError("the client is closed"));
-    await Promise.all([...[...this.#sessions].map((one) => one.end()), ...[...this.#registrations].map((one) => one.close())]);
-    this.#transport.close();
+  /** Reads the instances of a service that accept work, with their effective weights. */
+  async instances(service: string, options: { signal?: AbortSignal } = {}): Promise<Instance[]> {
+    return (await this.#run(options.signal, (signal) => readService(this.#context, service, signal))).instances;
+  }
+
+  /** Returns the client's watched copy of a service. Only the first call for a name waits. During an outage, a new copy is empty. */
+  async discover(service: string, options: { signal?: AbortSignal } = {}): Promise<Service> {
+    if (!this.#services.has(service)) {
+      const first = await this.#run(options.signal, (signal) => readFirst(this.#context, service, signal));
+      this.#services.set(service, this.#services.get(service) ?? new Service(this.#context, service, first));
+    }
+
+    return this.#services.get(service)!;
+  }
+
+  /**
+   * Drains all instances, cancels all waits, and signals the work under all locks. It then waits up to `stopTimeoutMs` for their
+   * release. It releases no lock whose work may still run.
+   */
+  close(): Promise<void> {
+    return (this.#closed ??= this.#close());
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  #cancellable<T>(signal: AbortSignal | undefined, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    return withAny([signal, this.#closed.signal], work);
+  async #close(): Promise<void> {
+    // The last requests of an instance can still need locks.
+    await Promise.all([...this.#registrations].map((registration) => registration.close()));
+    this.#context.closing.abort(new CoordinationError("the client is closed"));
+    await this.#holds.close();
   }
 
-  #get<T>(path: string, signal: AbortSignal | undefined): Promise<T> {
-    return this.#cancellable(signal, (any) => this.#transport.call<T>({ method: "GET", path }, any));
-  }
-
-  /** Starts again at the end of the queue when the session is lost during the wait. */
-  #acquire(path: string, action: string, value: string, waitMs: number, options: AcquireOptions): Promise<Lock | null> {
-    const began = new Moment();
-    return this.#cancellable(options.signal, async (signal) => {
-      for (;;) {
-        const session = await Session.open(this.#transport, options.ttlMs ?? this.#ttlMs, signal);
-        this.#sessions.add(session);
-        try {
-          const response = await withAny([signal, session.signal], (any) =>
-            this.#wait(path, action, { lease_id: session.id, value }, () => waitMs - began.elapsedMs, any),
-          );
-          signal.throwIfAborted();
-          if (response && session.remainingMs > 0) {
-            return new Lock(this.#transport, session, path, response, () => this.#end(session));
-          }
-
-          await this.#end(session);
-          if (!response) {
-            return null;
-          }
-        } catch (error) {
-          const isLost = !signal.aborted && (session.signal.aborted || hasStatus(error, 404));
-          await this.#end(session);
-          if (!isLost) {
-            throw error;
-          }
-        }
-      }
-    });
-  }
-
-  /** Returns null if another session holds the lock when the time is up. */
-  async #wait(
-    path: string, action: string, fields: object, remainingMs: () => number, signal: AbortSignal,
-  ): Promise<HolderResponse | null> {
-    for (let wasUserRejected = false; ; ) {
-      try {
-        return await this.#transport.retry(() => {
-          const waitMs = Math.max(0, Math.min(remainingMs(), POLL_MS));
-          const body = { ...fields, wait: duration(waitMs), keep_position: waitMs > 0 };
-          return this.#transport.send<HolderResponse>({ method: "POST", path: `${path}/${action}`, body, waitMs, probe: path }, signal);
-        }, signal);
-      } catch (error) {
-        const isHeld = hasStatus(error, 409);
-        if (isHeld && remainingMs() <= 0) {
-          return null;
-        }
-
-        // A change of the users can outdate the sign-in of a long wait, so only a second 401 is definite.
-        const signsInAgain = hasStatus(error, 401) && !wasUserRejected;
-        wasUserRejected = hasStatus(error, 401);
-
-        // An outage ends the wait only when the time is up, or the session is lost.
-        if (!isHeld && !signsInAgain && !(error instanceof UnavailableError && remainingMs() > 0)) {
-          throw error;
-        }
-      }
-    }
-  }
-
-  async #end(session: Session): Promise<void> {
-    await session.end();
-    this.#sessions.delete(session);
+  #run<T>(signal: AbortSignal | undefined, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    return this.#context.retaining(withAny([signal, this.#context.closing.signal], call));
   }
 }
 
-function toHolder({ holder }: HolderResponse): Holder | null {
-  return holder ? { value: holder.value, fencingToken: BigInt(holder.fencing_token) } : null;
-}
-
-/** The value of a lock's key, which `coordctl locks` and the console show. */
-function describeProcess(): string {
-  return JSON.stringify({ host: hostname(), process: process.title, pid: process.pid, since: new Date().toISOString() });
+function checkWork(work: unknown): void {
+  if (typeof work !== "function") {
+    throw new TypeError("the second argument must be the work, as a function; options follow it");
+  }
 }

@@ -21,6 +21,19 @@ export class RefusedError extends CoordinationError {
   }
 }
 
-export function hasStatus(error: unknown, status: number): boolean {
-  return error instanceof RefusedError && error.status === status;
+/** The lock may have another holder. */
+export class LockLostError extends CoordinationError {
+  override name = "LockLostError";
+}
+
+export function hasStatus(error: unknown, ...statuses: number[]): boolean {
+  return error instanceof RefusedError && statuses.includes(error.status);
+}
+
+/** Reports a problem that no call can throw. */
+export type Warn = (message: string, cause?: unknown) => void;
+
+/** Handles the failure of a step whose result is optional. */
+export function ignore(): undefined {
+  return undefined;
 }

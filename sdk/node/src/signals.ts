@@ -1,15 +1,104 @@
-/**
- * Runs work with a signal that aborts with the first of several others. Unlike AbortSignal.any, it leaves nothing attached to
- * long-lived signals.
- */
-export async function withAny<T>(signals: (AbortSignal | undefined)[], work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+import { setMaxListeners } from "node:events";
+import { after } from "./time.js";
+
+/** Adding a listener to a signal takes linear time, so all waits for one signal share one. */
+const listeners = new WeakMap<AbortSignal, Set<() => void>>();
+
+/** Creates a controller for any number of listeners. */
+export function createController(): AbortController {
+  const controller = new AbortController();
+  setMaxListeners(Infinity, controller.signal);
+  return controller;
+}
+
+/** Calls back at the abort, or now if that has happened. Returns a function that unsubscribes. */
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
+  if (signal?.aborted) {
+    callback();
+  } else if (signal && !listeners.has(signal)) {
+    listeners.set(signal, new Set());
+    signal.addEventListener("abort", () => listeners.get(signal)!.forEach((listener) => listener()), { once: true });
+  }
+
+  const all = signal && listeners.get(signal)?.add(callback);
+  return () => void all?.delete(callback);
+}
+
+/** Runs work with a signal that aborts with the first of several others, or with `timedOut` after a time. */
+export async function withAny<T>(
+  signals: (AbortSignal | undefined)[], work: (signal: AbortSignal) => Promise<T>, timeoutMs = Infinity,
+): Promise<T> {
   signals.forEach((signal) => signal?.throwIfAborted());
-  const any = new AbortController();
-  const abort = () => any.abort(signals.find((signal) => signal?.aborted)?.reason);
-  signals.forEach((signal) => signal?.addEventListener("abort", abort));
+  const any = createController();
+  const ends = [...signals.map((signal) => onAbort(signal, () => any.abort(signal!.reason))), after(timeoutMs, () => any.abort(timedOut))];
   try {
     return await work(any.signal);
   } finally {
-    signals.forEach((signal) => signal?.removeEventListener("abort", abort));
+    ends.forEach((end) => end());
+  }
+}
+
+export const timedOut = new Error("the time is up");
+
+/** A condition variable. */
+export class Condition {
+  readonly #waiters = new Set<() => void>();
+
+  notify(): void {
+    this.#waiters.forEach((check) => check());
+  }
+
+  /** Returns true when a notification finds the predicate true, and false after the timeout. Rejects with the signal's reason. */
+  async until(isTrue: () => boolean, signal?: AbortSignal, timeoutMs = Infinity): Promise<boolean> {
+    signal?.throwIfAborted();
+    if (isTrue()) {
+      return true;
+    }
+
+    const ends: (() => void)[] = [];
+    try {
+      return await new Promise<boolean>((resolve, reject) => {
+        const check = () => void (isTrue() && resolve(true));
+        this.#waiters.add(check);
+        ends.push(() => this.#waiters.delete(check), onAbort(signal, () => reject(signal!.reason)), after(timeoutMs, () => resolve(false)));
+      });
+    } finally {
+      ends.forEach((end) => end());
+    }
+  }
+}
+
+/** Limits the number of concurrent steps, and starts them in FIFO order. */
+export class Semaphore {
+  readonly #waiters = new Set<() => void>();
+  #free: number;
+
+  constructor(count: number) {
+    this.#free = count;
+  }
+
+  async run<T>(step: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    signal?.throwIfAborted();
+    if (this.#free > 0) {
+      this.#free--;
+    } else {
+      let unsubscribe: () => void;
+      await new Promise<void>((resolve, reject) => {
+        this.#waiters.add(resolve);
+        unsubscribe = onAbort(signal, () => void (this.#waiters.delete(resolve) && reject(signal!.reason)));
+      }).finally(() => unsubscribe());
+    }
+
+    try {
+      return await step();
+    } finally {
+      const [next] = this.#waiters;
+      if (next) {
+        this.#waiters.delete(next);
+        next();
+      } else {
+        this.#free++;
+      }
+    }
   }
 }

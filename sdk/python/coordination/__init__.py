@@ -1,12 +1,15 @@
-"""Locks, leader elections and service registration for a Coordination cluster."""
+"""Locks, leader elections, service registration and discovery for a Coordination cluster."""
 
+from ._async_client import AsyncClient
 from ._cancellation import Cancellation
-from ._client import Client, Holder
-from ._errors import CancelledError, CoordinationError, RefusedError, UnavailableError
-from ._lock import Lock
-from ._registration import Instance, Registration
+from ._client import Client
+from ._errors import CancelledError, CoordinationError, LockLostError, RefusedError, UnavailableError
+from ._lock import AsyncLock, Lock
+from ._recipes.discovery import Instance, Service
+from ._recipes.leader import Holder
+from ._registration import AsyncRegistration, Registration
 
 __all__ = [
-    "Cancellation", "CancelledError", "Client", "CoordinationError", "Holder", "Instance", "Lock", "RefusedError", "Registration",
-    "UnavailableError",
+    "AsyncClient", "AsyncLock", "AsyncRegistration", "Cancellation", "CancelledError", "Client", "CoordinationError", "Holder", "Instance",
+    "Lock", "LockLostError", "RefusedError", "Registration", "Service", "UnavailableError",
 ]

@@ -1,7 +1,6 @@
 import logging
 import threading
-from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from collections.abc import Callable
 
 from ._errors import CancelledError
 
@@ -53,13 +52,3 @@ class Cancellation:
                 self._callbacks.pop(key, None)
 
         return unsubscribe
-
-
-@contextmanager
-def any_of(*sources: Cancellation | None) -> Iterator[Cancellation]:
-    """Provides a cancellation that follows the first of several others."""
-    linked = Cancellation()
-    with ExitStack() as subscriptions:
-        for source in filter(None, sources):
-            subscriptions.callback(source.subscribe(linked.cancel))
-        yield linked

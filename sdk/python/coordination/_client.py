@@ -1,215 +1,166 @@
-import dataclasses
-import json
-import math
-import os
-import socket
-import ssl
-import sys
-import uuid
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
-from datetime import datetime, timezone
-from functools import partial
+import inspect
+import threading
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from typing import TypeVar
 
-from ._async import acquire_in_thread
-from ._cancellation import Cancellation, any_of
-from ._errors import CancelledError, RefusedError, UnavailableError
-from ._lock import Lock, next_holder
-from ._registration import Instance, Registration
-from ._session import Session
-from ._time import duration, now
-from ._transport import POLL_SECONDS, Json, Request, Transport, segment
+from ._base import BaseClient
+from ._cancellation import Cancellation
+from ._core import is_alone
+from ._errors import CancelledError
+from ._lock import Lock, is_on_event_loop
+from ._pending import Pending
+from ._recipes.discovery import Instance, Service, read_service
+from ._recipes.leader import Holder, find_leader, next_leader
+from ._recipes.position import Position
+from ._registration import Registration
+from ._thread import Call
+
+T = TypeVar("T")
 
 
-@dataclasses.dataclass(frozen=True)
-class Holder:
-    """The leader of an election."""
+class Client(BaseClient):
+    """A client of a cluster for threads. All its locks, leaderships and registrations share one session and one thread. Thread-safe."""
 
-    value: str
-    fencing_token: int
+    def with_lock(
+        self, name: str, work: Callable[[Lock], T], *, ttl: float | None = None, lock_delay: float = 0, cancel: Cancellation | None = None,
+    ) -> T:
+        """Runs work under a lock, and releases it when the work has ended. Raises a LockLostError if it was lost before that."""
+        with self.lock(name, ttl=ttl, lock_delay=lock_delay, cancel=cancel) as lock, _stopping(lock, cancel):
+            lock._check_can_start()
+            result = _run(work, lock)
+            lock._check_held()
+            return result
 
+    def lock(self, name: str, *, ttl: float | None = None, lock_delay: float = 0, cancel: Cancellation | None = None) -> Lock:
+        """Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl.
 
-class Client:
-    """A client of a cluster. Thread-safe. All times are in seconds.
-
-    Each lock, leadership and registration has its own session, and ending that session releases it. So no delayed request can acquire a
-    lock again, and a cancelled wait leaves nothing behind.
-    """
-
-    def __init__(
-        self, endpoints: Sequence[str], *, user: str | None = None, password: str = "", tls: ssl.SSLContext | None = None,
-        ttl: float = 15.0, attempt_timeout: float = 3.0, request_timeout: float = 10.0,
-    ) -> None:
-        """Sends no request.
-
-        :param endpoints: The client URLs of the members, such as `http://127.0.0.1:2379`, in the order of preference. One string can
-            have several, with commas.
-        :param user: The user, if the cluster has users. The default is that of an endpoint such as `https://alice:secret@host`, or of the
-            client certificate.
-        :param tls: The CA to trust, and the client certificate. The default is the CA of an endpoint with `#ca=...`.
-        :param ttl: The time after which the locks and instances of a crashed process are removed.
-        :param attempt_timeout: The time for one member to respond before the next one is tried.
-        :param request_timeout: The time for which a request is retried before it fails with an UnavailableError.
+        :param lock_delay: The time for which the lock stays unavailable if this holder is lost without releasing it.
         """
-        self._transport = Transport(endpoints, user, password, tls, attempt_timeout, request_timeout)
-        self._ttl = ttl
-        self._closed = Cancellation()
-        self._sessions: set[Session] = set()
-        self._registrations: set[Registration] = set()
+        return self._wrap(self._lock(name, ttl, lock_delay).wait(cancel))
 
-    def lock(self, name: str, *, ttl: float | None = None, cancel: Cancellation | None = None) -> Lock:
-        """Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl."""
-        lock = self.try_lock(name, wait=math.inf, ttl=ttl, cancel=cancel)
-        assert lock is not None
-        return lock
+    def lock_async(self, name: str, *, ttl: float | None = None) -> Pending[Lock]:
+        """Like `lock`, for asyncio. `AsyncClient` has all methods in this form."""
+        return Pending(self._wrap_async(self._lock(name, ttl, 0)))
 
-    async def lock_async(self, name: str, *, ttl: float | None = None) -> Lock:
-        """Like `lock`, for asyncio. A cancelled task leaves the queue."""
-        return await acquire_in_thread(lambda cancel: self.lock(name, ttl=ttl, cancel=cancel))
-
-    def try_lock(self, name: str, *, wait: float = 0.0, ttl: float | None = None, cancel: Cancellation | None = None) -> Lock | None:
+    def try_lock(
+        self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0, cancel: Cancellation | None = None,
+    ) -> Lock | None:
         """Acquires the lock if it becomes available in time. Returns None if another process still holds it."""
-        path = f"/v1/locks/{segment(name)}"
+        position = self._lock(name, ttl, lock_delay, wait).wait(cancel)
+        return self._wrap(position) if position else None
 
-        # A failed try needs no session, so it writes nothing.
-        if wait <= 0 and "holder" in self._call(Request("GET", path), cancel):
-            return None
-        return self._acquire(path, "acquire", _describe_process(), now() + wait, ttl, cancel)
+    def run_as_leader(
+        self, name: str, work: Callable[[Lock], object], *, value: str | None = None, ttl: float | None = None, priority: int = 0,
+        registration: Registration | None = None, cancel: Cancellation | None = None,
+    ) -> None:
+        """Runs work on this thread whenever this process leads, and resigns when it has ended. The work must end when `is_lost` is true.
 
-    def campaign(self, name: str, value: str, *, ttl: float | None = None, cancel: Cancellation | None = None) -> Lock:
-        """Waits in FIFO order until this process leads. Others see the value. The election is `elections/NAME` in etcdctl."""
-        leadership = self._acquire(f"/v1/elections/{segment(name)}", "campaign", value, math.inf, ttl, cancel)
-        assert leadership is not None
-        return leadership
+        Work that was signalled or has failed starts again with the next leadership. The call returns when the work returns by itself, at
+        the cancellation, or when the client closes.
 
-    async def campaign_async(self, name: str, value: str, *, ttl: float | None = None) -> Lock:
-        """Like `campaign`, for asyncio. A cancelled task is no longer a candidate."""
-        return await acquire_in_thread(lambda cancel: self.campaign(name, value, ttl=ttl, cancel=cancel))
+        :param value: What others see of the leader. The default is the id of the instance, or the host and process.
+        :param registration: An instance that announces each leadership. It is a candidate only while it is registered and not draining.
+        """
+        with suppress(CancelledError):
+            core, candidacy = self._core, self._create_candidacy(name, work, value, ttl, priority, registration)
+            while not candidacy.is_over:
+                with self._wrap(core.hold(candidacy.win).wait(cancel)) as leadership, _stopping(leadership, cancel):
+                    try:
+                        if not candidacy.is_work_done and not leadership.is_lost:
+                            _run(work, leadership)
+                            candidacy.is_work_done = not leadership.is_lost
+                        if registration:
+                            leadership.wait_lost()
+                    except Exception as error:
+                        if not (isinstance(error, CancelledError) and leadership.is_lost):
+                            candidacy.report_failure()
+
+    def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0, cancel: Cancellation | None = None) -> Lock:
+        """Waits until this process leads. Others see the value. The election is `elections/NAME` in etcdctl.
+
+        :param priority: Of the waiting candidates, the one with the highest priority leads next.
+        """
+        return self._wrap(self._campaign(name, value, ttl, priority).wait(cancel))
+
+    def campaign_async(self, name: str, value: str, *, ttl: float | None = None) -> Pending[Lock]:
+        """Like `campaign`, for asyncio."""
+        return Pending(self._wrap_async(self._campaign(name, value, ttl, 0)))
 
     def leader(self, name: str, *, cancel: Cancellation | None = None) -> Holder | None:
         """Returns the leader of an election, or None."""
-        return _to_holder(self._call(Request("GET", f"/v1/elections/{segment(name)}"), cancel))
+        return self._core.call(lambda context: find_leader(context, name)).wait(cancel)
 
     def observe(self, name: str, *, cancel: Cancellation | None = None) -> Iterator[Holder | None]:
         """Yields the leader (or None), and then each change. It waits through outages, and can skip a leader that is quickly replaced."""
-        known = leader = self.leader(name, cancel=cancel)
-        yield known
+        known = self.leader(name, cancel=cancel)
         while True:
-            with suppress(UnavailableError):
-                leader = _to_holder(self._call(next_holder(f"/v1/elections/{segment(name)}", known.fencing_token if known else 0), cancel))
-            if leader != known:
-                known = leader
-                yield known
+            yield known
+            known = self._core.call(lambda context: next_leader(context, name, known)).wait(cancel)
 
     def register(
         self, service: str, *, address: str, port: int = 0, id: str | None = None, ports: Mapping[str, int] | None = None,
         tags: Sequence[str] = (), metadata: Mapping[str, str] | None = None, zone: str = "", version: str = "", weight: int = 100,
+        drain: float = 0.5, drain_timeout: float = 15.0,
     ) -> Registration:
-        """Registers an instance until the result or the client is closed. The default id is the host name with a random suffix."""
-        id = f"{socket.gethostname()}-{uuid.uuid4().hex[:8]}" if id is None else id
-        fields = {
-            "address": address, "port": port, "ports": dict(ports or {}), "tags": [tags] if isinstance(tags, str) else list(tags),
-            "metadata": dict(metadata or {}), "zone": zone, "version": version, "weight": weight,
-        }
-        path = f"/v1/services/{segment(service)}/instances/{segment(id)}"
-        registration = Registration(self._transport, path, id, fields, self._ttl, self._closed, self._registrations.discard)
-        self._registrations.add(registration)
+        """Keeps an instance registered until the result or the client is closed. During an outage it returns, and registers later.
 
-        # A concurrent close may have missed it.
-        if self._closed.is_cancelled:
-            registration.close()
-            self._closed.check()
-        return registration
+        :param id: The default is the host name with a random suffix.
+        :param drain: The time for which a closing instance stays registered as draining, for callers without a proxy.
+        :param drain_timeout: The longest wait after that for the last requests of the proxies.
+        """
+        instance = self._create_instance(
+            service, id, drain, drain_timeout, ports, tags, metadata, address=address, port=port, zone=zone, version=version, weight=weight)
+        self._core.register(instance).wait()
+        return Registration(self._core.loop, instance)
 
     def instances(self, service: str, *, cancel: Cancellation | None = None) -> list[Instance]:
-        """Returns the instances of a service that accept work."""
-        found = self._call(Request("GET", f"/v1/services/{segment(service)}"), cancel)["instances"]
-        return [Instance(*(one[field.name] for field in dataclasses.fields(Instance))) for one in found]
+        """Reads the instances of a service that accept work, with their effective weights."""
+        return self._core.call(lambda context: read_service(context, service)).wait(cancel).instances
+
+    def discover(self, service: str, *, cancel: Cancellation | None = None) -> Service:
+        """Returns the client's watched copy of a service. Only the first call for a name waits. During an outage, a new copy is empty."""
+        return self._services.get(service) or self._discover(service).wait(cancel)
 
     def close(self) -> None:
-        """Cancels all waits, releases all locks and removes all instances."""
-        self._closed.cancel()
-        sessions = self._sessions.copy()
-        for session in sessions:
-            session.stop()
-        for registration in self._registrations.copy():
-            registration.close()
-        for session in sessions:
-            self._end(session)
-        self._transport.close()
+        """Drains all instances, cancels all waits, and signals the work under all locks. A signal handler can call it.
+
+        It then waits up to `stop_timeout` for other threads to release their locks. It releases no lock whose work may still run.
+        """
+        self._close(is_caller_done=False)
 
     def __enter__(self) -> "Client":
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.close()
+        self._close(is_caller_done=not is_on_event_loop())
 
-    def _call(self, request: Request, cancel: Cancellation | None) -> Json:
-        with any_of(cancel, self._closed) as cancelled:
-            return self._transport.call(request, cancelled)
+    def _close(self, is_caller_done: bool) -> None:
+        self._is_closed, caller = True, threading.current_thread()
+        with suppress(CancelledError):
+            self._core.close(caller, lambda: is_caller_done and is_alone(caller)).wait()
 
-    def _acquire(self, path: str, action: str, value: str, deadline: float, ttl: float | None, cancel: Cancellation | None) -> Lock | None:
-        """Starts again at the end of the queue when the session is lost during the wait."""
-        with any_of(cancel, self._closed) as cancelled:
-            while True:
-                session = Session(self._transport, self._ttl if ttl is None else ttl, cancelled)
-                lock = None
-                try:
-                    self._sessions.add(session)
-                    with any_of(cancelled, session.lost) as ended:
-                        holder = self._wait(path, action, {"lease_id": session.id, "value": value}, deadline, ended)
-                    cancelled.check()
-                    if holder is None:
-                        return None
-                    if session.remaining() > 0:
-                        lock = Lock(self._transport, session, path, holder, partial(self._end, session))
-                        return lock
-                except CancelledError:
-                    cancelled.check()
-                except RefusedError as refusal:
-                    if refusal.status != 404:
-                        raise
-                finally:
-                    if lock is None:
-                        self._end(session)
+    def _wrap(self, position: Position | None) -> Lock:
+        assert position is not None
+        return Lock(self._core.loop, position)
 
-    def _wait(self, path: str, action: str, fields: Json, deadline: float, cancel: Cancellation) -> Json | None:
-        """Returns None if another session holds the lock when the time is up."""
-        def attempt() -> Json:
-            wait = max(0.0, min(deadline - now(), POLL_SECONDS))
-            body = {**fields, "wait": duration(wait), "keep_position": wait > 0}
-            holder: Json = self._transport.send(Request("POST", f"{path}/{action}", body, wait, probe=path), cancel)["holder"]
-            return holder
-
-        status = None
-        while True:
-            try:
-                return self._transport.retry(attempt, cancel)
-            except RefusedError as refusal:
-                # A change of the users can outdate the sign-in of a long wait, so only a second 401 is definite.
-                earlier, status = status, refusal.status
-                if status == 401 and earlier != 401:
-                    continue
-                if status != 409:
-                    raise
-                if now() >= deadline:
-                    return None
-            except UnavailableError:
-                # An outage ends the wait only when the time is up, or the session is lost.
-                if now() >= deadline:
-                    raise
-
-    def _end(self, session: Session) -> None:
-        session.end()
-        self._sessions.discard(session)
+    async def _wrap_async(self, call: Call[Position | None]) -> Lock:
+        return self._wrap(await call.wait_async())
 
 
-def _to_holder(response: Json) -> Holder | None:
-    holder = response.get("holder")
-    return Holder(holder["value"], int(holder["fencing_token"])) if holder else None
+def _run(work: Callable[[Lock], T], lock: Lock) -> T:
+    result = work(lock)
+    if inspect.iscoroutine(result):
+        result.close()
+        raise TypeError("the work is a coroutine, which would run after the release; use AsyncClient")
+    return result
 
 
-def _describe_process() -> str:
-    """Returns the value of a lock's key, which `coordctl locks` and the console show."""
-    since = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-    return json.dumps({"host": socket.gethostname(), "process": os.path.basename(sys.argv[0]), "pid": os.getpid(), "since": since})
+@contextmanager
+def _stopping(lock: Lock, cancel: Cancellation | None) -> Iterator[None]:
+    unsubscribe = cancel.subscribe(lock._stop) if cancel else None
+    try:
+        yield
+    finally:
+        if unsubscribe:
+            unsubscribe()

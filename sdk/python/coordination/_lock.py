@@ -1,58 +1,149 @@
+import asyncio
+import inspect
+import threading
 from collections.abc import Callable
+from contextlib import suppress
 
-from ._session import Session
-from ._time import duration
-from ._transport import WATCH_SECONDS, Json, Request, Transport
-
-
-def next_holder(path: str, fencing_token: int) -> Request:
-    """Returns the request that waits until a lock or election has another holder."""
-    return Request("GET", f"{path}?fencing_token={fencing_token}&wait={duration(WATCH_SECONDS)}", wait=WATCH_SECONDS, probe=path)
+from ._cancellation import Cancellation
+from ._errors import CancelledError, LockLostError
+from ._recipes.position import Position
+from ._tasks import settle
+from ._thread import Call, Loop, post, start
 
 
-class Lock:
+class BaseLock:
     """A held lock, or a leadership. Thread-safe.
 
-    While `is_lost` is false, no other process holds it, unless an operator has just removed it.
+    While `is_lost` is false, no other process holds it, unless an operator has just removed it. A forked child does not hold it.
     """
 
-    def __init__(self, transport: Transport, session: Session, path: str, holder: Json, release: Callable[[], None]) -> None:
+    def __init__(self, loop: Loop, position: Position) -> None:
         #: Greater than the tokens of all earlier holders. Send it to the protected resource, which rejects smaller ones.
-        self.fencing_token = int(holder["fencing_token"])
+        self.fencing_token = position.ticket.token
         #: The holder's key in the store.
-        self.key: str = holder["key"]
-        self._transport, self._session, self._path, self._release = transport, session, path, release
-        session.repeat(self._watch)
+        self.key = position.ticket.key
+        self._loop, self._position = loop, position
 
     @property
     def is_lost(self) -> bool:
-        """Whether the lock may be lost, or is released."""
-        return self.remaining == 0
+        """Whether the work must stop: the lock may be lost, it is released, or the client closes."""
+        return self.remaining == 0 or self._position.stopped.is_cancelled
 
     @property
     def remaining(self) -> float:
         """The seconds for which the lock lasts without another renewal."""
-        return self._session.remaining()
+        return 0.0 if self._loop.is_inherited else self._position.remaining()
+
+    @property
+    def is_handover_requested(self) -> bool:
+        """Whether an operator hands this leadership over. Stop the work, and release it. `run_as_leader` does that itself."""
+        return self._position.is_handover_requested
+
+    def _check_held(self) -> None:
+        if self._position.loss or not (self.remaining or self._position.leaving):
+            raise LockLostError(self._position.loss or f"this process no longer holds {self.key}")
+
+    def _check_can_start(self) -> None:
+        self._check_held()
+        self._position.stopped.check()
+
+    def _stop(self) -> None:
+        self._loop.post(self._position.stop)
+
+    async def _release_async(self) -> None:
+        with suppress(CancelledError):
+            await Call(self._loop, self._position.leave).wait_async()
+
+
+class Lock(BaseLock):
+    """A lock or leadership of a `Client`."""
+
+    _callbacks: Cancellation | None = None
 
     def wait_lost(self, timeout: float | None = None) -> bool:
-        """Waits until the lock may be lost, or is released. Returns False if it is still held after the timeout."""
-        return self._session.lost.wait(timeout) or self.is_lost
+        """Waits until the work must stop. Returns False if it can continue after the timeout."""
+        return self.is_lost or self._position.stopped.wait(timeout) or self.is_lost
 
     def on_lost(self, callback: Callable[[], object]) -> None:
         """Calls back once, on any thread, when the lock may be lost. A release is no loss. To end the process, call `os._exit`."""
-        self._session.on_lost(callback)
+        if self._loop.is_inherited or self._position.loss:
+            callback()
+            return
+        if (callbacks := self._callbacks) is None:
+            # A callback can block, or release the lock, so it must not run on the client's thread.
+            callbacks = self._callbacks = Cancellation()
+            notifier = threading.Thread(target=callbacks.cancel, name="coordination-lost", daemon=True)
+            self._position.lost.subscribe(lambda: start(notifier))
+        callbacks.subscribe(callback)
 
     def release(self) -> None:
-        """Releases the lock, or resigns. Call it also after a loss. It never fails: without a response, the lock expires."""
-        self._release()
+        """Releases the lock, or resigns. Call it also after a loss. It never fails: without a response, the lock expires.
+
+        On the thread of an event loop, it only begins the release.
+        """
+        if is_on_event_loop():
+            if self._loop.post(self._position.leave):
+                self._position.stopped.cancel()
+            return
+        with suppress(CancelledError):
+            Call(self._loop, self._position.leave).wait()
 
     def __enter__(self) -> "Lock":
+        self._position.is_scoped, self._position.owner = True, threading.current_thread()
         return self
 
     def __exit__(self, *_: object) -> None:
         self.release()
 
-    def _watch(self) -> None:
-        holder = self._transport.send(next_holder(self._path, self.fencing_token), self._session.lost).get("holder")
-        if not holder or (holder["key"], int(holder["fencing_token"])) != (self.key, self.fencing_token):
-            self._session.lost.cancel()
+    async def __aenter__(self) -> "Lock":
+        return self.__enter__()
+
+    async def __aexit__(self, *_: object) -> None:
+        await self._release_async()
+
+
+class AsyncLock(BaseLock):
+    """A lock or leadership of an `AsyncClient`."""
+
+    async def wait_lost(self, timeout: float | None = None) -> bool:
+        """Waits until the work must stop. Returns False if it can continue after the timeout."""
+        if not self.is_lost:
+            stopped: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+            unsubscribe = self._subscribe(self._position.stopped, lambda: settle(stopped, None))
+            try:
+                await asyncio.wait([stopped], timeout=timeout)
+            finally:
+                unsubscribe()
+        return self.is_lost
+
+    def on_lost(self, callback: Callable[[], object]) -> None:
+        """Calls back once, on the current event loop, when the lock may be lost. A release is no loss."""
+        if inspect.iscoroutinefunction(callback):
+            raise TypeError("on_lost needs a plain function; in a task, await wait_lost instead")
+        if self._loop.is_inherited:
+            callback()
+        else:
+            self._subscribe(self._position.lost, callback)
+
+    async def release(self) -> None:
+        """Releases the lock, or resigns. Call it also after a loss. It never fails, and continues if the task is cancelled."""
+        await self._release_async()
+
+    async def __aenter__(self) -> "AsyncLock":
+        self._position.is_scoped = True
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.release()
+
+    @staticmethod
+    def _subscribe(signal: Cancellation, callback: Callable[[], object]) -> Callable[[], object]:
+        loop = asyncio.get_running_loop()
+        return signal.subscribe(lambda: post(loop, callback))
+
+
+def is_on_event_loop() -> bool:
+    try:
+        return asyncio.get_running_loop() is not None
+    except RuntimeError:
+        return False

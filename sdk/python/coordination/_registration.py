@@ -1,47 +1,44 @@
-import threading
-from collections.abc import Callable
-from dataclasses import dataclass
+from contextlib import suppress
 
-from ._cancellation import Cancellation, any_of
-from ._errors import CoordinationError, RefusedError
-from ._session import Session
-from ._time import backoff
-from ._transport import Json, Request, Transport
+from ._errors import CancelledError
+from ._lock import BaseLock
+from ._recipes.registration import KeptInstance
+from ._thread import Call, Loop
 
 
-@dataclass(frozen=True)
-class Instance:
-    """An instance of a service in the registry."""
+class BaseRegistration:
+    """An instance that the client keeps in the registry. It belongs to the process that has registered it, not to its forks."""
 
-    id: str
-    address: str
-    port: int
-    ports: dict[str, int]
-    tags: list[str]
-    metadata: dict[str, str]
-    zone: str
-    version: str
-    weight: int
+    def __init__(self, loop: Loop, instance: KeptInstance) -> None:
+        self.id = instance.id
+        self._loop, self._instance = loop, instance
+
+    @property
+    def is_registered(self) -> bool:
+        """Whether the instance is in the registry, as far as this process knows."""
+        return not self._loop.is_inherited and self._instance.is_registered
+
+    def _get_instance(self, loop: Loop) -> KeptInstance:
+        if loop is not self._loop:
+            raise ValueError("the registration and the leadership must belong to the same client and process")
+        return self._instance
+
+    def _announce(self, leadership: BaseLock) -> Call[None]:
+        instance = self._get_instance(leadership._loop)
+        return Call(self._loop, lambda: instance.announce(leadership._position))
 
 
-class Registration:
-    """Keeps an instance in the registry. It registers the instance again when its session was lost or its key was deleted."""
+class Registration(BaseRegistration):
+    """A registration of a `Client`."""
 
-    def __init__(
-        self, transport: Transport, path: str, id: str, fields: Json, ttl: float, cancel: Cancellation,
-        on_closed: Callable[["Registration"], None],
-    ) -> None:
-        self.id = id
-        self._transport, self._path, self._fields, self._ttl, self._on_closed = transport, path, fields, ttl, on_closed
-        self._closed = Cancellation()
-        self._keeper = threading.Thread(target=self._keep, args=[self._register(cancel)], name=f"coordination-{id}", daemon=True)
-        self._keeper.start()
+    def announce(self, leadership: BaseLock) -> None:
+        """Makes this instance the leader of its service, until the leader's work must stop."""
+        self._announce(leadership).wait()
 
     def close(self) -> None:
-        """Removes the instance. It never fails: without a response, the instance expires."""
-        self._closed.cancel()
-        self._keeper.join()
-        self._on_closed(self)
+        """Drains and removes the instance. Stop serving requests afterwards. It never fails: without a response, the instance expires."""
+        with suppress(CancelledError):
+            Call(self._loop, self._instance.close).wait()
 
     def __enter__(self) -> "Registration":
         return self
@@ -49,47 +46,21 @@ class Registration:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _register(self, cancel: Cancellation, draining: bool = False) -> Session:
-        session = Session(self._transport, self._ttl, cancel)
-        try:
-            self._transport.call(Request("PUT", self._path, {**self._fields, "lease_id": session.id}), cancel)
-            if draining:
-                self._transport.call(Request("POST", f"{self._path}/drain", {}), cancel)
-        except BaseException:
-            session.end()
-            raise
-        return session
 
-    def _keep(self, session: Session) -> None:
-        failures = 0
-        while not self._closed.is_cancelled:
-            try:
-                if session.lost.is_cancelled:
-                    present = self._find(self._closed) or {}
-                    if present.get("lease_id", "0") not in ("0", session.id):
-                        # A successor has the id.
-                        self._closed.wait(session.ttl / 3)
-                        continue
-                    # The old lease may still have the instance. Replacing it first leaves no gap; the lease then expires.
-                    session = self._register(self._closed, present.get("draining", False))
-                self._check(session)
-                failures = 0
-            except CoordinationError:
-                # The instance returns when a member accepts it again.
-                self._closed.wait(backoff(failures))
-                failures += 1
-        session.end()
+class AsyncRegistration(BaseRegistration):
+    """A registration of an `AsyncClient`."""
 
-    def _check(self, session: Session) -> None:
-        with any_of(self._closed, session.lost) as cancel:
-            cancel.wait(session.ttl / 3)
-            if self._find(cancel) is None:
-                session.lost.cancel()
+    async def announce(self, leadership: BaseLock) -> None:
+        """See `Registration.announce`."""
+        await self._announce(leadership).wait_async()
 
-    def _find(self, cancel: Cancellation) -> Json | None:
-        try:
-            instance: Json = self._transport.send(Request("GET", self._path), cancel)["instance"]
-            return instance
-        except RefusedError as refusal:
-            # An instance that cannot be read exists, and has no known owner.
-            return None if refusal.status == 404 else {}
+    async def close(self) -> None:
+        """See `Registration.close`."""
+        with suppress(CancelledError):
+            await Call(self._loop, self._instance.close).wait_async()
+
+    async def __aenter__(self) -> "AsyncRegistration":
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()

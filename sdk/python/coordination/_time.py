@@ -1,6 +1,9 @@
+import math
 import random
 import sys
 import time
+
+TTL_MAX = 30 * 24 * 3600
 
 
 def now() -> float:
@@ -18,3 +21,9 @@ def backoff(failures: int) -> float:
 def duration(seconds: float) -> str:
     """Formats a time for the API."""
     return f"{max(0.0, seconds):.3f}s"
+
+
+def check_seconds(name: str, value: float, least: float = 0, most: float = math.inf) -> float:
+    if not isinstance(value, (int, float)) or not least <= value <= most:
+        raise ValueError(f"{name} is {value!r}; give a number of seconds from {least} to {most}")
+    return value

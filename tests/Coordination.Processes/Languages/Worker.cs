@@ -37,6 +37,7 @@ public sealed class Worker : IAsyncDisposable
         Language = language;
         _process = Process.Start(new ProcessStartInfo(words[0], [.. words[1..], JsonSerializer.Serialize(settings, Json)])
         {
+            Environment = { ["COORDINATION_SESSION_DIRECTORY"] = settings.SessionDirectory },
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -79,6 +80,13 @@ public sealed class Worker : IAsyncDisposable
 
     /// <summary>Returns the milliseconds for which a lock lasts without a renewal; 0 if it is lost.</summary>
     public async Task<int> GetRemainingAsync(string id) => int.Parse(await RunAsync("remaining", id), CultureInfo.InvariantCulture);
+
+    public int CountThreads() => Directory.GetDirectories($"/proc/{_process.Id}/task").Length;
+
+    /// <summary>Returns the number of its TCP connections over IPv4.</summary>
+    public int CountConnections() => File.ReadLines("/proc/net/tcp")
+        .Select(static line => $"socket:[{line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[9]}]")
+        .Intersect(new DirectoryInfo($"/proc/{_process.Id}/fd").EnumerateFileSystemInfos().Select(static file => file.LinkTarget)).Count();
 
     public void Send(int signal) => Signal.Send(_process.Id, signal);
 

@@ -1,5 +1,6 @@
 using Coordination.Processes.Languages;
 using Coordination.Recipes.Tests.Locks;
+using Coordination.Recipes.Tests.Servers;
 
 namespace Coordination.Recipes.Tests.Languages;
 
@@ -17,6 +18,44 @@ public sealed partial class ContractTests
             var afterwards = await Task.WhenAll(workers.Select(worker => HoldAndWaitAsync(worker, $"{signal}-{worker}")));
             await BreakAsync(signal, [0], () => Task.WhenAll(afterwards.Select(static check => check())));
         });
+
+    /// <summary>There are enough workers that some of their sessions use the first member.</summary>
+    [Theory, InlineData(BalancerMode.Tcp), InlineData(BalancerMode.Http)]
+    [Trait("Tier", "Long")]
+    public async Task Holders_and_waiters_outlive_a_frozen_member_behind_a_balancer(BalancerMode mode)
+    {
+        await using var balancer = await Balancer.Start(cluster.Servers, mode);
+        var settings = new WorkerSettings([balancer.Url]);
+        List<Worker> workers = [.. Enumerable.Range(0, 8).Select(at => new Worker(at < 4 ? Language.Node : Language.Python, settings))];
+        try
+        {
+            List<Func<Task>> afterwards = [];
+            foreach (var worker in workers)
+            {
+                afterwards.Add(await HoldAndWaitAsync(worker, $"{mode}-{afterwards.Count}"));
+            }
+
+            await BreakAsync(Signal.Stop, [0], () => Task.WhenAll(afterwards.Select(static check => check())));
+        }
+        finally
+        {
+            await Task.WhenAll(workers.Select(static worker => worker.DisposeAsync().AsTask()));
+        }
+    }
+
+    [Theory, MemberData(nameof(Scripts))]
+    public async Task An_instance_that_starts_during_an_outage_is_registered_later(Language language)
+    {
+        await using var server = new ServerCluster(ServerCommand.Coordinator, size: 1);
+        await using var worker = new Worker(language, new WorkerSettings(server.Urls, Timeout: 1, AttemptTimeout: 1));
+
+        Assert.Equal("", await worker.RunAsync("register", "early", "host"));
+        Assert.Equal("", await worker.RunAsync("announced", "early"));
+        await server.StartAll(Cancelled);
+
+        await Eventually.Equal("host:80", () => worker.RunAsync("instances", "early"));
+        await Eventually.Equal("one", () => worker.RunAsync("pick", "early"));
+    }
 
     [Fact]
     public Task A_paused_holder_knows_of_its_loss_as_soon_as_it_runs_again() => ForEachAsync(

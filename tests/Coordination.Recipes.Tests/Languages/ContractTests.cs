@@ -197,8 +197,8 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
             .Replace("http://127.0.0.1:2379", cluster.Servers.Url, StringComparison.Ordinal);
 
         var run = await (language == "js"
-            ? ClientPackages.RunAsync("node", "node", "--input-type=module", "--eval", sample)
-            : ClientPackages.RunAsync("python", ClientPackages.Python, "-c", sample));
+            ? ClientPackages.RunAsync("node", "--input-type=module", "--eval", sample)
+            : ClientPackages.RunAsync(ClientPackages.Python, "-c", sample));
 
         Assert.Matches(@"^Locked with token \d+\nLeading with token \d+\n$", run.Output);
         Assert.Empty(await ReadQueueAsync("services/orders/"));
@@ -229,7 +229,7 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
                 asyncio.run(main(client))
             """;
 
-        var run = await ClientPackages.RunAsync("python", ClientPackages.Python, "-c", script);
+        var run = await ClientPackages.RunAsync(ClientPackages.Python, "-c", script);
 
         Assert.Equal("cancelled\nnotified\n", run.Output);
     }
@@ -261,8 +261,8 @@ public sealed partial class ContractTests(LanguageCluster cluster) : IClassFixtu
             process.exitCode = locks.every((lock) => lock.signal.aborted) ? 0 : 1;
             """;
 
-        await ClientPackages.RunAsync("python", ClientPackages.Python, "-c", python);
-        await ClientPackages.RunAsync("node", "node", "--input-type=module", "--eval", node);
+        await ClientPackages.RunAsync(ClientPackages.Python, "-c", python);
+        await ClientPackages.RunAsync("node", "--input-type=module", "--eval", node);
 
         Assert.Empty(await ReadQueueAsync("locks/released/"));
     }

@@ -53,11 +53,10 @@ public sealed class OwnClusterTests
         var address = $"127.0.0.1:{ReservedPorts.Next()}";
         var setting = $"http://{address},https://{address}#ca={Base64Url.EncodeToString(certificate.RawData)}";
         string[] words = language == Language.Node
-            ? ["node", "-e", $"import('./dist/index.js').then((sdk) => new sdk.Client({{ endpoints: '{setting}' }}))"]
+            ? ["node", "-e", $"import('coordination-client').then((sdk) => new sdk.Client({{ endpoints: '{setting}' }}))"]
             : [ClientPackages.Python, "-c", $"import coordination; coordination.Client('{setting}')"];
 
-        var failure = await Assert.ThrowsAnyAsync<Exception>(
-            () => ClientPackages.RunAsync(language == Language.Node ? "node" : "python", words[0], words[1..]));
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => ClientPackages.RunAsync(words[0], words[1..]));
 
         Assert.Contains("must begin with https://", failure.Message, StringComparison.Ordinal);
     }

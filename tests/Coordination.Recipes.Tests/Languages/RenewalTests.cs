@@ -4,7 +4,7 @@ using Coordination.Processes.Languages;
 
 namespace Coordination.Recipes.Tests.Languages;
 
-/// <summary>Tests the HTTP clients with a scripted member, for responses that a real one does not give on demand.</summary>
+/// <summary>Tests the HTTP fallback with a scripted member, for responses that a real one does not give on demand.</summary>
 [Trait("Tier", "System")]
 public sealed class RenewalTests : IDisposable
 {
@@ -69,10 +69,12 @@ public sealed class RenewalTests : IDisposable
         await using var worker = await StartAsync(language, Listen(_member), Listen(second));
         var holding = worker.HoldAsync("a");
         Respond(await NextAsync("/sessions"), 200, """{"lease_id":"1","ttl":"3600s"}""");
+        Respond(await NextAsync("/acquire"), 409, """{"message":"held"}""");
 
         // The acquisition and then the watch get no response. Without a probe, each would stay at its member until its timeout.
         Respond(await NextAsync("/locks/a"), 503, """{"message":"no leader"}""");
         Respond(await NextAsync("/acquire", second), 200, Holder);
+        Respond(await NextAsync("/range", second), 200, "{}");
         var (id, _) = await holding;
         Respond(await NextAsync("/locks/a", second), 503, """{"message":"no leader"}""");
         Respond(await NextAsync(Watch), 200, "{}");
@@ -106,10 +108,11 @@ public sealed class RenewalTests : IDisposable
         var holding = worker.HoldAsync("a");
         Respond(await NextAsync("/sessions"), 200, $$"""{"lease_id":"1","ttl":"{{ttl}}"}""");
         Respond(await NextAsync("/acquire"), 200, Holder);
+        Respond(await NextAsync("/range"), 200, "{}");
         return (await holding).Id;
     }
 
-    /// <summary>Returns the next request whose URL has an ending. Other requests get no response.</summary>
+    /// <summary>Returns the next request whose URL has an ending. The member has no sessions and no delay marker.</summary>
     private async Task<HttpListenerResponse> NextAsync(string ending, HttpListener? member = null)
     {
         while (true)
@@ -119,6 +122,15 @@ public sealed class RenewalTests : IDisposable
             if (call.Request.RawUrl!.EndsWith(ending, StringComparison.Ordinal))
             {
                 return call.Response;
+            }
+
+            if (call.Request.RawUrl is "/v1/attach" or "/v3/kv/range")
+            {
+                Respond(call.Response, call.Request.RawUrl == "/v1/attach" ? 404 : 200, "{}");
+            }
+            else if (call.Request.RawUrl == "/v1/locks/a")
+            {
+                Respond(call.Response, 200, Holder);
             }
         }
     }

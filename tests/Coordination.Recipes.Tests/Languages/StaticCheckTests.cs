@@ -2,7 +2,7 @@ using Coordination.Processes.Languages;
 
 namespace Coordination.Recipes.Tests.Languages;
 
-/// <summary>Type-checks and lints the clients for Node and Python.</summary>
+/// <summary>Type-checks and lints the clients for Node and Python, and replays the scenarios of their sessions.</summary>
 [Trait("Tier", "System")]
 public sealed class StaticCheckTests
 {
@@ -13,20 +13,32 @@ public sealed class StaticCheckTests
     {
         await ClientPackages.PrepareAsync();
 
-        // The copy is in a folder that git ignores, and the linter would do so, too.
-        var run = await ClientPackages.RunAsync("node", "npm", "run", "lint", "--", "--no-ignore", "--format=default");
+        var run = await ClientPackages.RunInAsync("node", "npm", "run", "lint", "--", "--format=default");
 
         Assert.Matches(@"on [1-9]\d* files", run.Output);
+    }
+
+    [Theory, InlineData("node", "replay.mjs"), InlineData(ClientPackages.Python, "replay.py")]
+    public async Task The_session_machine_follows_the_scenarios(string program, string script)
+    {
+        await ClientPackages.PrepareAsync();
+        var folder = Path.GetDirectoryName(RepositoryFile.Find("tests/session-scenarios/README.md"))!;
+
+        var run = await ClientPackages.RunAsync(program, script, folder);
+
+        var titles = Directory.GetFiles(folder, "*.txt").SelectMany(File.ReadLines).Count(static line => line.StartsWith('#'));
+        Assert.Equal(titles, run.Output.Trim().Split('\n').Length);
     }
 
     [Fact]
     public async Task The_python_client_passes_mypy_and_flake8()
     {
+        await ClientPackages.PrepareAsync();
         await DebianPackage.Require("mypy", command: "mypy", Cancelled);
         await DebianPackage.Require("flake8", command: "flake8", Cancelled);
 
-        var typed = await ClientPackages.RunAsync("python", "/usr/bin/mypy", "coordination");
-        var linted = await ClientPackages.RunAsync("python", "/usr/bin/flake8", "coordination");
+        var typed = await ClientPackages.RunInAsync("python", "/usr/bin/mypy", "coordination");
+        var linted = await ClientPackages.RunInAsync("python", "/usr/bin/flake8", "coordination");
 
         Assert.StartsWith("Success", typed.Output, StringComparison.Ordinal);
         Assert.Empty(linted.Output);

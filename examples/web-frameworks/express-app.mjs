@@ -1,0 +1,28 @@
+// A service with a registration, a lock, a leader and discovery. Run it with: PORT=8081 node express-app.mjs
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Client } from "coordination-client";
+import express from "express";
+
+const client = new Client({ endpoints: process.env.COORDINATION_ENDPOINTS ?? "http://127.0.0.1:2379" });
+const app = express();
+
+app.post("/pay/:order", async (request, response) => {
+  response.json(await client.withLock(`payments/${request.params.order}`, (lock) => ({ token: `${lock.fencingToken}` })));
+});
+
+app.get("/peer", async (_, response) => response.json({ port: (await client.discover("payments")).pick().port }));
+
+const server = app.listen(Number(process.env.PORT ?? 8081), "127.0.0.1");
+await once(server, "listening");
+
+// The server keeps serving while the client drains.
+process.once("SIGTERM", () => client.close().then(() => server.close()));
+
+const registration = await client.register("payments", { address: "127.0.0.1", port: server.address().port });
+await client.runAsLeader("payments", async ({ signal }) => {
+  for (;;) {
+    console.log("Settling payments");
+    await sleep(10_000, undefined, { signal });
+  }
+}, { registration });

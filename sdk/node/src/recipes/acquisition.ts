@@ -1,0 +1,178 @@
+import { hostname } from "node:os";
+import { segment } from "../connection/http.js";
+import { put } from "../connection/store.js";
+import { type Context, TTL_MS_MAX } from "../context.js";
+import { hasStatus, ignore, RefusedError, UnavailableError } from "../errors.js";
+import { toError } from "../session/messages.js";
+import { timedOut, withAny } from "../signals.js";
+import { backoffMs, checkMs, now, pause } from "../time.js";
+import { awaitDelay, writeMarker } from "./delay.js";
+import { Position } from "./position.js";
+import { followSuccession, publishPriority } from "./succession.js";
+
+/** An operation has up to 4,096 bytes, including its numbers and the lease in its key. */
+const TEXT_BYTES_MAX = 4000;
+
+const host = hostname();
+
+export interface AcquireOptions {
+  /** Cancels the wait and leaves the queue. It has no effect on a lock that `lock` or `campaign` has already returned. */
+  signal?: AbortSignal;
+  /** Overrides the client's TTL. */
+  ttlMs?: number;
+}
+
+export interface LockOptions extends AcquireOptions {
+  /** The time for which the lock stays unavailable if this holder is lost without releasing it. The default is 0. */
+  lockDelayMs?: number;
+}
+
+export interface CampaignOptions extends AcquireOptions {
+  /** Of the waiting candidates, the one with the highest priority leads next. The default is 0. */
+  priority?: number;
+}
+
+/** One wait for a lock or, with a proposal, for a leadership. It starts again at the end of the queue when it loses its position. */
+export class Acquisition {
+  readonly #name: string;
+  readonly #grant: string;
+  readonly #ttlMs: number;
+  readonly #delayMs: number;
+  readonly #priority: number;
+  readonly #deadline: number;
+  #namesMarker: boolean;
+  #hasWaited = false;
+
+  constructor(
+    readonly context: Context, name: string, readonly proposal: string | undefined, waitMs: number, options: LockOptions & CampaignOptions,
+  ) {
+    const isLock = (this.#namesMarker = proposal === undefined);
+    const prefix = isLock ? "locks/" : "elections/";
+    segment(name);
+    this.#name = prefix + name;
+    this.#grant = `${isLock ? "lock" : "campaign"} ${name}`;
+    this.#ttlMs = checkMs("ttlMs", options.ttlMs ?? context.ttlMs, 1000, TTL_MS_MAX);
+    this.#delayMs = checkMs("lockDelayMs", options.lockDelayMs ?? 0, 0, TTL_MS_MAX);
+    this.#deadline = now() + checkMs("waitMs", waitMs, -Infinity);
+    this.#priority = Number(options.priority ?? 0);
+    if ((this.#priority | 0) !== this.#priority) {
+      throw new RangeError(`priority is ${options.priority}; give a whole number of up to 32 bits`);
+    }
+
+    if (name.startsWith(prefix)) {
+      throw new RefusedError(400, `name: begins with ${prefix}, which the client adds; leave it out`);
+    }
+  }
+
+  /** Returns null if another process still holds the lock when the time is up. */
+  async run(signal: AbortSignal): Promise<Position | null> {
+    for (let failures = 0; ; failures++) {
+      let position: Position | undefined;
+      try {
+        signal.throwIfAborted();
+        position = await this.#createPosition(signal);
+        const isHeld = await this.#wait(position, signal);
+        signal.throwIfAborted();
+        if (position.check() > 0) {
+          return isHeld ? position : await position.leave().then(() => null);
+        }
+
+        if (position.ticket.end === "refused") {
+          throw toError(position.ticket.failure!);
+        }
+      } catch (error) {
+        if (signal.aborted || !this.#prepareRetry(error, position)) {
+          const leaving = position?.leave();
+          await (error instanceof UnavailableError ? undefined : leaving);
+          const advice = `an application needs the grant '${this.#grant}'`;
+          throw hasStatus(error, 403) ? new RefusedError(403, `${(error as Error).message}; ${advice}`) : error;
+        }
+      }
+
+      await position?.leave();
+      await pause(this.#hasWaited && position?.ticket.token ? 0 : backoffMs(failures), signal);
+    }
+  }
+
+  async #createPosition(signal: AbortSignal): Promise<Position> {
+    const [{ leases }, queue, value] = [this.context, `${this.#name}/`, this.proposal ?? describeProcess()];
+    const delayMarker = this.#namesMarker ? `${this.#name}.delay` : "";
+    const excess = Buffer.byteLength(queue + queue + delayMarker + value) - TEXT_BYTES_MAX;
+    if (excess > 0) {
+      throw new RefusedError(400, `the name and the value are too long; shorten them by ${excess} bytes`);
+    }
+
+    const spareTtlMs = this.proposal === undefined ? this.#ttlMs : undefined;
+    const lease = (spareTtlMs && leases.takeSpare(spareTtlMs, queue)) || (await leases.grant(this.#ttlMs, signal));
+    const acquire = { key: queue + lease.id.toString(16), value, leaseId: lease.id, queue, delayMarker, isTry: now() >= this.#deadline };
+    return new Position(this.context, lease, acquire, spareTtlMs);
+  }
+
+  async #wait(position: Position, signal: AbortSignal): Promise<boolean> {
+    const [{ session, http, store }, { ticket, changed, lease }] = [this.context, position];
+    if (this.proposal !== undefined && this.#priority !== 0) {
+      await publishPriority(position, this.#name, this.#priority, signal);
+    }
+
+    if (position.check() === 0) {
+      return false;
+    }
+
+    session.change().begin(ticket);
+    if (!(await changed.until(() => ticket.stage !== "entering", signal, http.requestTimeoutMs + http.attemptTimeoutMs))) {
+      throw session.describeOutage(ticket);
+    }
+
+    if (this.proposal !== undefined && ticket.stage !== "ended") {
+      store.commit([], [put(`${this.#name}.holders/${lease.id.toString(16)}`, describeProcess(), lease.id)]).catch(ignore);
+      void followSuccession(position, this.#name);
+    }
+
+    if (ticket.stage === "waiting") {
+      this.#hasWaited = true;
+      if (!(await changed.until(() => ticket.stage !== "waiting", signal, this.#deadline - now())) && !session.isConnected) {
+        throw session.describeOutage(ticket);
+      }
+    }
+
+    const needsMarker = this.proposal === undefined && (ticket.isDelayed || !this.#namesMarker || this.#delayMs > 0);
+    return ticket.stage === "holding" && (!needsMarker || withAny([signal, position.ended], (any) => this.#passDelay(position, any)));
+  }
+
+  async #passDelay(position: Position, signal: AbortSignal): Promise<boolean> {
+    const marker = `${this.#name}.delay`;
+    try {
+      await (position.ticket.isDelayed || !this.#namesMarker ? awaitDelay(this.context, marker, this.#deadline, signal) : undefined);
+    } catch (error) {
+      if (error === timedOut) {
+        return false;
+      }
+
+      throw error;
+    }
+
+    await (this.#delayMs > 0 ? writeMarker(position, marker, this.#delayMs, signal) : undefined);
+    return true;
+  }
+
+  /** Returns whether another attempt can succeed. */
+  #prepareRetry(error: unknown, position: Position | undefined): boolean {
+    if (position?.ticket.end === "refused" && this.#namesMarker && hasStatus(error, 400, 403)) {
+      // The marker can lack the queue's permission, or be in another partition.
+      this.#namesMarker = false;
+      return true;
+    }
+
+    if (error instanceof UnavailableError) {
+      return this.#hasWaited && now() < this.#deadline;
+    }
+
+    // The lease has ended, or a restore has brought back its key.
+    return position !== undefined && (error instanceof RefusedError ? hasStatus(error, 404, 409) : position.loss !== undefined);
+  }
+}
+
+/** The description that `coordctl locks` and the console show. */
+function describeProcess(): string {
+  return JSON.stringify({ host, process: process.title, pid: process.pid, since: new Date().toISOString() });
+}

@@ -1,0 +1,101 @@
+import { isCreatedAt, remove } from "../connection/store.js";
+import type { Context } from "../context.js";
+import { ignore } from "../errors.js";
+import type { Lease } from "../session/leases.js";
+import type { Acquire } from "../session/messages.js";
+import { Ticket } from "../session/tickets.js";
+import { Condition, createController } from "../signals.js";
+import { now, within } from "../time.js";
+
+/** A key in the queue of a lock or election, with its lease. */
+export class Position {
+  readonly ticket: Ticket;
+  readonly changed = new Condition();
+  /** The reason why it may no longer be in the queue. */
+  loss: string | undefined;
+  onLoss: (() => void) | undefined;
+  /** The delay marker that this holder has written. */
+  marker: string | undefined;
+  #ended: AbortController | undefined;
+  #handover: AbortController | undefined;
+  #leaving: Promise<void> | undefined;
+
+  /** @param spareTtlMs The TTL for which the next lock can reuse the lease; none if it has other keys. */
+  constructor(readonly context: Context, readonly lease: Lease, acquire: Acquire, readonly spareTtlMs: number | undefined) {
+    this.ticket = new Ticket(acquire.key, lease.ttlMs, acquire);
+    this.ticket.onChange = lease.onEnd = () => {
+      this.check();
+      this.changed.notify();
+    };
+  }
+
+  /** Aborts at a loss, and when it leaves the queue. */
+  get ended(): AbortSignal {
+    this.#ended ??= createController();
+    if (this.loss || this.#leaving) {
+      this.#ended.abort();
+    }
+
+    return this.#ended.signal;
+  }
+
+  get handover(): AbortController {
+    return (this.#handover ??= new AbortController());
+  }
+
+  /** Returns the remaining time. It reads the clock, so it is also right directly after a pause of the process. */
+  check(): number {
+    const [{ ticket, lease }, time] = [this, now()];
+    if (this.loss || this.#leaving) {
+      return 0;
+    }
+
+    const remainingMs = Math.min(lease.remainingMs(time), ticket.stage === "holding" ? ticket.confirmedAt + ticket.ttlMs - time : Infinity);
+    if (remainingMs > 0 && (ticket.stage !== "ended" || ticket.end === "busy")) {
+      return remainingMs;
+    }
+
+    const problem = ticket.end === "lost" ? "was removed" : `was not confirmed: ${ticket.failure?.message ?? "no response in time"}`;
+    this.lose(lease.cause ?? `the key ${ticket.key} ${problem}`);
+    return 0;
+  }
+
+  /** Stops the renewals. The key stays until it expires or its owner leaves, because work may still run. */
+  lose(reason: string): void {
+    if (!this.loss && !this.#leaving) {
+      this.loss = reason;
+      this.context.session.change().drop(this.lease);
+      this.context.session.change().tickets.forget(this.ticket);
+      this.#ended?.abort();
+      this.changed.notify();
+      this.onLoss?.();
+    }
+  }
+
+  /** Deletes the key. It never rejects. */
+  leave(): Promise<void> {
+    this.#leaving ??= this.#leave();
+    this.#ended?.abort();
+    return this.#leaving;
+  }
+
+  async #leave(): Promise<void> {
+    const { ticket, lease, spareTtlMs, context: { session, leases, store, http } } = this;
+    const patienceMs = 2 * http.attemptTimeoutMs;
+    let isLate = false;
+    if (this.marker) {
+      const deletion = store.commit([isCreatedAt(ticket.key, ticket.token)], [remove(ticket.key), remove(this.marker)]);
+      isLate = !(await within(patienceMs, deletion.catch(ignore)));
+    } else if (session.change().tickets.tryRelease(ticket)) {
+      isLate = !(await this.changed.until(() => ticket.stage === "ended", undefined, patienceMs));
+    }
+
+    session.change().tickets.forget(ticket);
+    if (spareTtlMs && !this.loss && !ticket.mayArriveLate && (ticket.end === "released" || ticket.end === "busy")) {
+      leases.addSpare(lease, spareTtlMs, ticket.acquire!.queue);
+    } else {
+      const revocation = leases.revoke(lease);
+      await (isLate ? undefined : revocation);
+    }
+  }
+}

@@ -1,0 +1,164 @@
+import { CALLS_MAX, describe, type Http, IDENTIFY, type Request } from "../connection/http.js";
+import { rangeRequest, toEntries } from "../connection/store.js";
+import { hasStatus, RefusedError } from "../errors.js";
+import { createController, Semaphore } from "../signals.js";
+import { duration, pause } from "../time.js";
+import { type Acquire, type Carrier, type Event, Kind, type Operation, type Response, toStatus, UNAVAILABLE } from "./messages.js";
+
+/** The wait of a long poll. It bounds the cost of a dead connection. */
+const POLL_MS = 5000;
+
+/** Each long poll needs a connection. Further holders learn of a removal from their heartbeats. */
+const WATCHED_MAX = 32;
+
+/** Most holds end within this time, and so need no long poll. */
+const WATCH_DELAY_MS = 100;
+
+export interface HolderResponse {
+  holder?: { fencing_token: string; key: string; value: string };
+}
+
+/** An acquisition or observation. */
+interface Open {
+  stop: AbortController;
+  /** Reads its state, and reports a change. */
+  check: () => Promise<void>;
+}
+
+/** Carries the operations of a session as HTTP calls, for members of release 0.3 and for balancers without WebSockets. */
+export class Fallback implements Carrier {
+  readonly #open = new Map<number, Open>();
+  readonly #closed = createController();
+  readonly #calls = new Semaphore(CALLS_MAX);
+  readonly #renewals = new Semaphore(4 * CALLS_MAX);
+  readonly #watches = new Semaphore(WATCHED_MAX);
+
+  constructor(readonly http: Http, readonly address: string, readonly receive: (response: Response) => void) {
+    // The member has just responded to the WebSocket.
+    void Promise.resolve().then(() => receive({ events: [] }));
+  }
+
+  send(operations: Operation[]): void {
+    for (const operation of operations) {
+      this.#run(operation).catch((error: unknown) => this.#fail(operation.confirm?.operation ?? operation.number, error));
+    }
+
+    if (operations.length === 0) {
+      const [first] = this.#open.values();
+      const respond = () => this.receive({ events: [] });
+      (first?.check() ?? this.#call(IDENTIFY)).then(respond, (error) => (error instanceof RefusedError ? respond() : this.#fail(0, error)));
+    }
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#open.forEach(({ stop }) => stop.abort());
+  }
+
+  async #run({ number, acquire, release, renew, observe, confirm }: Operation): Promise<void> {
+    if (acquire) {
+      await this.#acquire(number, acquire);
+    } else if (observe) {
+      const check = async () => {
+        const [entry] = toEntries(await this.#call(rangeRequest(observe.key)));
+        this.#report({ number, kind: Kind.Changed, revision: Number(entry?.modified ?? 0) });
+      };
+      this.#open.set(number, { stop: new AbortController(), check });
+      await check();
+    } else if (confirm) {
+      await this.#open.get(confirm.operation)?.check();
+      this.#report({ number: confirm.operation, kind: Kind.Confirmed });
+    } else if (renew) {
+      const renewal = this.#call<{ ttl: string }>({ method: "POST", path: `/v1/sessions/${renew.leaseId}/renew` }, this.#renewals);
+      this.#report({ number, kind: Kind.Renewed, ttl: parseFloat((await unless(renewal, 404))?.ttl ?? "0") });
+    } else if (release) {
+      this.#end(release.acquisition);
+      if (release.fencingToken) {
+        throw new RefusedError(405, "the fallback releases a lock by revoking its lease");
+      }
+    }
+  }
+
+  async #acquire(number: number, acquire: Acquire): Promise<void> {
+    const [, folder, name] = /^(\w+)\/(.*)\/$/s.exec(acquire.queue)!;
+    const path = `/v1/${folder}/${encodeURIComponent(name!)}`;
+    const stop = new AbortController();
+    let token = acquire.isGranted ? acquire.fencingToken : undefined;
+    const check = async (read = () => this.#call<HolderResponse>({ method: "GET", path })) => {
+      const expected = token;
+      const { holder } = await read();
+      if (expected && (holder?.key !== acquire.key || BigInt(holder.fencing_token) !== expected)) {
+        this.#end(number, Kind.Lost);
+      }
+    };
+    this.#open.set(number, { stop, check });
+    if (token) {
+      await check();
+    } else {
+      token = await this.#wait(number, `${path}/${folder === "locks" ? "acquire" : "campaign"}`, acquire, stop.signal);
+    }
+
+    if (!token) {
+      this.#end(number, Kind.Busy);
+      return;
+    }
+
+    // These routes ignore the delay marker, so the owner must read it.
+    this.#report({ number, kind: Kind.Granted, fencingToken: token, isDelayed: Boolean(acquire.delayMarker) });
+    const poll: Request = { method: "GET", path: `${path}?fencing_token=${token}&wait=${duration(POLL_MS)}`, waitMs: POLL_MS };
+    await pause(WATCH_DELAY_MS, stop.signal);
+    for (;;) {
+      // If waiters have used up the application's budget for long polls, short reads still work.
+      if (!(await unless(check(() => this.#call(poll, this.#watches, stop.signal)).then(() => true), 429))) {
+        await pause(1000, stop.signal);
+        await check();
+      }
+    }
+  }
+
+  /** Returns the fencing token, or nothing if a try has failed. */
+  async #wait(number: number, path: string, { leaseId, value, isTry }: Acquire, signal: AbortSignal): Promise<bigint | undefined> {
+    for (let waitMs = 0; ; waitMs = POLL_MS) {
+      const body = { lease_id: `${leaseId}`, value, wait: duration(waitMs), keep_position: !isTry };
+      const request: Request = { method: "POST", path, body, waitMs };
+      const response = await unless(this.#call<HolderResponse>(request, waitMs ? null : this.#calls, signal), 409);
+      if (response || isTry) {
+        return response && BigInt(response.holder!.fencing_token);
+      }
+
+      this.#report({ number, kind: Kind.Queued });
+    }
+  }
+
+  /** A change of the users can outdate one sign-in, so only a second 401 is definite. */
+  #call<T>(request: Request, limit: Semaphore | null = this.#calls, signal = this.#closed.signal): Promise<T> {
+    const send = () => this.http.send<T>(this.address, request, signal);
+    const run = async () => (await unless(send(), 401)) ?? send();
+    return limit ? limit.run(run, signal) : run();
+  }
+
+  #report(event: Event): void {
+    this.receive({ events: [event] });
+  }
+
+  #end(number: number, kind?: Kind): void {
+    this.#open.get(number)?.stop.abort();
+    this.#open.delete(number);
+    if (kind !== undefined) {
+      this.#report({ number, kind });
+    }
+  }
+
+  #fail(number: number, error: unknown): void {
+    if (error instanceof RefusedError) {
+      this.#end(number);
+      this.#report({ number, kind: Kind.Failed, failure: toStatus(error) });
+    } else if ((error as Error).name !== "AbortError") {
+      this.receive({ events: [], end: { code: UNAVAILABLE, message: describe((error as Error).cause ?? error) } });
+    }
+  }
+}
+
+function unless<T>(call: Promise<T>, status: number): Promise<T | undefined> {
+  return call.catch((error: unknown) => (hasStatus(error, status) ? undefined : Promise.reject(error)));
+}

@@ -1,0 +1,146 @@
+import { setImmediate } from "node:timers";
+import type { Http } from "../connection/http.js";
+import { CoordinationError, UnavailableError } from "../errors.js";
+import { Condition } from "../signals.js";
+import { after, now } from "../time.js";
+import { Fallback } from "./fallback.js";
+import { type Link, Machine, TICK_MS } from "./machine.js";
+import { type Carrier, type Event, isRefusal, type LeaseCall, type Response, toError } from "./messages.js";
+import { openSocket } from "./socket.js";
+import { Ticket } from "./tickets.js";
+
+/** An observation is confirmed after each third of this time. */
+const OBSERVATION_TTL_MS = 6000;
+
+/** Connects the session machine with its timer and its carriers. */
+export class Session {
+  readonly #http: Http;
+  readonly #machine: Machine;
+  readonly #carriers = new Map<Link, Carrier>();
+  #lastFailure = "no member has responded in time";
+  #grantingLink: Link | undefined;
+  #isScheduled = false;
+  #isTicking = false;
+
+  constructor(http: Http) {
+    this.#http = http;
+    this.#machine = new Machine(() => http.endpoints.rank(), http.attemptTimeoutMs, now, Math.random);
+  }
+
+  get isConnected(): boolean {
+    return this.#machine.link !== undefined;
+  }
+
+  get grantsLeases(): boolean {
+    return this.isConnected && this.#machine.link === this.#grantingLink;
+  }
+
+  /** Runs a call once on the current link. Returns nothing if another member may succeed. */
+  async call(call: LeaseCall, signal?: AbortSignal): Promise<Event | undefined> {
+    signal?.throwIfAborted();
+    const [ticket, changed] = [new Ticket("", Infinity, undefined, call), new Condition()];
+    ticket.onChange = () => changed.notify();
+    this.change().begin(ticket);
+    try {
+      if (!(await changed.until(() => ticket.stage === "ended", signal, this.#http.requestTimeoutMs + this.#http.attemptTimeoutMs))) {
+        throw this.describeOutage(ticket);
+      }
+
+      const failure = ticket.result?.failure;
+      if (failure && isRefusal(failure)) {
+        throw toError(failure);
+      }
+
+      return failure ? undefined : ticket.result;
+    } finally {
+      this.change().tickets.forget(ticket);
+    }
+  }
+
+  /** Returns the machine for a change. All changes of one turn of the event loop share a message. */
+  change(): Machine {
+    if (!this.#isScheduled) {
+      this.#isScheduled = true;
+      setImmediate(() => this.#flush());
+    }
+
+    return this.#machine;
+  }
+
+  describeOutage(ticket: Ticket): UnavailableError {
+    return new UnavailableError(ticket.failure?.message ?? this.#lastFailure);
+  }
+
+  /** Waits until a key has another mod revision. That of a missing key is 0. */
+  async untilChanged(key: string, revision: bigint, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const [ticket, changed] = [new Ticket(key, OBSERVATION_TTL_MS), new Condition()];
+    ticket.onChange = () => changed.notify();
+    this.change().begin(ticket);
+    try {
+      await changed.until(() => ticket.stage === "ended" || ![undefined, Number(revision)].includes(ticket.revision), signal);
+      if (ticket.stage === "ended") {
+        throw ticket.failure ? toError(ticket.failure) : new CoordinationError("the client is closed");
+      }
+    } finally {
+      this.change().tickets.forget(ticket);
+    }
+  }
+
+  close(): void {
+    this.#machine.stop();
+    this.#flush();
+  }
+
+  #flush(): void {
+    const machine = this.#machine;
+    this.#isScheduled = false;
+    for (const effect of machine.effects.splice(0)) {
+      if ("open" in effect) {
+        this.#open(effect.open);
+        continue;
+      }
+
+      this.#carriers.get(effect.close)?.close();
+      this.#carriers.delete(effect.close);
+      if (effect.failure) {
+        this.#lastFailure = `${effect.close.address} is unavailable: ${effect.failure.message}`;
+        this.#http.leave(effect.close.address);
+      }
+    }
+
+    for (let request; (request = machine.takeRequest()); ) {
+      this.#carriers.get(machine.link!)!.send(request);
+    }
+
+    if (!this.#isTicking && !machine.isAtRest) {
+      this.#isTicking = true;
+      after(TICK_MS, () => {
+        this.#isTicking = false;
+        this.change().tick();
+      });
+    }
+
+    this.#notify();
+  }
+
+  #open(link: Link): void {
+    const { endpoints } = this.#http;
+    const receive = (response: Response) => {
+      this.change().receive(link, response);
+      if (response.session && link === this.#machine.link) {
+        endpoints.learn(response.session.members);
+        endpoints.current = link.address;
+        this.#grantingLink = response.session.grantsLeases ? link : undefined;
+      }
+
+      this.#notify();
+    };
+    this.#carriers.set(link, link.isFallback ? new Fallback(this.#http, link.address, receive) : openSocket(endpoints, link, receive));
+  }
+
+  #notify(): void {
+    this.#machine.renewals.ended.splice(0).forEach((lease) => lease.onEnd?.());
+    this.#machine.tickets.changed.splice(0).forEach((ticket) => ticket.onChange?.());
+  }
+}

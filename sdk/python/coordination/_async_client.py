@@ -1,0 +1,145 @@
+import asyncio
+import threading
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from contextlib import suppress
+from typing import TypeVar
+
+from ._base import BaseClient
+from ._cancellation import Cancellation
+from ._core import is_alone
+from ._errors import CancelledError
+from ._lock import AsyncLock
+from ._pending import Pending
+from ._recipes.discovery import Instance, Service, read_service
+from ._recipes.leader import Holder, find_leader, next_leader
+from ._recipes.position import Position
+from ._registration import AsyncRegistration
+from ._thread import Call
+
+T = TypeVar("T")
+
+
+class AsyncClient(BaseClient):
+    """A client for asyncio, with the methods of `Client`. None blocks the event loop, and a cancelled wait leaves its queue."""
+
+    async def with_lock(
+        self, name: str, work: Callable[[AsyncLock], Awaitable[T]], *, ttl: float | None = None, lock_delay: float = 0,
+    ) -> T:
+        """Runs work under a lock. A loss cancels the work, and raises a LockLostError. Closing the client lets it finish."""
+        async with self.lock(name, ttl=ttl, lock_delay=lock_delay) as lock:
+            lock._check_can_start()
+            task = await _run(work, lock, lock._position.lost)
+            if task.cancelled() or not task.exception():
+                lock._check_held()
+            return task.result()
+
+    def lock(self, name: str, *, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock]:
+        """See `Client.lock`. Use it with `async with` or `await`."""
+        return Pending(self._hold(self._lock(name, ttl, lock_delay)))
+
+    def try_lock(self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock | None]:
+        """See `Client.try_lock`. The body of `async with` also runs if the result is None."""
+        return Pending(self._try_hold(self._lock(name, ttl, lock_delay, wait)))
+
+    async def run_as_leader(
+        self, name: str, work: Callable[[AsyncLock], Awaitable[object]], *, value: str | None = None, ttl: float | None = None,
+        priority: int = 0, registration: AsyncRegistration | None = None,
+    ) -> None:
+        """See `Client.run_as_leader`. The work is cancelled when it must stop, and the resignation follows its cleanup."""
+        with suppress(CancelledError):
+            candidacy = self._create_candidacy(name, work, value, ttl, priority, registration)
+            while not candidacy.is_over:
+                async with await self._hold(self._core.hold(candidacy.win)) as leadership:
+                    try:
+                        if not candidacy.is_work_done and not leadership.is_lost:
+                            task = await _run(work, leadership, leadership._position.stopped)
+                            if not (task.cancelled() and leadership.is_lost):
+                                task.result()
+                            candidacy.is_work_done = not leadership.is_lost
+                        if registration:
+                            await leadership.wait_lost()
+                    except Exception as error:
+                        if not (isinstance(error, CancelledError) and leadership.is_lost):
+                            candidacy.report_failure()
+
+    def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0) -> Pending[AsyncLock]:
+        """See `Client.campaign`."""
+        return Pending(self._hold(self._campaign(name, value, ttl, priority)))
+
+    async def leader(self, name: str) -> Holder | None:
+        """See `Client.leader`."""
+        return await self._core.call(lambda context: find_leader(context, name)).wait_async()
+
+    async def observe(self, name: str) -> AsyncIterator[Holder | None]:
+        """See `Client.observe`."""
+        known = await self.leader(name)
+        while True:
+            yield known
+            known = await self._core.call(lambda context: next_leader(context, name, known)).wait_async()
+
+    def register(
+        self, service: str, *, address: str, port: int = 0, id: str | None = None, ports: Mapping[str, int] | None = None,
+        tags: Sequence[str] = (), metadata: Mapping[str, str] | None = None, zone: str = "", version: str = "", weight: int = 100,
+        drain: float = 0.5, drain_timeout: float = 15.0,
+    ) -> Pending[AsyncRegistration]:
+        """See `Client.register`."""
+        instance = self._create_instance(
+            service, id, drain, drain_timeout, ports, tags, metadata, address=address, port=port, zone=zone, version=version, weight=weight)
+
+        async def start() -> AsyncRegistration:
+            await self._core.register(instance).wait_async()
+            return AsyncRegistration(self._core.loop, instance)
+
+        return Pending(start())
+
+    async def instances(self, service: str) -> list[Instance]:
+        """See `Client.instances`."""
+        return (await self._core.call(lambda context: read_service(context, service)).wait_async()).instances
+
+    async def discover(self, service: str) -> Service:
+        """See `Client.discover`."""
+        return self._services.get(service) or await self._discover(service).wait_async()
+
+    async def close(self) -> None:
+        """See `Client.close`. It waits for other tasks to release their locks."""
+        self._is_closed, caller, is_only_task = True, threading.current_thread(), len(asyncio.all_tasks()) == 1
+        with suppress(CancelledError):
+            await self._core.close(caller if is_only_task else None, lambda: is_only_task and is_alone(caller)).wait_async()
+
+    async def __aenter__(self) -> "AsyncClient":
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def _try_hold(self, call: Call[Position | None]) -> AsyncLock | None:
+        position = await call.wait_async()
+        return AsyncLock(self._core.loop, position) if position else None
+
+    async def _hold(self, call: Call[Position | None]) -> AsyncLock:
+        lock = await self._try_hold(call)
+        assert lock is not None
+        return lock
+
+
+async def _run(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signal: Cancellation) -> "asyncio.Future[T]":
+    """Cancels work at a signal or with the caller, but only once, so that its cleanup can finish. Returns only when it has ended."""
+    task = asyncio.ensure_future(work(lock))
+    is_cancelled, interruption = False, None
+
+    def cancel() -> None:
+        nonlocal is_cancelled
+        is_cancelled = is_cancelled or task.cancel()
+
+    unsubscribe = lock._subscribe(signal, cancel)
+    while not task.done():
+        try:
+            await asyncio.wait([task])
+        except asyncio.CancelledError as error:
+            interruption = error
+            lock._stop()
+            cancel()
+    unsubscribe()
+    if interruption:
+        raise interruption
+    return task

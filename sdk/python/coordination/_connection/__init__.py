@@ -1,0 +1,1 @@
+"""The endpoints of a cluster, and HTTP calls to them."""

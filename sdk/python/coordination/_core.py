@@ -1,0 +1,181 @@
+import asyncio
+import atexit
+import ctypes
+import multiprocessing
+import os
+import threading
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from typing import Any, TypeVar
+
+from ._errors import CancelledError, log
+from ._recipes.context import Context, Settings
+from ._recipes.position import Position
+from ._recipes.registration import KeptInstance
+from ._tasks import Condition, spawn
+from ._thread import Call, Loop, OwnThread
+
+T = TypeVar("T")
+
+# The time between two checks whether the application's other threads have ended.
+_CHECK_SECONDS = 0.05
+
+_cores: set["Core"] = set()
+
+
+class Core:
+    """A client in one process: its thread, what it holds, and the rule for closing it. Nothing is released while its work may still run.
+
+    Any thread can call the public methods. Everything else runs on the client's thread, so an application that blocks its own event loop
+    keeps its locks.
+    """
+
+    def __init__(self, settings: Settings) -> None:
+        self.context, self.loop = Context(settings), Loop()
+        self._holds: set[Position] = set()
+        self._instances: set[KeptInstance] = set()
+        self._waits: set[asyncio.Task[Any]] = set()
+        self._changed = Condition()
+        self._is_draining = self._is_closing = self._is_overdue = False
+        self._thread = OwnThread(target=lambda: self.loop.serve(self._run()), name="coordination", daemon=True)
+
+    def start(self) -> None:
+        self._thread.start()
+        _cores.add(self)
+
+    def call(self, work: Callable[[Context], Awaitable[T]], discard: Callable[[T], object] | None = None) -> Call[T]:
+        """Prepares a call that the closing of the client cancels."""
+        async def run() -> T:
+            task = asyncio.current_task()
+            if self._is_closing or not task:
+                raise CancelledError("the client is closed")
+            self._waits.add(task)
+            try:
+                return await work(self.context)
+            finally:
+                self._waits.remove(task)
+                self._changed.notify()
+
+        return Call(self.loop, run, discard)
+
+    def hold(self, acquire: Callable[[], Awaitable[Position | None]]) -> Call[Position | None]:
+        owner = threading.current_thread()
+
+        async def run(_: Context) -> Position | None:
+            if position := await acquire():
+                self._add(position, owner)
+            return position
+
+        return self.call(run, lambda position: position and position.leave())
+
+    def register(self, instance: KeptInstance) -> Call[None]:
+        async def run(_: Context) -> None:
+            if self._is_draining:
+                raise CancelledError("the client is closed")
+            self._instances.add(instance)
+            instance.on_closed = self._instances.discard
+            await instance.start()
+
+        return self.call(run, lambda _: instance.close())
+
+    def close(self, blocked: threading.Thread | None, is_work_over: Callable[[], bool] = lambda: False) -> Call[None]:
+        """Prepares the call that closes the client. It ends with a CancelledError when the client's thread has ended.
+
+        :param blocked: The caller's thread. Its locks are not awaited, because a signal handler can have interrupted their work.
+        :param is_work_over: Proves that no work runs under the locks that have no scope.
+        """
+        def begin() -> Awaitable[None]:
+            self._is_draining = True
+            self._changed.notify()
+            return self._await_close(blocked, is_work_over)
+
+        return Call(self.loop, begin)
+
+    def exit(self) -> None:
+        """Called when the interpreter exits. Releases the locks of a closed client, unless daemon threads may still use them."""
+        async def finish() -> None:
+            ended = [position for position in self._holds if position.leaving or (self._is_draining and is_last)]
+            await asyncio.gather(*(position.leave() for position in ended))
+
+        is_last = is_alone(threading.current_thread())
+        with suppress(CancelledError):
+            Call(self.loop, finish).wait()
+
+    def _add(self, position: Position, owner: threading.Thread) -> None:
+        def remove() -> None:
+            self._holds.discard(position)
+            self._changed.notify()
+
+        position.owner, position.on_end = owner, remove
+        self._holds.add(position)
+        if self._is_closing:
+            position.stop()
+
+    async def _await_close(self, blocked: threading.Thread | None, is_work_over: Callable[[], bool]) -> None:
+        await self._changed.until(lambda: self._is_closing and not self._waits)
+        while True:
+            for position in list(self._holds) if is_work_over() else ():
+                if not position.is_scoped:
+                    position.leave()
+            if self._holds and (self._is_overdue or all(one.owner is blocked and not one.leaving for one in self._holds)):
+                return
+            await asyncio.sleep(_CHECK_SECONDS)
+
+    async def _run(self) -> None:
+        await self._changed.until(lambda: self._is_draining)
+
+        # The last requests of an instance can still need locks.
+        await asyncio.gather(*(instance.close() for instance in self._instances))
+        self._is_closing = True
+        for wait in self._waits:
+            wait.cancel()
+        for position in list(self._holds):
+            position.stop()
+        self._changed.notify()
+        spawn(self._report_overdue())
+        await self._changed.until(lambda: not self._holds and not self._waits)
+        await self.context.leases.close()
+        self.context.session.close()
+        await asyncio.sleep(_CHECK_SECONDS)
+        while tasks := asyncio.all_tasks() - {asyncio.current_task()}:
+            for task in tasks:
+                task.cancel()
+            await asyncio.wait(tasks, timeout=_CHECK_SECONDS)
+        await self.context.http.close()
+        _cores.discard(self)
+
+    async def _report_overdue(self) -> None:
+        timeout = self.context.settings.stop_timeout
+        await asyncio.sleep(timeout)
+        self._is_overdue = True
+        for position in [one for one in self._holds if not one.leaving]:
+            outcome = "it stays held until its work ends" if position.is_scoped else "it is left to expire"
+            log.warning("%s was not released within %s s after the client was closed; %s.", position.ticket.key, timeout, outcome)
+            if not position.is_scoped:
+                position.lose("the client was closed before the lock was released")
+
+
+def is_alone(thread: threading.Thread) -> bool:
+    """Returns whether the application has no other thread, and no worker process."""
+    others = (one for one in threading.enumerate() if one is not thread and not isinstance(one, OwnThread))
+    return not any(others) and not multiprocessing.active_children()
+
+
+def _abandon_all() -> None:
+    while _cores:
+        core = _cores.pop()
+        core.loop.abandon()
+
+        # Finalizers would run the cleanup of the parent's tasks and connections when the child exits.
+        if hasattr(ctypes, "pythonapi"):
+            ctypes.pythonapi.Py_IncRef(ctypes.py_object((core, asyncio.all_tasks(core.loop))))
+
+
+@atexit.register
+def _exit_all() -> None:
+    for core in _cores.copy():
+        core.exit()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_abandon_all)

@@ -1,0 +1,35 @@
+from collections.abc import Coroutine, Generator
+from contextlib import AbstractAsyncContextManager, AsyncExitStack
+from typing import Any, TypeVar
+
+T = TypeVar("T", bound=AbstractAsyncContextManager[Any] | None)
+
+
+class Pending(Coroutine[Any, Any, T]):
+    """A coroutine that also works in `async with`, which then releases its result."""
+
+    def __init__(self, coroutine: Coroutine[Any, Any, T]) -> None:
+        self._coroutine = coroutine
+        self._scope = AsyncExitStack()
+
+    def __await__(self) -> Generator[Any, None, T]:
+        return self._coroutine.__await__()
+
+    def send(self, value: Any) -> Any:
+        return self._coroutine.send(value)
+
+    def throw(self, *error: Any, **_: Any) -> Any:
+        return self._coroutine.throw(*error)
+
+    def close(self) -> None:
+        self._coroutine.close()
+
+    async def __aenter__(self) -> T:
+        result = await self._coroutine
+        scope: AbstractAsyncContextManager[Any] | None = result
+        if scope is not None:
+            await self._scope.enter_async_context(scope)
+        return result
+
+    async def __aexit__(self, *_: object) -> None:
+        await self._scope.aclose()

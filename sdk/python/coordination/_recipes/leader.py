@@ -1,0 +1,120 @@
+import asyncio
+import os
+import socket
+from dataclasses import dataclass
+
+from .._connection.http import Request, segment
+from .._errors import CancelledError, CoordinationError, has_status, log
+from .._tasks import spawn
+from .acquisition import Acquisition
+from .context import Context
+from .position import Position
+from .registration import KeptInstance
+
+_RETRY_SECONDS = 1.0
+
+# A leader's work is signalled this long before its lease can end.
+_STOP_MARGIN_SECONDS = 1.0
+
+
+@dataclass(frozen=True)
+class Holder:
+    """The leader of an election."""
+
+    value: str
+    fencing_token: int
+
+
+async def find_leader(context: Context, name: str) -> Holder | None:
+    holder = (await context.http.call(Request("GET", f"/v1/elections/{segment(name)}"))).get("holder")
+    return Holder(holder["value"], int(holder["fencing_token"])) if holder else None
+
+
+async def next_leader(context: Context, name: str, known: Holder | None) -> Holder | None:
+    leader = known
+
+    async def read() -> bool:
+        nonlocal leader
+        leader = await find_leader(context, name)
+        return leader != known
+
+    await context.watcher.follow([f"elections/{name}/"], read)
+    return leader
+
+
+@dataclass
+class Candidacy:
+    """The campaigns of one `run_as_leader`. The caller's thread or task runs the work between them."""
+
+    context: Context
+    name: str
+    value: str | None
+    ttl: float | None
+    priority: int
+    instance: KeptInstance | None
+    is_work_done: bool = False
+    _has_led: bool = False
+    _has_failed: bool = False
+
+    @property
+    def is_over(self) -> bool:
+        """An instance continues to serve as the leader when the work is done."""
+        return self.is_work_done and not self.instance
+
+    def report_failure(self) -> None:
+        self._has_failed = True
+        log.exception("The work of the leader of %s has failed, and starts again with the next leadership.", self.name)
+
+    async def win(self) -> Position:
+        """Campaigns through outages. Fails only for a refusal before the first leadership, or when the instance is closed."""
+        has_warned = False
+        while True:
+            await asyncio.sleep(_RETRY_SECONDS if self._has_failed else 0)
+            self._has_failed = False
+            try:
+                if position := await self._campaign():
+                    self._has_led = position.is_scoped = True
+                    spawn(self._supervise(position))
+                    return position
+            except CoordinationError as error:
+                if isinstance(error, CancelledError) or (not self._has_led and has_status(error, 400, 401, 403)):
+                    raise
+                if not has_warned:
+                    log.warning("Cannot take part in the election %s; retrying: %s", self.name, error)
+                has_warned = self._has_failed = True
+
+    async def _campaign(self) -> Position | None:
+        default = self.instance.id if self.instance else f"{socket.gethostname()}-{os.getpid()}"
+        acquisition = Acquisition(self.context, self.name, default if self.value is None else self.value, self.ttl, priority=self.priority)
+        if not self.instance:
+            return await acquisition.run()
+        instance, position = self.instance, None
+
+        async def campaign() -> bool:
+            nonlocal position
+            if position := await acquisition.run():
+                await instance.announce(position)
+            return True
+
+        await instance.until_usable(f"elections/{self.name}")
+        is_won: bool | None = False
+        try:
+            is_won = await instance.changed.race(campaign(), lambda: not instance.is_usable)
+            return position if is_won else None
+        finally:
+            if position and not is_won:
+                await position.leave()
+
+    async def _supervise(self, position: Position) -> None:
+        """Signals the work for a handover, for a drain and before a loss. Reports work that ignores the signal."""
+        async def until_over() -> None:
+            margin = min(_STOP_MARGIN_SECONDS, position.lease.ttl / 5)
+            while (left := position.remaining() - margin) > 0:
+                if await position.changed.until(lambda: position.stopped.is_cancelled or position.is_handover_requested, min(left, 1)):
+                    return
+
+        instance = self.instance
+        await (instance.changed.race(until_over(), lambda: instance and not instance.is_usable) if instance else until_over())
+        position.stop()
+        if not await position.changed.until(lambda: position.leaving, self.context.settings.stop_timeout):
+            log.error("The work of the leader of %s ignores its signal, and still runs.", self.name)

@@ -1,0 +1,96 @@
+import asyncio
+import math
+import threading
+from collections.abc import Awaitable, Callable
+
+from .._cancellation import Cancellation
+from .._connection.store import is_created_at, remove
+from .._session.leases import Lease
+from .._session.messages import Acquire
+from .._session.tickets import Ticket
+from .._tasks import Condition, spawn, within
+from .._time import now
+from .context import Context
+
+
+class Position:
+    """A key in the queue of a lock or election, with its lease. Other threads use only its cancellations and `remaining`."""
+
+    def __init__(self, context: Context, lease: Lease, acquire: Acquire, spare_ttl: float | None) -> None:
+        """:param spare_ttl: The TTL for which the next lock can reuse the lease; None if it has other keys."""
+        self.context, self.lease = context, lease
+        self.ticket = Ticket(acquire["key"], lease.ttl, acquire)
+        self.changed = Condition()
+        #: The reason why it may no longer be in the queue.
+        self.loss: str | None = None
+        self.lost = Cancellation()
+        #: Cancelled when the work must stop.
+        self.stopped = Cancellation()
+        self.is_handover_requested = False
+        #: Whether a scope will release it when its work has ended.
+        self.is_scoped = False
+        #: The thread that runs the work.
+        self.owner: threading.Thread | None = None
+        #: The delay marker that this holder has written.
+        self.marker: str | None = None
+        self.before_release: list[Awaitable[object]] = []
+        self.on_end: Callable[[], None] = lambda: None
+        self.leaving: asyncio.Task[None] | None = None
+        self._queue, self._spare_ttl = acquire["queue"], spare_ttl
+        self.ticket.on_change = lease.on_end = self.check
+
+    def has_ended(self) -> bool:
+        return self.loss is not None or self.leaving is not None
+
+    def remaining(self) -> float:
+        """Reads the clock, so it is also right directly after a pause of the process."""
+        ticket, time = self.ticket, now()
+        confirmed = ticket.confirmed_at + ticket.ttl - time if ticket.stage == "holding" else math.inf
+        return 0.0 if self.has_ended() or ticket.end not in (None, "busy") else max(0.0, min(self.lease.remaining(time), confirmed))
+
+    def check(self) -> None:
+        if not self.remaining():
+            cause = self.ticket.failure.message if self.ticket.failure else "no response in time"
+            problem = "was removed" if self.ticket.end == "lost" else f"was not confirmed: {cause}"
+            self.lose(self.lease.cause or f"the key {self.ticket.key} {problem}")
+        self.changed.notify()
+
+    def stop(self) -> None:
+        """Signals the work. The key stays."""
+        self.stopped.cancel()
+        self.changed.notify()
+
+    def lose(self, reason: str) -> None:
+        """Stops the renewals. The key stays until it expires or its owner leaves, because work may still run."""
+        if not self.has_ended():
+            self.loss = reason
+            self.context.session.change().drop(self.lease)
+            self.context.session.change().tickets.forget(self.ticket)
+            self.stop()
+            self.lost.cancel()
+            if not self.is_scoped:
+                self.on_end()
+
+    def leave(self) -> "asyncio.Future[None]":
+        """Deletes the key. It never fails, and cannot be cancelled."""
+        if not self.leaving:
+            self.check()
+            self.leaving = spawn(self._leave())
+            self.stop()
+        return asyncio.shield(self.leaving)
+
+    async def _leave(self) -> None:
+        context, ticket, is_in_time = self.context, self.ticket, True
+        for step in self.before_release:
+            await step
+        if self.marker:
+            deletion = context.store.commit([is_created_at(ticket.key, ticket.token)], remove(ticket.key), remove(self.marker))
+            is_in_time = await within(context.patience, spawn(deletion))
+        elif context.session.change().tickets.try_release(ticket):
+            is_in_time = await self.changed.until(lambda: ticket.end, context.patience)
+        context.session.change().tickets.forget(ticket)
+        if self._spare_ttl and not self.loss and not ticket.may_arrive_late and ticket.end in ("released", "busy"):
+            context.leases.add_spare(self.lease, self._spare_ttl, self._queue)
+        else:
+            await within(context.patience if is_in_time else 0, context.leases.revoke(self.lease))
+        self.on_end()

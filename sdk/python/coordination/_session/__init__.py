@@ -1,0 +1,1 @@
+"""The session protocol: a pure state machine, and its carriers."""

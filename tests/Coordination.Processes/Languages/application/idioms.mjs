@@ -1,0 +1,61 @@
+// The ways in which Node programs use the client. The arguments are the name of a case and the endpoints.
+import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { Client, LockLostError } from "coordination-client";
+
+const [name, endpoints] = [`node-${process.argv[2]}`, process.argv[3]];
+const warnings = [];
+const client = new Client({ endpoints, stopTimeoutMs: 200, onWarning: (warning) => warnings.push(warning.message) });
+const other = new Client({ endpoints });
+const stopped = (lock) => lock.signal.aborted || once(lock.signal, "abort");
+const remove = (lock) => fetch(`${endpoints.split(",")[0]}/v3/kv/deleterange`, { method: "POST", body: `{"key":"${btoa(lock.key)}"}` });
+
+// As in a service, the event loop is never empty.
+const server = createServer().listen(0, "127.0.0.1");
+
+await {
+  async sigterm() {
+    const closed = once(process, "SIGTERM").then(() => client.close());
+    await client.withLock(name, async (lock) => {
+      process.kill(process.pid, "SIGTERM");
+      await closed;
+      ok(lock.signal.aborted && lock.isLost && lock.remainingMs > 0);
+      equal(await other.tryLock(name), null);
+    });
+    await (await other.tryLock(name)).release();
+  },
+  async unreleased() {
+    const lock = await client.lock(name);
+    await Promise.all([client.close(), new Promise((resolve) => lock.onLost(resolve))]);
+    equal(await other.tryLock(name), null);
+    ok(warnings[0].includes("left to expire"));
+  },
+  async loss() {
+    await rejects(client.withLock(name, (lock) => remove(lock).then(() => stopped(lock))), LockLostError);
+    await rejects(client.withLock(name, () => JSON.parse("")), SyntaxError);
+    equal(await client.withLock(name, () => 7), 7);
+  },
+  async leader() {
+    const rounds = [() => JSON.parse(""), (leadership) => remove(leadership).then(() => stopped(leadership)), () => "done"];
+    await client.runAsLeader(name, (leadership) => rounds.shift()(leadership));
+    deepEqual([rounds.length, warnings.length, await other.leader(name)], [0, 2, null]);
+  },
+  async cancellations() {
+    const attempts = Array.from({ length: 200 }, (_, ms) => client.withLock(name, () => 1, { signal: AbortSignal.timeout(ms) }));
+    await Promise.allSettled(attempts);
+    await (await other.tryLock(name, { waitMs: 10_000 })).release();
+  },
+  async input() {
+    await rejects(client.lock(), /cannot be a name/);
+    throws(() => new Client({ endpoints: undefined }), /endpoints is empty/);
+    throws(() => new Client({ endpoints, ttlMs: 15 }), /ttlMs is 15; give a number of milliseconds/);
+    await rejects(client.lock("locks/a"), /leave it out/);
+    await rejects(client.lock("a".repeat(2000)), /too long/);
+    await rejects(client.withLock(name, {}, () => 1), /must be the work/);
+    await rejects(client.runAsLeader(name, () => 1, { priority: 0.5 }), /whole number/);
+    await rejects(client.register(name, { address: "" }), /address/);
+  },
+}[process.argv[2]]();
+await Promise.all([client.close(), other.close()]);
+server.close();

@@ -1,0 +1,121 @@
+"""The ways in which Python programs use the client. The arguments are the name of a case and the endpoints."""
+
+import asyncio
+import base64
+import logging
+import multiprocessing
+import os
+import signal
+import sys
+import threading
+import urllib.request
+from unittest import TestCase
+
+from coordination import AsyncClient, Client, LockLostError, RefusedError
+
+name, endpoints = f"python-{sys.argv[1]}", sys.argv[2]
+client, other = Client(endpoints, stop_timeout=0.2), Client(endpoints)
+raises = TestCase().assertRaisesRegex
+logging.getLogger("coordination").addFilter(lambda record: "background task" in record.msg)
+
+
+def remove(lock):
+    body = b'{"key":"%s"}' % base64.b64encode(lock.key.encode())
+    urllib.request.urlopen(f"{endpoints.split(',')[0]}/v3/kv/deleterange", body).close()
+    return lock
+
+
+def case_sigterm():
+    signal.signal(signal.SIGTERM, lambda *_: client.close())
+    with client.lock(name) as lock:
+        signal.raise_signal(signal.SIGTERM)
+        assert lock.is_lost and lock.remaining > 0
+        assert other.try_lock(name, wait=0.5) is None
+    other.try_lock(name).release()
+
+
+def case_unreleased():
+    lost = threading.Event()
+    client.lock(name).on_lost(lost.set)
+    client.close()
+    assert lost.wait(60) and other.try_lock(name) is None
+
+
+def case_loss():
+    raises(LockLostError, "was removed", client.with_lock, name, lambda lock: remove(lock).wait_lost())
+    raises(ZeroDivisionError, "zero", client.with_lock, name, lambda _: 1 / 0)
+    assert client.with_lock(name, lambda _: 7) == 7
+
+
+def case_leader():
+    rounds = [lambda _: 1 / 0, lambda leadership: remove(leadership).wait_lost(), lambda _: "done"]
+    client.run_as_leader(name, lambda leadership: rounds.pop(0)(leadership))
+    assert not rounds and other.leader(name) is None
+
+
+def case_input():
+    raises(ValueError, "endpoints is empty", Client, None)
+    raises(ValueError, "give a number of seconds", Client, endpoints, ttl="15s")
+    raises(RefusedError, "leave it out", client.lock, "locks/a")
+    raises(RefusedError, "too long", client.lock, "a" * 2000)
+    raises(TypeError, "use AsyncClient", client.with_lock, name, asyncio.sleep)
+    raises(ValueError, "whole number", client.run_as_leader, name, print, priority=0.5)
+    raises(RefusedError, "address", client.register, name, address="")
+
+
+def case_fork():
+    service = client.discover(name)
+    with client.register(name, address="parent") as registration, client.lock(name) as lock:
+        if os.fork() == 0:
+            assert lock.is_lost and lock.wait_lost() and not registration.is_registered and client.try_lock(name) is None
+            client.register(name, address="child")
+            while len(service.instances) < 2:
+                client.leader(name)
+            sys.exit()
+        assert os.wait()[1] == 0
+        assert not lock.is_lost and other.try_lock(name) is None and [one.address for one in other.instances(name)] == ["parent"]
+    with multiprocessing.get_context("fork").Pool(3) as pool:
+        assert len(set(pool.map(take_token, [name] * 30))) == 30
+        raises(RefusedError, "leave it out", pool.apply, take_token, ["locks/a"])
+
+
+def take_token(name):
+    return client.with_lock(name, lambda lock: lock.fencing_token)
+
+
+async def case_cancellations():
+    async with AsyncClient(endpoints) as own:
+        attempts = (asyncio.wait_for(own.with_lock(name, lambda _: asyncio.sleep(0)), ms / 1000) for ms in range(1, 200))
+        await asyncio.gather(*attempts, return_exceptions=True)
+        assert await own.try_lock(name, wait=10)
+
+
+async def case_asyncio():
+    async with client.lock_async(name):
+        assert other.try_lock(name) is None
+    async with await client.lock_async(name):
+        pass
+    async with AsyncClient(endpoints) as own:
+        async with await asyncio.create_task(own.lock(name, ttl=3)) as lock, own.try_lock(name) as second:
+            # This blocks the event loop for longer than the TTL.
+            assert second is None and other.try_lock(name, wait=4) is None and not lock.is_lost
+        with raises(LockLostError, "was removed"):
+            await own.with_lock(name, lambda lock: remove(lock) and asyncio.Future())
+        started, leaders = asyncio.Event(), []
+
+        async def lead(_):
+            try:
+                started.set()
+                await asyncio.Future()
+            finally:
+                leaders.append((await asyncio.to_thread(other.leader, name)).value)
+
+        leading = asyncio.create_task(own.run_as_leader(name, lead, value="me"))
+        await started.wait()
+    await leading
+    assert leaders == ["me"] and other.leader(name) is None
+
+
+with client, other:
+    if coroutine := globals()[f"case_{sys.argv[1]}"]():
+        asyncio.run(coroutine)
