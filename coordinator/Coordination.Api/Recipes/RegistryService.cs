@@ -190,7 +190,8 @@ internal sealed class RegistryService(CoordinationClient client, ILogger<Service
 
         if (request.Search.Length > 0 || request.ProblemsFirst || request.Split)
         {
-            throw RequestField.Refuse(request.Split ? "split" : request.ProblemsFirst ? "problems_first" : "search", "does not go with a watch");
+            throw RequestField.Refuse(
+                request.Split ? "split" : request.ProblemsFirst ? "problems_first" : "search", "does not go with a watch");
         }
 
         var filter = InstanceTranslation.ReadFilter(request);

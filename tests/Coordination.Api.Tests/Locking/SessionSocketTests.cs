@@ -48,7 +48,7 @@ public sealed class SessionSocketTests
         await using var node = await GuardedNode.StartAsync();
         var root = await node.SignInAsync("root");
         await node.Leases.LeaseGrantAsync(new() { ID = 7, TTL = 3600 }, root, cancellationToken: Cancelled);
-        await node.KeyValues.PutAsync(new() { Key = Key("secret"), Lease = 7 }, root, cancellationToken: Cancelled);
+        await node.Keys.PutAsync(new() { Key = Key("secret"), Lease = 7 }, root, cancellationToken: Cancelled);
         using var socket = await ConnectAsync(node);
         Assert.True((await AskAsync(socket, new() { Hello = Ada })).Session.GrantsLeases);
 
