@@ -85,7 +85,8 @@ export class Acquisition {
           const leaving = position?.leave();
           await (error instanceof UnavailableError ? undefined : leaving);
           const advice = `an application needs the grant '${this.#grant}'`;
-          throw hasStatus(error, 403) ? new RefusedError(403, `${(error as Error).message}; ${advice}`) : error;
+          const lacksGrant = hasStatus(error, 403) && (error as Error).message.endsWith("permission denied");
+          throw lacksGrant ? new RefusedError(403, `${(error as Error).message}; ${advice}`) : error;
         }
       }
 

@@ -64,7 +64,7 @@ class Acquisition:
                     leaving = position.leave() if position else None
                     if leaving and not isinstance(error, UnavailableError):
                         await leaving
-                    if has_status(error, 403):
+                    if has_status(error, 403) and str(error).endswith("permission denied"):
                         raise RefusedError(403, f"{error}; an application needs the grant '{self._grant}'") from None
                     raise
             if position:
