@@ -87,7 +87,7 @@ export class Registration implements AsyncDisposable {
   async start(): Promise<void> {
     this.#kept = this.#context.retaining(this.#keep());
     const isDecided = () => this.isRegistered || this.#failure instanceof RefusedError;
-    if (!(await this.#changed.until(isDecided, this.closing, this.#context.http.attemptTimeoutMs))) {
+    if (!(await this.#changed.until(isDecided, this.closing, this.#context.http.requestTimeoutMs))) {
       this.#context.warn(`no member has responded yet; ${this.#name} is registered as soon as one does`, this.#failure);
     } else if (!this.isRegistered) {
       const refusal = this.#failure;

@@ -64,7 +64,7 @@ class KeptInstance:
         """Fails if a member refuses the instance. During an outage it returns, and the instance is registered later."""
         self._keeping = spawn(self._keep())
         try:
-            timeout = self._context.settings.attempt_timeout
+            timeout = self._context.settings.request_timeout
             if not await self.changed.until(lambda: self._stored or isinstance(self._failure, RefusedError), timeout):
                 log.warning("No member has responded yet; %s is registered as soon as one does.", self._name)
             elif self._failure and not self._stored:
