@@ -22,9 +22,9 @@ public sealed class LeadershipAnnouncementTests(SharedServers servers)
         await registration.WithdrawLeadershipAsync(Cancelled);
         var withdrawn = (await registry.FindInstanceAsync("orders", "a", Cancelled))!;
 
-        Assert.EndsWith(
-            $"\"election\":\"elections/orders\",\"leaderToken\":{leadership.FencingToken}}}", stored.KeyValue!.Value.ToString(),
-            StringComparison.Ordinal);
+        Assert.Matches(
+            $"\"election\":\"elections/orders\",\"leaderToken\":{leadership.FencingToken},\"processToken\":\"[0-9a-f]+\"}}$",
+            stored.KeyValue!.Value.ToString());
         Assert.Equal(("elections/orders", null), (withdrawn.Election, withdrawn.LeaderToken));
     }
 
