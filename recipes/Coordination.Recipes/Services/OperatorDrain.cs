@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 namespace Coordination.Recipes;
 
 /// <summary>
-/// An operator's drain is a mark beside the registration, without a lease. An instance is draining while its mark exists, whatever its
-/// value says. So the drain survives a restart, and a new registration by any client.
+/// An operator's drain is a separate key without a lease. It overrides the state in the registration.
+/// So the drain survives a restart, and a new registration by any client.
 /// </summary>
 internal static class OperatorDrain
 {
