@@ -10,7 +10,7 @@ var name = builder.Configuration["Instance:Id"] ?? Environment.MachineName;
 var coordination = builder.Services.AddCoordination("127.0.0.1:2379");
 coordination.AddServiceRegistration("tickets").BindConfiguration("Instance");
 
-coordination.AddLeaderService("manager", async (services, leadership, token) =>
+coordination.AddLeaderService("tickets", async (services, leadership, token) =>
 {
     await leadership.PutAsync("tickets/manager", name, token);
     await Task.Delay(Timeout.Infinite, token);            // the leader's work, until the token is cancelled

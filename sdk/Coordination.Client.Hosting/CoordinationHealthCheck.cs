@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Coordination.Client.Hosting;
@@ -5,6 +6,10 @@ namespace Coordination.Client.Hosting;
 /// <summary>Reports healthy while the cluster answers linearizable reads, which takes a leader and a majority.</summary>
 internal sealed class CoordinationHealthCheck(CoordinationClient client) : IHealthCheck
 {
+    /// <summary>Also identifies the check's registrations, which can have any name.</summary>
+    public static readonly Func<IServiceProvider, IHealthCheck> Factory =
+        static services => new CoordinationHealthCheck(services.GetRequiredService<CoordinationClient>());
+
     /// <summary>The key to read. It does not have to exist.</summary>
     private static readonly Key Probed = "health";
 

@@ -23,11 +23,7 @@ public static class CoordinationHealthChecksBuilderExtensions
         params IEnumerable<string> tags)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.Add(new HealthCheckRegistration(
-            name,
-            services => new CoordinationHealthCheck(services.GetRequiredService<CoordinationClient>()),
-            failureStatus,
-            tags));
+        return builder.Add(new HealthCheckRegistration(name, CoordinationHealthCheck.Factory, failureStatus, tags));
     }
 
     /// <inheritdoc cref="AddCoordination(IHealthChecksBuilder, string, HealthStatus?, IEnumerable{string})"/>

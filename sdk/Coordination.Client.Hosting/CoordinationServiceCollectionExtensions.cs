@@ -23,14 +23,8 @@ public static partial class CoordinationServiceCollectionExtensions
     /// builder.Services.AddCoordination(builder.Configuration.GetSection("Coordination"));
     /// builder.Services.AddHealthChecks().AddCoordination();
     /// </code></example>
-    public static OptionsBuilder<CoordinationSettings> AddCoordination(this IServiceCollection services, IConfiguration configuration)
-    {
-        ArgumentNullException.ThrowIfNull(configuration);
-        var settings = Add(services).Configure(settings => SettingsReader.Read(configuration, settings));
-        services.AddSingleton<IOptionsChangeTokenSource<CoordinationSettings>>(
-            new ConfigurationChangeTokenSource<CoordinationSettings>(configuration));
-        return settings;
-    }
+    public static OptionsBuilder<CoordinationSettings> AddCoordination(this IServiceCollection services, IConfiguration configuration) =>
+        Bind(Add(services, key: null), configuration);
 
     /// <summary>Registers a singleton <see cref="CoordinationClient"/> with settings from code.</summary>
     /// <param name="services">The services of the host.</param>
@@ -40,20 +34,44 @@ public static partial class CoordinationServiceCollectionExtensions
         this IServiceCollection services, Action<CoordinationSettings> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
-        return Add(services).Configure(configure);
+        return Add(services, key: null).Configure(configure);
     }
 
-    private static OptionsBuilder<CoordinationSettings> Add(IServiceCollection services)
+    /// <summary>Registers an additional <see cref="CoordinationClient"/> as a keyed service, for a second cluster or user.</summary>
+    /// <param name="services">The services of the host.</param>
+    /// <param name="name">The service key, and the name of the settings.</param>
+    /// <param name="configuration">The section with the properties of <see cref="CoordinationSettings"/>.</param>
+    /// <returns>The options builder of the settings.</returns>
+    public static OptionsBuilder<CoordinationSettings> AddKeyedCoordination(
+        this IServiceCollection services, string name, IConfiguration configuration)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return Bind(Add(services, name), configuration);
+    }
+
+    private static OptionsBuilder<CoordinationSettings> Add(IServiceCollection services, string? key)
     {
         ArgumentNullException.ThrowIfNull(services);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<CoordinationSettings>, CoordinationSettingsValidator>());
-        services.TryAddSingleton(CreateClient);
-        return services.AddOptions<CoordinationSettings>().ValidateOnStart();
+        services.TryAdd(key is null
+            ? ServiceDescriptor.Singleton(static provider =>
+                CreateClient(provider, provider.GetRequiredService<IOptions<CoordinationSettings>>().Value))
+            : ServiceDescriptor.KeyedSingleton(key, (provider, _) =>
+                CreateClient(provider, provider.GetRequiredService<IOptionsMonitor<CoordinationSettings>>().Get(key))));
+        ClientServices.AddTo(services, key);
+        return services.AddOptions<CoordinationSettings>(key).ValidateOnStart();
     }
 
-    private static CoordinationClient CreateClient(IServiceProvider services)
+    private static OptionsBuilder<CoordinationSettings> Bind(OptionsBuilder<CoordinationSettings> options, IConfiguration configuration)
     {
-        var settings = services.GetRequiredService<IOptions<CoordinationSettings>>().Value;
+        ArgumentNullException.ThrowIfNull(configuration);
+        options.Services.AddSingleton<IOptionsChangeTokenSource<CoordinationSettings>>(
+            new ConfigurationChangeTokenSource<CoordinationSettings>(options.Name, configuration));
+        return options.Configure(settings => SettingsReader.Read(configuration, settings));
+    }
+
+    private static CoordinationClient CreateClient(IServiceProvider services, CoordinationSettings settings)
+    {
         var options = ClientOptionsFactory.Create(settings);
         options.LoggerFactory ??= services.GetService<ILoggerFactory>();
         if (options.LoggerFactory?.CreateLogger(ClientTelemetry.Name) is { } logger)

@@ -74,6 +74,8 @@ public sealed class CoordinationSettings
     /// <value>The default is null.</value>
     public Action<CoordinationClientOptions>? ConfigureClient { get; set; }
 
+    internal bool HasConfiguredEndpoints { get; set; }
+
     /// <summary>Gets the endpoints from configuration that cannot be a <see cref="Uri"/>. The client reads or rejects them.</summary>
     internal List<string> TextEndpoints { get; } = [];
 

@@ -27,8 +27,9 @@ internal sealed class CoordinationSettingsValidator : IValidateOptions<Coordinat
             from setting in DayLongSettings.Find(options)
             where errors.Any(error => error.StartsWith(setting.Name, StringComparison.Ordinal))
             select setting.Advice);
+        var title = $"{nameof(CoordinationSettings)}{(string.IsNullOrEmpty(name) ? "" : $" '{name}'")}";
         return errors.Count == 0
             ? ValidateOptionsResult.Success
-            : ValidateOptionsResult.Fail($"{nameof(CoordinationSettings)}: {string.Join(' ', errors.Concat(options.Misspelt))}");
+            : ValidateOptionsResult.Fail($"{title}: {string.Join(' ', errors.Concat(options.Misspelt))}");
     }
 }

@@ -10,7 +10,9 @@ internal static class MisspeltSettings
 {
     private const int MistakesMax = 2;
 
-    private static readonly string[] Names = [.. typeof(CoordinationSettings).GetProperties().Select(property => property.Name)];
+    private static readonly string[] Names =
+        [.. typeof(CoordinationSettings).GetProperties().Select(property => property.Name), SettingsReader.RunHostedServices];
+
     private static readonly string[] TlsNames = [.. typeof(CoordinationTlsSettings).GetProperties().Select(property => property.Name)];
 
     /// <summary>Returns a sentence for each of them.</summary>

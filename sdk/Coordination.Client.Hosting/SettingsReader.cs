@@ -8,6 +8,9 @@ namespace Coordination.Client.Hosting;
 /// </summary>
 internal static class SettingsReader
 {
+    /// <summary>A setting of the host in the same section. It also applies to clients that have no settings.</summary>
+    public const string RunHostedServices = "RunHostedServices";
+
     public static void Read(IConfiguration configuration, CoordinationSettings settings)
     {
         new WithoutEndpoints(configuration).Bind(settings);
@@ -20,6 +23,7 @@ internal static class SettingsReader
 
     public static void ReplaceEndpoints(CoordinationSettings settings, IEnumerable<string> endpoints)
     {
+        settings.HasConfiguredEndpoints = true;
         settings.Endpoints.Clear();
         settings.TextEndpoints.Clear();
         foreach (var endpoint in endpoints)

@@ -46,6 +46,7 @@ public static class EmbeddedCoordinationExtensions
         builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<EmbeddedNode>(services, options));
         builder.Services.AddHostedService(static services => services.GetRequiredService<EmbeddedNode>());
         builder.Services.TryAddSingleton(static services => services.GetRequiredService<EmbeddedNode>().CreateClient());
+        Coordination.Client.ClientServices.AddTo(builder.Services);
         ReplicaGrains.AddTo(builder, static services => services.GetRequiredService<EmbeddedNode>().Hosting);
         ApplicationGateway.CheckSenders(builder);
         builder.AddIncomingGrainCallFilter<ClientCallFilter>();

@@ -1,7 +1,6 @@
 using Coordination.Client.Hosting;
 using Coordination.Recipes;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -36,15 +35,14 @@ public static class CoordinationBuilderServiceCollectionExtensions
             });
         }
 
-        services.TryAddSingleton(static provider => HostedRecipes.StoreOf(provider).Locks);
-        services.TryAddSingleton(static provider => HostedRecipes.StoreOf(provider).Elections);
-        services.TryAddSingleton(static provider => HostedRecipes.StoreOf(provider).Services);
-        services.TryAddSingleton<ICoordinationQueues>(static provider =>
-            new CoordinationQueues(HostedRecipes.StoreOf(provider), name => provider.GetKeyedService<DistributedQueue>(name)));
+        new RecipeServices().Add(services, key: null);
         return new CoordinationBuilder(services);
     }
 
-    /// <summary>Like <see cref="AddCoordination(IServiceCollection)"/>, with endpoints that replace those of the configuration.</summary>
+    /// <summary>
+    /// Like <see cref="AddCoordination(IServiceCollection)"/>, with endpoints that replace those of the configuration. Dev mode's address,
+    /// <c>127.0.0.1:2379</c>, is only a default: configured endpoints replace it.
+    /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="endpoints">The addresses of members, such as <c>127.0.0.1:2379</c>, with commas in between.</param>
     /// <returns>A builder that adds registrations, leader services, jobs, consumers and the proxy.</returns>
@@ -53,9 +51,18 @@ public static class CoordinationBuilderServiceCollectionExtensions
         ArgumentException.ThrowIfNullOrWhiteSpace(endpoints);
         return services.AddCoordination().Configure(settings =>
         {
+            if (IsDevMode(endpoints) && settings.HasConfiguredEndpoints)
+            {
+                return;
+            }
+
             settings.Endpoints.Clear();
             settings.TextEndpoints.Clear();
             settings.TextEndpoints.Add(endpoints);
         });
     }
+
+    private static bool IsDevMode(string endpoints) =>
+        endpoints.Trim().TrimEnd('/').ToUpperInvariant().Replace("HTTP://", "", StringComparison.Ordinal)
+            is "127.0.0.1:2379" or "LOCALHOST:2379";
 }

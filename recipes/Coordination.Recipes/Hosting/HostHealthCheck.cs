@@ -1,3 +1,4 @@
+using Coordination.Client.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using HostStatus = Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
 
@@ -15,7 +16,7 @@ internal sealed class HostHealthCheck(HealthCheckService checks, Func<HealthChec
     public override async Task<HealthReport> CheckAsync(CancellationToken cancellationToken)
     {
         // Enforce the timeout even if a check ignores the token.
-        var report = await checks.CheckHealthAsync(predicate ?? (static check => check.Name != Store), cancellationToken)
+        var report = await checks.CheckHealthAsync(predicate ?? IsOfInstance, cancellationToken)
             .WaitAsync(cancellationToken).ConfigureAwait(false);
         var names = string.Join(", ", report.Entries.Where(entry => entry.Value.Status == report.Status).Select(static entry => entry.Key));
         return report.Status switch
@@ -25,4 +26,7 @@ internal sealed class HostHealthCheck(HealthCheckService checks, Func<HealthChec
             _ => new HealthReport(InstanceHealth.Critical, $"unhealthy: {names}"),
         };
     }
+
+    private static bool IsOfInstance(HealthCheckRegistration check) =>
+        check.Name != Store && check.Factory != CoordinationHealthCheck.Factory;
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Coordination.Recipes;
@@ -22,7 +23,9 @@ internal static class HostedRecipes
         RequireNew<TService>(services, name);
         services.AddKeyedSingleton(
             name, (provider, _) => create(provider, provider.GetRequiredService<IOptionsMonitor<TSettings>>().Get(name)));
-        services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<TService>(name));
+        services.AddSingleton<IHostedService>(provider => DisabledService.Applies(provider)
+            ? new DisabledService(provider.GetRequiredService<ILogger<TService>>(), name)
+            : provider.GetRequiredKeyedService<TService>(name));
         return services.AddOptions<TSettings>(name).ValidateOnStart();
     }
 

@@ -72,7 +72,7 @@ public static class ServiceRegistrationCollectionExtensions
     /// </summary>
     /// <param name="registration">The result of <c>AddServiceRegistration</c>.</param>
     /// <param name="predicate">
-    /// Selects the checks; null for all but the one named <c>coordination</c>, because an instance can serve while the store is away.
+    /// Selects the checks; null for all but that of the cluster, because an instance can serve while the cluster is unreachable.
     /// </param>
     /// <param name="interval">The time between two runs; null for 5 seconds.</param>
     /// <example><code>

@@ -25,6 +25,7 @@ internal static class GrainClient
         services.AddSerializer(static types => types.AddAssembly(typeof(IStoreGrain).Assembly));
         ExceptionTypes.AddTo(services);
         services.Replace(ServiceDescriptor.Singleton(provider => Create(provider, configure)));
+        ClientServices.AddTo(services);
     }
 
     /// <exception cref="OrleansConfigurationException">The options have endpoints.</exception>
