@@ -31,8 +31,8 @@ internal static class RequestField
     public static LeaseId Session(long value) =>
         value != 0 ? new LeaseId(value) : throw Refuse("lease_id", "is missing; open a session with POST /v1/sessions");
 
-    /// <summary>Returns true if <see cref="Name"/> accepts the value.</summary>
-    public static bool IsName(string value) => value.Length is > 0 and <= NameLengthMax && !value.Contains('/', StringComparison.Ordinal);
+    /// <summary>Returns true if <see cref="NestedName"/> accepts the value.</summary>
+    public static bool IsNestedName(string value) => value.Length is > 0 and <= NameLengthMax;
 
     /// <summary>A number that is not above a limit.</summary>
     public static int Number(uint value, string field, int max) =>

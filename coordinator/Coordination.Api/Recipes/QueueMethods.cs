@@ -8,8 +8,7 @@ using Grpc.AspNetCore.Server.Model;
 namespace Coordination.Api.Recipes;
 
 /// <summary>The Queues service's methods by their names in the protocol, and their routes.</summary>
-internal sealed class QueueMethods(ServicePerUser<QueueService> services, FolderService folders, RevisionTimes times, CallSetup calls)
-    : IServiceMethods
+internal sealed class QueueMethods(ServicePerUser<QueueService> services, RevisionTimes times, CallSetup calls) : IServiceMethods
 {
     private const string Queue = HttpRoutes.Prefix + "/queues/{name}";
     private const string Claim = Queue + "/claims/{claim_id}";
@@ -41,7 +40,7 @@ internal sealed class QueueMethods(ServicePerUser<QueueService> services, Folder
             (request, caller) => services.For(caller).CountAsync(request), HttpRoute.Get(Queue));
         methods.Unary(
             "ListQueues", ListQueuesRequest.Parser, ListQueuesResponse.Parser,
-            (request, caller) => services.For(caller).ListAsync(request, folders, caller), HttpRoute.Get(HttpRoutes.Prefix + "/queues"));
+            (request, caller) => services.For(caller).ListAsync(request), HttpRoute.Get(HttpRoutes.Prefix + "/queues"));
         methods.Unary(
             "ListMessages", ListMessagesRequest.Parser, ListMessagesResponse.Parser,
             (request, caller) => services.For(caller).ListMessagesAsync(request, times), HttpRoute.Get(Queue + "/messages"));

@@ -1,4 +1,3 @@
-using Coordination.Api.Access;
 using Coordination.Api.Administration;
 using Coordination.Client;
 using Coordination.Partitioning.Requests;
@@ -6,7 +5,6 @@ using Coordination.Protocol.V1;
 using Coordination.Recipes;
 using Google.Protobuf;
 using Grpc.Core;
-using Caller = Coordination.Api.Access.Caller;
 using Duration = Google.Protobuf.WellKnownTypes.Duration;
 using Proto = Coordination.Protocol.V1;
 
@@ -21,6 +19,8 @@ internal sealed class QueueService(CoordinationClient client, EtcdServiceOptions
     /// <summary>What the names of queues have in front of them in the store.</summary>
     public const string Prefix = "queues/";
 
+    private const int QueuesDefault = 100;
+    private const int QueuesMax = 1000;
     private const int ListedDefault = 25;
     private const int ListedMax = 500;
     private const int ConcurrentCountsMax = 16;
@@ -147,21 +147,24 @@ internal sealed class QueueService(CoordinationClient client, EtcdServiceOptions
         return new CountResponse { Ready = counts.Ready, Claimed = counts.Claimed, Delayed = counts.Delayed, Dead = counts.Dead };
     }
 
-    /// <summary>Lists the folders of the queues, and counts the messages in each of them.</summary>
-    public async ValueTask<ListQueuesResponse> ListAsync(ListQueuesRequest request, FolderService folders, Caller caller)
+    /// <summary>Lists the queues, and counts the messages in each of them.</summary>
+    public async ValueTask<ListQueuesResponse> ListAsync(ListQueuesRequest request)
     {
-        var list = new ListFolderRequest { Prefix = ByteString.CopyFromUtf8(Prefix), From = request.From, Limit = request.Limit };
-        var page = await folders.ListAsync(list, caller).ConfigureAwait(false);
-        var names = page.Entries.Where(static entry => entry.IsFolder)
-            .Select(static entry => entry.Key.ToStringUtf8()[Prefix.Length..^1])
-            .Where(RequestField.IsName);
+        if (!request.From.IsEmpty && !request.From.ToStringUtf8().StartsWith(Prefix, StringComparison.Ordinal))
+        {
+            throw RequestField.Refuse("from", "is not the next of an earlier response");
+        }
+
+        var limit = request.Limit > 0 ? Math.Min(request.Limit, QueuesMax) : QueuesDefault;
+        var (names, next) = await RecipeErrors
+            .RunAsync(() => QueueNames.ReadAsync(client.Root, request.From.Memory, limit, CancellationToken.None)).ConfigureAwait(false);
         List<QueueSummary> queues = [];
-        foreach (var some in names.Chunk(ConcurrentCountsMax))
+        foreach (var some in names.Where(RequestField.IsNestedName).Chunk(ConcurrentCountsMax))
         {
             queues.AddRange(await Task.WhenAll(some.Select(SummarizeAsync)).ConfigureAwait(false));
         }
 
-        return new ListQueuesResponse { Queues = { queues.Where(queue => !request.Dead || queue.Dead > 0) }, Next = page.Next };
+        return new() { Queues = { queues.Where(queue => !request.Dead || queue.Dead > 0) }, Next = ByteString.CopyFrom(next.Bytes.Span) };
     }
 
     public async ValueTask<ListMessagesResponse> ListMessagesAsync(ListMessagesRequest request, RevisionTimes times)
@@ -274,5 +277,5 @@ internal sealed class QueueService(CoordinationClient client, EtcdServiceOptions
     }
 
     private DistributedQueue QueueOf(string name, QueueOptions? behaviour = null) =>
-        new(client.Root, Prefix + RequestField.Name(name, "name"), behaviour ?? new QueueOptions { TimeProvider = time });
+        new(client.Root, Prefix + RequestField.NestedName(name, "name"), behaviour ?? new QueueOptions { TimeProvider = time });
 }

@@ -44,13 +44,20 @@ internal static class QueuesCommand
     private static async Task<int> ListAsync(Invocation invocation)
     {
         var listing = new Listing("queue", "ready", "claimed", "delayed", "dead");
-        foreach (var name in await RecipeNames.FindAsync(invocation.Connection, "queues/"))
+        var request = new ListQueuesRequest();
+        do
         {
-            var count = await invocation.Connection.CallAsync(
-                (server, call) => new Queues.QueuesClient(server.Calls).CountAsync(new CountRequest { Name = name }, call));
-            listing.Add(
-                name, count.Ready, count.Claimed, count.Delayed, new Cell(count.Dead, count.Dead > 0 ? CellColor.Red : CellColor.None));
+            var page = await invocation.Connection.CallAsync(
+                (server, call) => new Queues.QueuesClient(server.Calls).ListQueuesAsync(request, call));
+            foreach (var queue in page.Queues)
+            {
+                var dead = new Cell(queue.Dead, queue.Dead > 0 ? CellColor.Red : CellColor.None);
+                listing.Add(queue.Name, queue.Ready, queue.Claimed, queue.Delayed, dead);
+            }
+
+            request.From = page.Next;
         }
+        while (!request.From.IsEmpty);
 
         invocation.Output.Write(listing.ToReply("There are no queues below 'queues/'."));
         return ExitCode.Success;

@@ -5,7 +5,7 @@ using Google.Protobuf;
 
 namespace Coordination.Ctl.Overview;
 
-/// <summary>Finds the names below a prefix, such as the queues below <c>queues/</c>, with one small read for each.</summary>
+/// <summary>Finds the names below a prefix, such as the documents below <c>config/</c>, with one small read for each.</summary>
 internal static class RecipeNames
 {
     public static async Task<IReadOnlyList<string>> FindAsync(Connection connection, string prefix)

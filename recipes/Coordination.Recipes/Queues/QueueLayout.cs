@@ -29,15 +29,15 @@ internal sealed class QueueLayout(Key name)
 
     public Key Clock => _prefix.Append("clock");
 
-    public KeyRange Ready => KeyRange.Prefix(_prefix.Append("ready/"));
+    public KeyRange Ready => Numbers("ready/");
 
-    public KeyRange Delayed => KeyRange.Prefix(_prefix.Append("delayed/"));
+    public KeyRange Delayed => Numbers("delayed/");
 
-    public KeyRange Claims => KeyRange.Prefix(_prefix.Append("claims/"));
+    public KeyRange Claims => Numbers("claims/");
 
-    public KeyRange Dead => KeyRange.Prefix(_prefix.Append("dead/"));
+    public KeyRange Dead => Numbers("dead/");
 
-    public KeyRange Reasons => KeyRange.Prefix(_prefix.Append("reasons/"));
+    public KeyRange Reasons => Numbers("reasons/");
 
     public Key ReadyKey(byte priority, long sequence) =>
         _prefix.Append(string.Create(CultureInfo.InvariantCulture, $"ready/{255 - priority:d3}/{sequence:d20}"));
@@ -85,6 +85,9 @@ internal sealed class QueueLayout(Key name)
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= max;
 
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+
+    /// <summary>Only keys that continue with a digit, because <c>NAME/dead</c> can be a separate queue.</summary>
+    private KeyRange Numbers(string part) => KeyRange.Between(_prefix.Append(part), _prefix.Append($"{part}:"));
 
     private Key Numbered(string part, long sequence) =>
         _prefix.Append(string.Create(CultureInfo.InvariantCulture, $"{part}{sequence:d20}"));

@@ -174,11 +174,27 @@ public sealed class QueueRoutesTests
         await api.Client.KeyValues.PutAsync("queues//x", "without a name", cancellationToken: Cancelled);
 
         Assert.Equal(["mail-eu 2 0", "mail 0 1", "reports 1 0"], Describe(await api.DoAsync("GET", "/v1/queues")));
-        var first = await api.DoAsync("GET", "/v1/queues?limit=3");
+        var first = await api.DoAsync("GET", "/v1/queues?limit=2");
         var rest = await api.DoAsync("GET", $"/v1/queues?from={Uri.EscapeDataString((string)first["next"]!)}");
         Assert.Equal(["mail-eu 2 0", "mail 0 1"], Describe(first));
         Assert.Equal(["reports 1 0"], Describe(rest));
         Assert.Empty((string)rest["next"]!);
+    }
+
+    [Fact]
+    public async Task Nested_queues_are_listed_and_keep_their_own_messages()
+    {
+        await using var api = await HttpApi.StartAsync();
+        foreach (var name in Enumerable.Repeat("mail", 140).Concat(["mail%2Fdead", "mail%2Fready", "shop%2Fmail"]))
+        {
+            await api.DoAsync("POST", $"/v1/queues/{name}/messages", """{"text":"hello"}""");
+        }
+
+        var claimed = await api.DoAsync("POST", "/v1/queues/shop%2Fmail/claims", "{}");
+        await api.DoAsync("POST", $"/v1/queues/shop%2Fmail/claims/{claimed["message"]!["claim_id"]}/give-up");
+
+        Assert.Equal(["mail/dead 1 0", "mail/ready 1 0", "mail 140 0", "shop/mail 0 1"], Describe(await api.DoAsync("GET", "/v1/queues")));
+        Assert.Equal(["shop/mail 0 1"], Describe(await api.DoAsync("GET", "/v1/queues?dead=true")));
     }
 
     [Fact]
