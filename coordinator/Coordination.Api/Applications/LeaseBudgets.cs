@@ -13,26 +13,32 @@ namespace Coordination.Api.Applications;
 internal sealed class LeaseBudgets(LocalPartition home, ApplicationAccounts accounts, ClusterMembers members)
 {
     /// <exception cref="RefusedException">The budget is used up, or the command was not applied.</exception>
-    public ValueTask<ProposalOutcome> GrantAsync(LeaseGrantCommand grant, Caller caller) =>
+    public ValueTask<ProposalOutcome> GrantAsync(LeaseGrantCommand grant, Caller caller, bool isForSession) =>
         accounts.FindApplication(caller.User) is { } application && members.CanOwnLeases()
-            ? GrantAsync(grant, caller, application)
+            ? GrantAsync(grant, caller, application, isForSession)
             : home.ExecuteAsync(grant, caller);
 
-    private static long LimitOf(StoredApplication application) => application.FindLimit(BudgetKind.Leases) ?? long.MaxValue;
+    /// <summary>Sessions get a reserve of 25%, so that an application with a full cache can still lock and register.</summary>
+    private static long LimitOf(StoredApplication application, bool isForSession = false)
+    {
+        var limit = application.FindLimit(BudgetKind.Leases) ?? long.MaxValue;
+        return isForSession ? limit + Math.Min(limit / 4, long.MaxValue - limit) : limit;
+    }
 
-    private async ValueTask<ProposalOutcome> GrantAsync(LeaseGrantCommand grant, Caller caller, StoredApplication application)
+    private async ValueTask<ProposalOutcome> GrantAsync(
+        LeaseGrantCommand grant, Caller caller, StoredApplication application, bool isForSession)
     {
         caller.Identify();
         var used = home.Replica.CountLeases(application.Name);
         await accounts.Get(application).NewLeases.WaitAsync(used, application.FindLimit(BudgetKind.Leases)).ConfigureAwait(false);
 
         // This check keeps a flood of refused grants out of the log.
-        if (IsFull(application))
+        if (IsFull(application, isForSession))
         {
             // This replica may lack a revocation, or a raised budget.
             await home.ReadAsync().ConfigureAwait(false);
             application = accounts.FindApplication(caller.User) ?? application;
-            if (IsFull(application))
+            if (IsFull(application, isForSession))
             {
                 throw Refuse(application);
             }
@@ -40,7 +46,7 @@ internal sealed class LeaseBudgets(LocalPartition home, ApplicationAccounts acco
 
         try
         {
-            var owned = grant with { Owner = new LeaseOwner(application.Name, LimitOf(application)) };
+            var owned = grant with { Owner = new LeaseOwner(application.Name, LimitOf(application, isForSession)) };
             return await home.ExecuteAsync(owned, caller).ConfigureAwait(false);
         }
         catch (RefusedException refusal) when (refusal.Refusal == Refusals.TooManyLeases)
@@ -49,7 +55,8 @@ internal sealed class LeaseBudgets(LocalPartition home, ApplicationAccounts acco
         }
     }
 
-    private bool IsFull(StoredApplication application) => home.Replica.CountLeases(application.Name) >= LimitOf(application);
+    private bool IsFull(StoredApplication application, bool isForSession) =>
+        home.Replica.CountLeases(application.Name) >= LimitOf(application, isForSession);
 
     private RefusedException Refuse(StoredApplication application) =>
         new(accounts.Get(application).Refuse(new Budget(BudgetKind.Leases, LimitOf(application)), "revoke leases or end sessions"));

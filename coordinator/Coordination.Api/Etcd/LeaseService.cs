@@ -152,7 +152,7 @@ internal sealed class LeaseService(
         var id = request.ID == 0 ? NewId() : request.ID;
         var ttl = Math.Max(request.TTL, partition.Replica.Leases.MinTtlSeconds);
         var grant = new LeaseGrantCommand(id, ttl) { IgnoresQuota = use != SpaceUse.Data };
-        var outcome = await budgets.GrantAsync(grant, caller).ConfigureAwait(false);
+        var outcome = await budgets.GrantAsync(grant, caller, request.ForSession).ConfigureAwait(false);
         metrics.OnLeaseGranted(ttl);
         return new LeaseGrantResponse { Header = partition.Header(outcome), ID = id, TTL = ttl };
     }

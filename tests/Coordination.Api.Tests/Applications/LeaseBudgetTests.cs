@@ -42,6 +42,20 @@ public sealed class LeaseBudgetTests
     }
 
     [Fact]
+    public async Task Sessions_have_a_reserve_that_other_leases_cannot_use()
+    {
+        await using var cluster = await StartAsync();
+        await using var shop = await cluster.AddAsync("shop", "leases=4");
+        await Eventually.Holds(cluster.Members["n1"].Foundation.Members.CanOwnLeases);
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => shop.Leases.GrantAsync(Hour, cancellationToken: Token)));
+        await ExceedsAsync("leases=4", shop.Leases.GrantAsync(Hour, cancellationToken: Token));
+
+        await using var held = await new Coordination.Recipes.DistributedMutex(shop.Root, "shop/lock").AcquireAsync(Token);
+
+        await ExceedsAsync("leases=4", shop.Leases.OpenSessionAsync(Hour, cancellationToken: Token));
+    }
+
+    [Fact]
     public async Task An_application_cannot_use_the_empty_lease_of_one_that_shares_no_keys_with_it()
     {
         await using var cluster = await StartAsync();
