@@ -1,7 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Coordination.Api.Locking.Waiters;
 using Coordination.Api.Locking.Writes;
-using Coordination.Client;
 using Coordination.Partitioning.Memory;
 using Coordination.Partitioning.Requests;
 using Coordination.Protocol.Etcd;
@@ -249,9 +248,9 @@ internal sealed class LockStreamCall(
         var response = await store.RunAsync(step).ConfigureAwait(false);
 
         // The result can wait for a client that does not read. A value is only compared with that of an operation, which is shorter.
-        if (response.Responses is [{ ResponseRange.Kvs: [{ Value.Length: > LockStreamClient.OperationBytesMax } found] }])
+        if (response.Responses is [{ ResponseRange.Kvs: [{ Value.Length: > LockStreamRules.ValueBytesMax } found] }])
         {
-            found.Value = ByteString.CopyFrom(found.Value.Span[..LockStreamClient.OperationBytesMax]);
+            found.Value = ByteString.CopyFrom(found.Value.Span[..(LockStreamRules.ValueBytesMax + 1)]);
         }
 
         return response;

@@ -6,6 +6,11 @@ namespace Coordination.Api.Locking;
 /// <summary>Checks the requests of a lock stream.</summary>
 internal static class LockStreamRules
 {
+    /// <summary>Fits every name and value of the HTTP API. An acquisition contains its name three times.</summary>
+    public const int OperationBytesMax = 8 << 10;
+
+    public const int ValueBytesMax = 4096;
+
     /// <summary>Returns the first rule that a request breaks; null if it is valid.</summary>
     /// <param name="request">The request.</param>
     /// <param name="lastNumber">The number of the stream's last operation; 0 for none.</param>
@@ -40,8 +45,9 @@ internal static class LockStreamRules
 
     private static string? FindViolation(LockOperation operation) => operation switch
     {
-        _ when operation.CalculateSize() > LockStreamClient.OperationBytesMax =>
-            $"is too large; it can have up to {LockStreamClient.OperationBytesMax} bytes",
+        _ when operation.CalculateSize() > OperationBytesMax => $"is too large; it can have up to {OperationBytesMax} bytes",
+        { Acquire.Value.Length: > ValueBytesMax } or { Register.Value.Length: > ValueBytesMax } =>
+            $"has a value of more than {ValueBytesMax} bytes",
         { KindCase: LockOperation.KindOneofCase.None } => "is empty, or of a kind that this member does not know",
         { Acquire: { Key.IsEmpty: true } or { LeaseId: 0 } or { Permits: < 1 } } => "needs a key, a lease and at least one permit",
         { Acquire: { } acquire } when !acquire.Queue.Span.EndsWith("/"u8) => "needs a queue that ends with a slash",

@@ -23,7 +23,7 @@ internal sealed class SessionSocket(WebSocket socket, MethodCounters? counters, 
     /// <summary>Has room for the token of a service account.</summary>
     public const int HelloBytesMax = 16 << 10;
 
-    /// <summary>The most operations of the largest size, each with its tag and length.</summary>
+    /// <summary>The largest request of the .NET client, with a tag and a length for each operation.</summary>
     public const int RequestBytesMax = LockStreamClient.OperationsMax * (LockStreamClient.OperationBytesMax + 3);
 
     public static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(5);

@@ -17,7 +17,7 @@ namespace Coordination.Api.Recipes;
 internal sealed class HolderService(
     CoordinationClient client, LocalPartition home, WaiterTables tables, EtcdServiceOptions options, TimeProvider time)
 {
-    private const int ValueBytesMax = 4096;
+    private const int ValueBytesMax = Locking.LockStreamRules.ValueBytesMax;
 
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(5);
 

@@ -14,6 +14,8 @@ internal sealed class LockStreamClient(int overdueTicks)
 {
     public const int TicksPerSecond = 4;
     public const int OperationsMax = 128;
+
+    /// <summary>The limit of release 0.3. Later members accept more.</summary>
     public const int OperationBytesMax = 4096;
 
     /// <summary>Limits the work that a member gets at once, so that resuming many locks is not mistaken for a failure.</summary>

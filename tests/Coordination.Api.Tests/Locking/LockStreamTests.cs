@@ -142,7 +142,8 @@ public sealed class LockStreamTests
         [
             ("must increase", [Acquire(1, "b/1")]),
             ("up to 128 operations", [.. Enumerable.Range(2, 128).Select(static number => Acquire(number, $"b/{number}"))]),
-            ("too large", [Acquire(2, $"b/{new string('x', 4096)}")]),
+            ("too large", [Acquire(2, $"b/{new string('x', 8 << 10)}")]),
+            ("a value of more than", [new LockOperation { Number = 2, Register = new() { Value = Key(new string('x', 4097)) } }]),
             ("is empty", [new LockOperation { Number = 2 }]),
             ("needs a key", [new LockOperation { Number = 2, Observe = new() }]),
             ("needs a lease", [new LockOperation { Number = 2, Register = new() { Key = Key("b/1"), Value = Key("") } }]),

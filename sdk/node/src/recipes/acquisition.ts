@@ -10,8 +10,9 @@ import { awaitDelay, writeMarker } from "./delay.js";
 import { Position } from "./position.js";
 import { followSuccession, publishPriority } from "./succession.js";
 
-/** An operation has up to 4,096 bytes, including its numbers and the lease in its key. */
-const TEXT_BYTES_MAX = 4000;
+/** The limits of the HTTP API. A member ends the whole session for an operation that is too large. */
+const NAME_LENGTH_MAX = 255;
+const VALUE_BYTES_MAX = 4096;
 
 const host = hostname();
 
@@ -49,6 +50,7 @@ export class Acquisition {
     const isLock = (this.#namesMarker = proposal === undefined);
     const prefix = isLock ? "locks/" : "elections/";
     segment(name);
+    checkLengths(name, proposal ?? "");
     this.#name = prefix + name;
     this.#grant = `${isLock ? "lock" : "campaign"} ${name}`;
     this.#ttlMs = checkMs("ttlMs", options.ttlMs ?? context.ttlMs, 1000, TTL_MS_MAX);
@@ -98,11 +100,6 @@ export class Acquisition {
   async #createPosition(signal: AbortSignal): Promise<Position> {
     const [{ leases }, queue, value] = [this.context, `${this.#name}/`, this.proposal ?? describeProcess()];
     const delayMarker = this.#namesMarker ? `${this.#name}.delay` : "";
-    const excess = Buffer.byteLength(queue + queue + delayMarker + value) - TEXT_BYTES_MAX;
-    if (excess > 0) {
-      throw new RefusedError(400, `the name and the value are too long; shorten them by ${excess} bytes`);
-    }
-
     const spareTtlMs = this.proposal === undefined ? this.#ttlMs : undefined;
     const lease = (spareTtlMs && leases.takeSpare(spareTtlMs, queue)) || (await leases.grant(this.#ttlMs, signal));
     const acquire = { key: queue + lease.id.toString(16), value, leaseId: lease.id, queue, delayMarker, isTry: now() >= this.#deadline };
@@ -173,7 +170,17 @@ export class Acquisition {
   }
 }
 
+function checkLengths(name: string, value: string): void {
+  if (name.length > NAME_LENGTH_MAX) {
+    throw new RefusedError(400, `name: is longer than ${NAME_LENGTH_MAX} characters`);
+  }
+
+  if (Buffer.byteLength(value) > VALUE_BYTES_MAX) {
+    throw new RefusedError(400, `value: is longer than ${VALUE_BYTES_MAX} bytes`);
+  }
+}
+
 /** The description that `coordctl locks` and the console show. */
 function describeProcess(): string {
-  return JSON.stringify({ host, process: process.title, pid: process.pid, since: new Date().toISOString() });
+  return JSON.stringify({ host, process: process.title.slice(0, 256), pid: process.pid, since: new Date().toISOString() });
 }

@@ -3,6 +3,9 @@ import { type Acquire, type Event, isDenied, isRefusal, Kind, type LeaseCall, ty
 
 const OPERATIONS_MAX = 128;
 
+/** A request ends after this many characters of keys and values. It then stays below the member's limit of 512 KiB. */
+const TEXT_MAX = 32 * 1024;
+
 /** A member stops reading at 2,048 running steps, and renewals must still get through. */
 const UNANSWERED_MAX = 1024;
 const CONFIRMATIONS_MAX = 256;
@@ -111,9 +114,10 @@ export class Tickets {
 
   takeOperations(now: number, isFallback: boolean): Operation[] {
     const operations: Operation[] = [];
+    let textLength = 0;
     const take = <T>(queue: Set<T>, room: number, describe: (item: T, number: number) => Operation) => {
       for (const item of queue) {
-        if (operations.length === OPERATIONS_MAX || room-- <= 0) {
+        if (operations.length === OPERATIONS_MAX || textLength > TEXT_MAX || room-- <= 0) {
           return;
         }
 
@@ -138,6 +142,7 @@ export class Tickets {
     // The fallback runs few calls at a time, so a long queue would look like a frozen member.
     take(this.#unsent, (isFallback ? 16 : UNANSWERED_MAX) - this.#unanswered.size, (ticket, number) => {
       ticket.mayArriveLate ||= isFallback;
+      textLength += ticket.key.length + (ticket.acquire?.value?.length ?? 0);
       return this.#send(ticket, number, now);
     });
     return operations;

@@ -17,8 +17,9 @@ from .delay import await_delay, write_marker
 from .position import Position
 from .succession import Succession
 
-# An operation has up to 4,096 bytes, including its numbers and the lease in its key.
-_TEXT_BYTES_MAX = 4000
+# The limits of the HTTP API. A member ends the whole session for an operation that is too large.
+_NAME_LENGTH_MAX = 255
+_VALUE_BYTES_MAX = 4096
 
 
 class Acquisition:
@@ -37,6 +38,10 @@ class Acquisition:
             raise ValueError(f"priority is {priority!r}; give a whole number of up to 32 bits")
         if not isinstance(proposal, str | None):
             raise TypeError("the value of a candidate must be a string")
+        if len(name) > _NAME_LENGTH_MAX:
+            raise RefusedError(400, f"name: is longer than {_NAME_LENGTH_MAX} characters")
+        if len((proposal or "").encode()) > _VALUE_BYTES_MAX:
+            raise RefusedError(400, f"value: is longer than {_VALUE_BYTES_MAX} bytes")
         self._context, self._name, self._grant = context, prefix + name, f"{verb} {name}"
         self._proposal, self._priority = proposal, priority
         self._ttl = context.settings.ttl if ttl is None else check_seconds("ttl", ttl, 1, TTL_MAX)
@@ -75,8 +80,6 @@ class Acquisition:
     async def _create_position(self) -> Position:
         queue, value = f"{self._name}/", _describe_process() if self._proposal is None else self._proposal
         marker = f"{self._name}.delay" if self._names_marker else ""
-        if (excess := len((queue + queue + marker + value).encode()) - _TEXT_BYTES_MAX) > 0:
-            raise RefusedError(400, f"the name and the value are too long; shorten them by {excess} bytes")
         leases = self._context.leases
         lease = (leases.take_spare(self._ttl, queue) if self._is_lock else None) or await leases.grant(self._ttl)
         acquire = Acquire(

@@ -8,6 +8,9 @@ from .messages import Acquire, Event, Kind, Operation, Status
 
 _OPERATIONS_MAX = 128
 
+# A request ends after this many characters of keys and values. It then stays below the member's limit of 512 KiB.
+_TEXT_MAX = 32 * 1024
+
 # A member stops reading at 2,048 running steps, and renewals must still get through.
 _UNANSWERED_MAX = 1024
 _CONFIRMATIONS_MAX = 256
@@ -128,9 +131,13 @@ class Tickets:
                 operations.append({"number": number, "confirm": {"operation": ticket.number}})
         for acquisition, number in take(self._forgotten):
             operations.append({"number": number, "release": {"acquisition": acquisition}})
+        text_length = 0
         for ticket, number in take(self._unsent, (_FALLBACK_UNANSWERED_MAX if is_fallback else _UNANSWERED_MAX) - len(self._unanswered)):
             ticket.may_arrive_late |= is_fallback
             operations.append(self._send(ticket, number, now))
+            text_length += len(ticket.key) + len(ticket.acquire.get("value", "") if ticket.acquire else "")
+            if text_length > _TEXT_MAX:
+                break
         return operations
 
     def receive(self, event: Event, now: float) -> Lease | None:
