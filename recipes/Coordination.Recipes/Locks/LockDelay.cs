@@ -26,7 +26,7 @@ internal sealed class LockDelay(CoordinationNamespace store, Key markerKey, Time
         var length = Read(marker);
         var lease = length > TimeSpan.Zero
             ? await Retry.UntilAnsweredAsync(
-                token => store.Leases.GrantAsync(length, cancellationToken: token), cancellationToken).ConfigureAwait(false)
+                token => store.Leases.GrantReservedAsync(length, token), cancellationToken).ConfigureAwait(false)
             : null;
         var write = lease is null
             ? Operation.Delete(markerKey)

@@ -81,6 +81,21 @@ public sealed class SpaceReserveTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_lock_delay_is_written_and_ends_in_a_full_store()
+    {
+        await FillAsync();
+        await using var client = new Client.CoordinationClient($"{_single.Node.ClientUrl}");
+        var mutex = new Recipes.DistributedMutex(client.Root, "a", new() { LockDelay = TimeSpan.FromSeconds(1) });
+        await using var lost = await mutex.AcquireAsync(Token);
+
+        await client.KeyValues.DeleteAsync(lost.Key, null, Token);
+
+        await using var next = await mutex.AcquireAsync(Token);
+        Assert.True(next.FencingToken > lost.FencingToken);
+        await AssertFullAsync(() => Keys.PutAsync("b.delay"));
+    }
+
+    [Fact]
     public async Task A_lease_from_the_reserve_survives_a_restart()
     {
         await FillAsync();

@@ -14,6 +14,7 @@ namespace Coordination.Api.Requests.Space;
 internal sealed class SpaceUses(EtcdServiceOptions options, ClusterMembers members)
 {
     private const long SessionKeyBytesMax = 8 << 10;
+    private const int MarkerBytesMax = 128;
 
     /// <summary>Keys with longer leases are data that expires, such as the events of Kubernetes.</summary>
     private const long SessionTtlSecondsMax = 600;
@@ -35,12 +36,17 @@ internal sealed class SpaceUses(EtcdServiceOptions options, ClusterMembers membe
         }
 
         // An unknown key or lease is either new, or apply refuses the write with the error that the session needs.
-        var leases = puts.Select(put => put.IgnoreLease ? view.FindLease(put.Key.Span) : put.Lease).OfType<long>().ToHashSet();
+        var leases = puts.Where(put => !IsDelayMarker(put, request))
+            .Select(put => put.IgnoreLease ? view.FindLease(put.Key.Span) : put.Lease).OfType<long>().ToHashSet();
         var isOfSessions = !leases.Contains(0) && puts.All(put => SpaceCost.Of(put, view) <= SessionKeyBytesMax) && members.CanUseReserves()
             && !await home.QueryAsync(state => leases.Any(lease => state.FindLease(lease)?.TtlSeconds > SessionTtlSecondsMax))
                 .ConfigureAwait(false);
         return isOfSessions ? SpaceUse.SessionKeys : SpaceUse.Data;
     }
+
+    /// <summary>The marker of a lock delay outlives its holder, so it has no lease or a long one. Its write has a condition.</summary>
+    private static bool IsDelayMarker(PutRequest put, TxnRequest request) =>
+        request.Compare.Count > 0 && put.Key.Span.EndsWith(".delay"u8) && put.Value.Length <= MarkerBytesMax;
 
     private static IEnumerable<PutRequest> PutsOf(TxnRequest request) => request.Success.Concat(request.Failure).SelectMany(
         static operation => operation.RequestTxn is { } nested ? PutsOf(nested) : operation.RequestPut is { } put ? [put] : []);

@@ -19,7 +19,7 @@ export async function awaitDelay({ store, http, session }: Context, key: string,
     if (marker.lease !== 0n) {
       await withAny([signal], (any) => session.untilChanged(key, marker.modified, any), deadline - now());
     } else if (delayMs > 0) {
-      const body = { TTL: Math.ceil(delayMs / 1000) };
+      const body = { TTL: Math.ceil(delayMs / 1000), for_session: true };
       const lease = await http.call<{ ID: string }>({ method: "POST", path: "/v3/lease/grant", body }, signal);
       await store.commit([isUnchanged(marker)], [put(key, marker.value, BigInt(lease.ID))], signal);
     } else {

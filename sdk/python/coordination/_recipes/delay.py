@@ -23,7 +23,8 @@ async def await_delay(waiter: Position, key: str, deadline: float) -> bool:
             if not await waiter.changed.race(context.session.until_changed(key, marker.modified), waiter.has_ended, deadline - now()):
                 return False
         elif isinstance(milliseconds, int) and milliseconds > 0:
-            lease = await context.http.call(Request("POST", "/v3/lease/grant", {"TTL": min(math.ceil(milliseconds / 1000), TTL_MAX)}))
+            grant = {"TTL": min(math.ceil(milliseconds / 1000), TTL_MAX), "for_session": True}
+            lease = await context.http.call(Request("POST", "/v3/lease/grant", grant))
             await context.store.commit([is_unchanged(marker)], put(key, marker.value, int(lease["ID"])))
         else:
             await context.store.commit([is_unchanged(marker)], remove(key))
