@@ -1,4 +1,5 @@
 import asyncio
+import math
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
@@ -7,7 +8,7 @@ from typing import TypeVar
 from ._base import BaseClient
 from ._cancellation import Cancellation
 from ._core import is_alone
-from ._errors import CancelledError
+from ._errors import CancelledError, LockBusyError
 from ._lock import AsyncLock
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
@@ -24,9 +25,12 @@ class AsyncClient(BaseClient):
 
     async def with_lock(
         self, name: str, work: Callable[[AsyncLock], Awaitable[T]], *, ttl: float | None = None, lock_delay: float = 0,
+        wait: float = math.inf,
     ) -> T:
         """Runs work under a lock. A loss cancels the work, and raises a LockLostError. Closing the client lets it finish."""
-        async with self.lock(name, ttl=ttl, lock_delay=lock_delay) as lock:
+        async with self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay) as lock:
+            if not lock:
+                raise LockBusyError(f"{name} is still held after {wait} s")
             lock._check_can_start()
             task = await _run(work, lock, lock._position.lost)
             if task.cancelled() or not task.exception():
@@ -53,8 +57,9 @@ class AsyncClient(BaseClient):
                     try:
                         if not candidacy.is_work_done and not leadership.is_lost:
                             task = await _run(work, leadership, leadership._position.stopped)
-                            if not (task.cancelled() and leadership.is_lost):
-                                task.result()
+                            if task.cancelled():
+                                raise CancelledError("the work has awaited a cancelled task")
+                            task.result()
                             candidacy.is_work_done = not leadership.is_lost
                         if registration:
                             await leadership.wait_lost()
@@ -72,7 +77,7 @@ class AsyncClient(BaseClient):
 
     async def observe(self, name: str) -> AsyncIterator[Holder | None]:
         """See `Client.observe`."""
-        known = await self.leader(name)
+        known = await self._core.call(lambda context: next_leader(context, name)).wait_async()
         while True:
             yield known
             known = await self._core.call(lambda context: next_leader(context, name, known)).wait_async()

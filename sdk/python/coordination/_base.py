@@ -1,6 +1,7 @@
 import math
 import os
 import ssl
+import weakref
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 
@@ -62,6 +63,7 @@ class BaseClient:
         if core is created:
             created.loop.post(lambda: [spawn(follow_service(created.context, service)) for service in inherited])
             created.start()
+            weakref.finalize(self, created.close_when_idle).atexit = False
         else:
             created.loop.close()
         return core

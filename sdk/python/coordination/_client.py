@@ -1,4 +1,5 @@
 import inspect
+import math
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
@@ -7,7 +8,8 @@ from typing import TypeVar
 from ._base import BaseClient
 from ._cancellation import Cancellation
 from ._core import is_alone
-from ._errors import CancelledError
+from ._errors import CancelledError, LockBusyError
+from ._greenlets import is_in_hub
 from ._lock import Lock, is_on_event_loop
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
@@ -24,9 +26,12 @@ class Client(BaseClient):
 
     def with_lock(
         self, name: str, work: Callable[[Lock], T], *, ttl: float | None = None, lock_delay: float = 0, cancel: Cancellation | None = None,
+        wait: float = math.inf,
     ) -> T:
         """Runs work under a lock, and releases it when the work has ended. Raises a LockLostError if it was lost before that."""
-        with self.lock(name, ttl=ttl, lock_delay=lock_delay, cancel=cancel) as lock, _stopping(lock, cancel):
+        if not (lock := self.try_lock(name, wait=wait, ttl=ttl, lock_delay=lock_delay, cancel=cancel)):
+            raise LockBusyError(f"{name} is still held after {wait} s")
+        with lock, _stopping(lock, cancel):
             lock._check_can_start()
             result = _run(work, lock)
             lock._check_held()
@@ -93,7 +98,7 @@ class Client(BaseClient):
 
     def observe(self, name: str, *, cancel: Cancellation | None = None) -> Iterator[Holder | None]:
         """Yields the leader (or None), and then each change. It waits through outages, and can skip a leader that is quickly replaced."""
-        known = self.leader(name, cancel=cancel)
+        known = self._core.call(lambda context: next_leader(context, name)).wait(cancel)
         while True:
             yield known
             known = self._core.call(lambda context: next_leader(context, name, known)).wait(cancel)
@@ -138,7 +143,11 @@ class Client(BaseClient):
     def _close(self, is_caller_done: bool) -> None:
         self._is_closed, caller = True, threading.current_thread()
         with suppress(CancelledError):
-            self._core.close(caller, lambda: is_caller_done and is_alone(caller)).wait()
+            closing = self._core.close(caller, lambda: is_caller_done and is_alone(caller))
+            if is_in_hub():
+                closing.begin()
+            else:
+                closing.wait()
 
     def _wrap(self, position: Position | None) -> Lock:
         assert position is not None
@@ -153,6 +162,8 @@ def _run(work: Callable[[Lock], T], lock: Lock) -> T:
     if inspect.iscoroutine(result):
         result.close()
         raise TypeError("the work is a coroutine, which would run after the release; use AsyncClient")
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise TypeError("the work is a generator, which would run after the release; take the lock inside it")
     return result
 
 

@@ -1,7 +1,8 @@
 import asyncio
 import atexit
 import ctypes
-import multiprocessing
+import functools
+import multiprocessing.util
 import os
 import threading
 from collections.abc import Awaitable, Callable
@@ -36,12 +37,18 @@ class Core:
         self._instances: set[KeptInstance] = set()
         self._waits: set[asyncio.Task[Any]] = set()
         self._changed = Condition()
-        self._is_draining = self._is_closing = self._is_overdue = False
+        self._is_draining = self._is_closing = self._is_overdue = self._is_unreferenced = False
         self._thread = OwnThread(target=lambda: self.loop.serve(self._run()), name="coordination", daemon=True)
 
     def start(self) -> None:
         self._thread.start()
         _cores.add(self)
+        _hook_worker_exit(os.getpid())
+
+    def close_when_idle(self) -> None:
+        """Called when the client was collected without being closed. Its locks and registrations can still be in use."""
+        self._is_unreferenced = True
+        self.loop.post(self._changed.notify)
 
     def call(self, work: Callable[[Context], Awaitable[T]], discard: Callable[[T], object] | None = None) -> Call[T]:
         """Prepares a call that the closing of the client cancels."""
@@ -51,6 +58,8 @@ class Core:
                 raise CancelledError("the client is closed")
             self._waits.add(task)
             try:
+                if self.loop.releases:
+                    await asyncio.wait(self.loop.releases)
                 return await work(self.context)
             finally:
                 self._waits.remove(task)
@@ -73,7 +82,7 @@ class Core:
             if self._is_draining:
                 raise CancelledError("the client is closed")
             self._instances.add(instance)
-            instance.on_closed = self._instances.discard
+            instance.on_closed = self._remove
             await instance.start()
 
         return self.call(run, lambda _: instance.close())
@@ -95,6 +104,8 @@ class Core:
         """Called when the interpreter exits. Releases the locks of a closed client, unless daemon threads may still use them."""
         async def finish() -> None:
             ended = [position for position in self._holds if position.leaving or (self._is_draining and is_last)]
+            for position in self._holds.difference(ended) if self._is_draining else ():
+                log.warning("%s is left to expire, because other threads still run. Release it before the exit.", position.ticket.key)
             await asyncio.gather(*(position.leave() for position in ended))
 
         is_last = is_alone(threading.current_thread())
@@ -111,6 +122,10 @@ class Core:
         if self._is_closing:
             position.stop()
 
+    def _remove(self, instance: KeptInstance) -> None:
+        self._instances.discard(instance)
+        self._changed.notify()
+
     async def _await_close(self, blocked: threading.Thread | None, is_work_over: Callable[[], bool]) -> None:
         await self._changed.until(lambda: self._is_closing and not self._waits)
         while True:
@@ -122,7 +137,7 @@ class Core:
             await asyncio.sleep(_CHECK_SECONDS)
 
     async def _run(self) -> None:
-        await self._changed.until(lambda: self._is_draining)
+        await self._changed.until(lambda: self._is_draining or (self._is_unreferenced and not (self._holds or self._instances)))
 
         # The last requests of an instance can still need locks.
         await asyncio.gather(*(instance.close() for instance in self._instances))
@@ -165,16 +180,29 @@ def _abandon_all() -> None:
     while _cores:
         core = _cores.pop()
         core.loop.abandon()
+        _leak(core)
 
-        # Finalizers would run the cleanup of the parent's tasks and connections when the child exits.
-        if hasattr(ctypes, "pythonapi"):
-            ctypes.pythonapi.Py_IncRef(ctypes.py_object((core, asyncio.all_tasks(core.loop))))
+
+def _leak(core: Core) -> None:
+    """Finalizers would run the cleanup of the parent's tasks and connections when the child exits."""
+    if hasattr(ctypes, "pythonapi"):
+        ctypes.pythonapi.Py_IncRef(ctypes.py_object((core, asyncio.all_tasks(core.loop))))
 
 
 @atexit.register
 def _exit_all() -> None:
     for core in _cores.copy():
-        core.exit()
+        if core.loop.is_inherited:
+            _leak(core)
+        else:
+            core.exit()
+
+
+@functools.cache
+def _hook_worker_exit(_process: int) -> None:
+    """A worker of multiprocessing exits without atexit."""
+    if multiprocessing.parent_process():
+        multiprocessing.util.Finalize(None, _exit_all, exitpriority=0)
 
 
 if hasattr(os, "register_at_fork"):

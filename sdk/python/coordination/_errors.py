@@ -15,6 +15,10 @@ class CancelledError(CoordinationError):
     """The call was cancelled, or the client was closed."""
 
 
+class LockBusyError(CoordinationError):
+    """The lock did not become available within the wait."""
+
+
 class LockLostError(CoordinationError):
     """The lock may have another holder."""
 

@@ -6,6 +6,7 @@ from contextlib import suppress
 
 from ._cancellation import Cancellation
 from ._errors import CancelledError, LockLostError
+from ._jobs import JobScope
 from ._recipes.position import Position
 from ._tasks import settle
 from ._thread import Call, Loop, post, start
@@ -23,6 +24,7 @@ class BaseLock:
         #: The holder's key in the store.
         self.key = position.ticket.key
         self._loop, self._position = loop, position
+        self._scope: JobScope | None = None
 
     @property
     def is_lost(self) -> bool:
@@ -51,6 +53,12 @@ class BaseLock:
         self._loop.post(self._position.stop)
 
     async def _release_async(self) -> None:
+        if jobs := self._scope.close() if self._scope else []:
+            self._stop()
+            for job in jobs:
+                # The release must follow even if this wait is cancelled.
+                job.add_done_callback(lambda _: all(one.done() for one in jobs) and self._loop.post(self._position.leave))
+            await asyncio.gather(*map(asyncio.wrap_future, jobs), return_exceptions=True)
         with suppress(CancelledError):
             await Call(self._loop, self._position.leave).wait_async()
 
@@ -79,10 +87,10 @@ class Lock(BaseLock):
     def release(self) -> None:
         """Releases the lock, or resigns. Call it also after a loss. It never fails: without a response, the lock expires.
 
-        On the thread of an event loop, it only begins the release.
+        On the thread of an event loop, it only begins the release. The client's next call waits for it.
         """
         if is_on_event_loop():
-            if self._loop.post(self._position.leave):
+            if self._loop.post(lambda: self._loop.track(self._position.leave())):
                 self._position.stopped.cancel()
             return
         with suppress(CancelledError):
@@ -96,6 +104,7 @@ class Lock(BaseLock):
         self.release()
 
     async def __aenter__(self) -> "Lock":
+        self._scope = JobScope()
         return self.__enter__()
 
     async def __aexit__(self, *_: object) -> None:
@@ -130,7 +139,7 @@ class AsyncLock(BaseLock):
         await self._release_async()
 
     async def __aenter__(self) -> "AsyncLock":
-        self._position.is_scoped = True
+        self._position.is_scoped, self._scope = True, JobScope()
         return self
 
     async def __aexit__(self, *_: object) -> None:

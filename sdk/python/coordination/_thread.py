@@ -4,6 +4,7 @@ import asyncio
 import os
 import selectors
 import threading
+import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
@@ -11,7 +12,9 @@ from typing import Any, Generic, TypeVar
 
 from ._cancellation import Cancellation
 from ._errors import CancelledError
+from ._greenlets import isolate_loop
 from ._tasks import settle
+from ._time import now
 
 T = TypeVar("T")
 
@@ -27,8 +30,26 @@ class Loop(asyncio.SelectorEventLoop):
         # Parent and child would share the state of epoll.
         self._polled: selectors.BaseSelector = getattr(selectors, "PollSelector", selectors.SelectSelector)()
         super().__init__(self._polled)
-        self.is_inherited = False
+        self._process = os.getpid()
         self.calls: set[Call[Any]] = set()
+        #: The releases whose callers have not waited for them.
+        self.releases: set[asyncio.Future[None]] = set()
+
+    @property
+    def is_inherited(self) -> bool:
+        """Servers such as uWSGI fork without Python's hooks, so only the process id is reliable."""
+        return self._process != os.getpid()
+
+    def time(self) -> float:
+        """Returns the clock of the leases, which test tools such as freezegun do not stop."""
+        while self.is_inherited:
+            # A greenlet survives a fork, and would renew the parent's leases. The loop reads the clock before it runs any callback.
+            time.sleep(3600)
+        return now()
+
+    def track(self, release: "asyncio.Future[None]") -> None:
+        self.releases.add(release)
+        release.add_done_callback(self.releases.discard)
 
     def run_in_executor(self, executor: Any, func: Callable[..., T], *args: Any) -> "asyncio.Future[T]":
         """Looks up host names. Executors refuse work once the main thread has ended, while other threads can still hold locks."""
@@ -50,6 +71,7 @@ class Loop(asyncio.SelectorEventLoop):
 
     def serve(self, main: Awaitable[None]) -> None:
         try:
+            isolate_loop()
             self.run_until_complete(main)
 
             # A closed TLS connection would wait for its peer. asyncio has no public list of them.
@@ -64,7 +86,6 @@ class Loop(asyncio.SelectorEventLoop):
 
     def abandon(self) -> None:
         """Called in a forked child. Its copies of the sockets must neither send anything, nor keep the connections open."""
-        self.is_inherited = True
         null = os.open(os.devnull, os.O_RDWR)
         for key in list((self._polled.get_map() or {}).values()):
             os.dup2(null, key.fd, inheritable=False)
@@ -86,7 +107,7 @@ class Call(Generic[T]):
         try:
             if cancel:
                 cancel.check()
-            self._post()
+            self.begin()
             unsubscribe = cancel.subscribe(lambda: self._loop.post(self._cancel)) if cancel else None
             return self._result.result()
         except BaseException:
@@ -102,7 +123,7 @@ class Call(Generic[T]):
         done: asyncio.Future[None] = caller.create_future()
         self._result.add_done_callback(lambda _: post(caller, lambda: settle(done, None)))
         try:
-            self._post()
+            self.begin()
             await done
         except BaseException:
             self._loop.post(self._abandon)
@@ -114,7 +135,7 @@ class Call(Generic[T]):
         with suppress(InvalidStateError):
             self._result.set_exception(CancelledError("the call was cancelled, or the client was closed"))
 
-    def _post(self) -> None:
+    def begin(self) -> None:
         self._loop.calls.add(self)
         if not self._loop.post(self._start):
             self.reject()

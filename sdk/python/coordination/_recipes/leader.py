@@ -30,13 +30,13 @@ async def find_leader(context: Context, name: str) -> Holder | None:
     return Holder(holder["value"], int(holder["fencing_token"])) if holder else None
 
 
-async def next_leader(context: Context, name: str, known: Holder | None) -> Holder | None:
-    leader = known
+async def next_leader(context: Context, name: str, *known: Holder | None) -> Holder | None:
+    leader = None
 
     async def read() -> bool:
         nonlocal leader
         leader = await find_leader(context, name)
-        return leader != known
+        return leader not in known
 
     await context.watcher.follow([f"elections/{name}/"], read)
     return leader

@@ -45,6 +45,8 @@ class KeptInstance:
 
         # The last one is in use. The key can still have an earlier one.
         self._leases: list[Lease] = []
+        #: A restore can bring back its key with any earlier lease.
+        self._lease_ids = {0}
         self._has_registered = self._has_started = self._is_outdated = False
         self._failure: CoordinationError | None = None
         self._keeping: asyncio.Task[None] | None = None
@@ -148,9 +150,10 @@ class KeptInstance:
             self._leases.append(await context.leases.grant(context.settings.ttl))
             self._leases[-1].on_end = self._outdate
         lease = self._leases[-1].id
+        self._lease_ids.add(lease)
         entry = await context.store.find(f"services/{self._name}") if self._has_registered else None
         stored = fields_of(entry)
-        if entry and entry.lease not in (0, *(own.id for own in self._leases)):
+        if entry and entry.lease not in self._lease_ids:
             # A successor has the id.
             stored = {}
         elif not entry or "address" not in stored:

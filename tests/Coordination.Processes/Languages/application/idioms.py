@@ -2,6 +2,7 @@
 
 import asyncio
 import base64
+import gc
 import logging
 import multiprocessing
 import os
@@ -9,9 +10,10 @@ import signal
 import sys
 import threading
 import urllib.request
-from unittest import TestCase
+from concurrent.futures import ThreadPoolExecutor
+from unittest import TestCase, mock
 
-from coordination import AsyncClient, Client, LockLostError, RefusedError
+from coordination import AsyncClient, Client, LockBusyError, LockLostError, RefusedError
 
 name, endpoints = f"python-{sys.argv[1]}", sys.argv[2]
 client, other = Client(endpoints, stop_timeout=0.2), Client(endpoints)
@@ -53,12 +55,23 @@ def case_leader():
     assert not rounds and other.leader(name) is None
 
 
+async def case_sizes():
+    names, value = [f"{name}-{index}".ljust(255, "€") for index in range(130)], "ä" * 2048
+    async with AsyncClient(endpoints) as own, own.lock(names[0]):
+        held = await asyncio.gather(*(own.campaign(one, value) for one in names))
+        assert other.leader(names[0]).value == value
+        await asyncio.gather(*(lock.release() for lock in held))
+
+
 def case_input():
     raises(ValueError, "endpoints is empty", Client, None)
     raises(ValueError, "give a number of seconds", Client, endpoints, ttl="15s")
     raises(RefusedError, "leave it out", client.lock, "locks/a")
-    raises(RefusedError, "too long", client.lock, "a" * 2000)
+    raises(RefusedError, "name: is longer", client.lock, "a" * 256)
+    raises(RefusedError, "value: is longer", client.campaign, name, "ä" * 2049)
     raises(TypeError, "use AsyncClient", client.with_lock, name, asyncio.sleep)
+    raises(TypeError, "generator", client.with_lock, name, lambda _: (yield))
+    raises(LockBusyError, "still held", client.with_lock, name, lambda _: other.with_lock(name, print, wait=0.001))
     raises(ValueError, "whole number", client.run_as_leader, name, print, priority=0.5)
     raises(RefusedError, "address", client.register, name, address="")
 
@@ -79,6 +92,51 @@ def case_fork():
         raises(RefusedError, "leave it out", pool.apply, take_token, ["locks/a"])
 
 
+def case_uwsgi():
+    with client.lock(name) as lock:
+        # uWSGI forks without Python's hooks.
+        with mock.patch("coordination._core._cores", set()):
+            child = os.fork()
+        if child == 0:
+            assert lock.is_lost and client.try_lock(name) is None
+            sys.exit()
+        assert os.wait()[1] == 0 and not lock.is_lost and other.try_lock(name) is None
+
+
+def case_collected():
+    with Client(endpoints).lock(name) as lock:
+        gc.collect()
+        (thread,) = (one for one in threading.enumerate() if one.name == "coordination")
+        assert other.try_lock(name, wait=0.2) is None and not lock.is_lost
+    thread.join()
+
+
+def case_frozen():
+    with mock.patch("time.monotonic", lambda: 0.0), client.lock(name):
+        assert other.try_lock(name, wait=0.1) is None
+
+
+def case_unawaited():
+    async def work():
+        for _ in range(10):
+            (await client.lock_async(name)).release()
+            client.try_lock(name).release()
+
+    worker = multiprocessing.get_context("fork").Process(target=lambda: asyncio.run(work()))
+    worker.start()
+    worker.join()
+    assert worker.exitcode == 0
+    other.try_lock(name).release()
+
+
+async def case_subtask():
+    rounds = [asyncio.create_task(asyncio.sleep(0)) for _ in range(2)]
+    rounds[0].cancel()
+    async with AsyncClient(endpoints) as own:
+        await own.run_as_leader(name, lambda _: rounds.pop(0))
+    assert not rounds
+
+
 def take_token(name):
     return client.with_lock(name, lambda lock: lock.fencing_token)
 
@@ -88,6 +146,31 @@ async def case_cancellations():
         attempts = (asyncio.wait_for(own.with_lock(name, lambda _: asyncio.sleep(0)), ms / 1000) for ms in range(1, 200))
         await asyncio.gather(*attempts, return_exceptions=True)
         assert await own.try_lock(name, wait=10)
+
+
+async def case_threads():
+    loop, attempts = asyncio.get_running_loop(), []
+
+    def pay(started):
+        loop.call_soon_threadsafe(started.set)
+        attempts.append(other.try_lock(name, wait=0.5))
+
+    async def use(scope, executor, started):
+        async with scope(name):
+            await loop.run_in_executor(executor, pay, started)
+
+    async with AsyncClient(endpoints) as own:
+        for work in (
+            lambda started: own.with_lock(name, lambda _: asyncio.to_thread(pay, started)),
+            lambda started: use(own.lock, ThreadPoolExecutor(), started),
+            lambda started: use(client.lock_async, None, started),
+        ):
+            task = asyncio.create_task(work(started := asyncio.Event()))
+            await started.wait()
+            while task.cancel():
+                await asyncio.wait([task], timeout=0.05)
+            async with own.lock(name):
+                assert attempts.pop() is None
 
 
 async def case_asyncio():
