@@ -1,7 +1,8 @@
 import { hostname } from "node:os";
+import { types } from "node:util";
 import { segment } from "./connection/http.js";
 import { type ClientOptions, Context } from "./context.js";
-import { CoordinationError } from "./errors.js";
+import { CoordinationError, LockBusyError } from "./errors.js";
 import { Acquisition, type CampaignOptions, type LockOptions } from "./recipes/acquisition.js";
 import { type Instance, readFirst, readService, Service } from "./recipes/discovery.js";
 import { Holds } from "./recipes/holds.js";
@@ -32,9 +33,14 @@ export class Client implements AsyncDisposable {
   }
 
   /** Runs work under a lock, and releases it when the work has ended. Rejects with a LockLostError if it was lost before that. */
-  async withLock<T>(name: string, work: Work<T>, options: LockOptions = {}): Promise<T> {
+  async withLock<T>(name: string, work: Work<T>, options: LockOptions & { waitMs?: number } = {}): Promise<T> {
     checkWork(work);
-    return runUnder(await this.lock(name, options), work, options.signal);
+    const lock = await this.tryLock(name, { ...options, waitMs: options.waitMs ?? Infinity });
+    if (!lock) {
+      throw new LockBusyError(`${name} is still held after ${options.waitMs} ms`);
+    }
+
+    return runUnder(lock, work, options.signal);
   }
 
   /** Waits in FIFO order until the lock is acquired. It is `locks/NAME` in etcdctl. */
@@ -79,15 +85,15 @@ export class Client implements AsyncDisposable {
 
   /** Yields the leader (or null), and then each change. It waits through outages, and can skip a leader that is quickly replaced. */
   async *observe(name: string, options: { signal?: AbortSignal } = {}): AsyncGenerator<Holder | null, never> {
-    let known = await this.leader(name, options);
-    yield known;
+    let known: Holder | null | undefined;
+    segment(name);
     const stop = new AbortController();
     const ends = [options.signal, this.#context.closing.signal].map((signal) => onAbort(signal, () => stop.abort(signal!.reason)));
     const leaders = this.#context.watcher.follow([`elections/${name}/`], () => this.leader(name, options), stop.signal);
     try {
       for (;;) {
         const { value: leader } = await this.#context.retaining(leaders.next());
-        if (leader?.fencingToken !== known?.fencingToken || leader?.value !== known?.value) {
+        if (known === undefined || leader?.fencingToken !== known?.fencingToken || leader?.value !== known?.value) {
           yield (known = leader);
         }
       }
@@ -151,5 +157,9 @@ export class Client implements AsyncDisposable {
 function checkWork(work: unknown): void {
   if (typeof work !== "function") {
     throw new TypeError("the second argument must be the work, as a function; options follow it");
+  }
+
+  if (types.isGeneratorFunction(work)) {
+    throw new TypeError("the work is a generator, which would run after the release; take the lock inside it");
   }
 }

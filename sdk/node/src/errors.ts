@@ -21,6 +21,11 @@ export class RefusedError extends CoordinationError {
   }
 }
 
+/** The lock did not become available within `waitMs`. */
+export class LockBusyError extends CoordinationError {
+  override name = "LockBusyError";
+}
+
 /** The lock may have another holder. */
 export class LockLostError extends CoordinationError {
   override name = "LockLostError";

@@ -2,7 +2,7 @@
 /// <reference types="node" preserve="true" />
 export { Client, type Holder } from "./client.js";
 export type { ClientOptions } from "./context.js";
-export { CoordinationError, LockLostError, RefusedError, UnavailableError } from "./errors.js";
+export { CoordinationError, LockBusyError, LockLostError, RefusedError, UnavailableError } from "./errors.js";
 export type { AcquireOptions, CampaignOptions, LockOptions } from "./recipes/acquisition.js";
 export type { Instance, InstanceFilter, Service } from "./recipes/discovery.js";
 export type { Lock } from "./recipes/lock.js";

@@ -45,7 +45,9 @@ public static class ClientPackages
     {
         var root = Directory.CreateTempSubdirectory("coordination-clients-").FullName;
         var repository = Path.GetDirectoryName(RepositoryFile.Find("Coordination.sln"))!;
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => Directory.Delete(root, recursive: true);
+
+        // Deleting all modules can take longer than the test runner waits for the exit.
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => System.Diagnostics.Process.Start("rm", ["-rf", root]).Dispose();
         (string From, string To)[] folders =
         [
             ("sdk/node", "node"), ("sdk/python", "python"), ($"{Own}/application", "application"), ($"{Own}/frameworks", ""),

@@ -69,7 +69,9 @@ public sealed partial class ContractTests
         await election.HandOverAsync("0", TimeSpan.FromMinutes(1), Cancelled);
         await Eventually.Equal("0", () => worker.RunAsync("announced", name));
         await new ServiceRegistry(Client.Root).UpdateAsync(name, "0", static one => one with { IsDraining = true }, Cancelled);
-        await Eventually.Returns(() => worker.RunAsync("announced", name), static id => id is "1" or "2");
+        var next = await Eventually.Returns(() => worker.RunAsync("announced", name), static id => id is "1" or "2");
+        await Client.KeyValues.PutAsync($"services/{name}/{next}/drained", "", null, Cancelled);
+        await Eventually.Equal(next == "1" ? "2" : "1", () => worker.RunAsync("announced", name));
         await worker.CloseAsync();
         Assert.Empty(await ReadQueueAsync($"elections/{name}/"));
     }

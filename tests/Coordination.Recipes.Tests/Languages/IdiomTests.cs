@@ -13,14 +13,15 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     private string Endpoints => string.Join(',', cluster.Servers.Urls);
 
     [Theory, InlineData("sigterm"), InlineData("unreleased"), InlineData("loss"), InlineData("leader"), InlineData("cancellations")]
-    [InlineData("input")]
+    [InlineData("input"), InlineData("sizes")]
     public async Task A_case_passes_in_both_languages(string name)
     {
         Assert.Equal("", (await ClientPackages.RunAsync("node", "idioms.mjs", name, Endpoints)).Errors);
         await A_case_passes_in_Python(name);
     }
 
-    [Theory, InlineData("fork"), InlineData("asyncio")]
+    [Theory, InlineData("fork"), InlineData("asyncio"), InlineData("threads"), InlineData("collected"), InlineData("frozen")]
+    [InlineData("unawaited"), InlineData("subtask"), InlineData("uwsgi")]
     public async Task A_case_passes_in_Python(string name)
     {
         var run = await ClientPackages.RunAsync(ClientPackages.Python, "idioms.py", name, Endpoints);
@@ -37,6 +38,26 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
             "node", "../node_modules/.bin/tsc", "--strict", "--target", "es2020", "--types", "node", "--module", setting, "typed.ts");
 
         Assert.Equal("true\n", (await ClientPackages.RunAsync("node", "typed.js", Endpoints)).Output);
+    }
+
+    [Fact]
+    public async Task Gevent_sees_no_event_loop_and_a_fork_renews_nothing()
+    {
+        await ClientPackages.RequireModulesAsync("gevent");
+
+        var run = await ClientPackages.RunAsync(ClientPackages.Python, "greenlets.py", Endpoints);
+
+        Assert.True(run is { Output: "acquired\n", Errors: "" }, run.Errors);
+    }
+
+    [Fact]
+    public async Task An_ESM_bundle_loads_the_package()
+    {
+        var esbuild = await DebianPackage.Require("esbuild", command: "esbuild", Cancelled);
+
+        await ClientPackages.RunAsync(esbuild, "idioms.mjs", "--bundle", "--platform=node", "--format=esm", "--outfile=bundle.mjs");
+
+        Assert.Equal("", (await ClientPackages.RunAsync("node", "bundle.mjs", "loss", Endpoints)).Errors);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ const VALUE_BYTES_MAX = 4096;
 const host = hostname();
 
 export interface AcquireOptions {
-  /** Cancels the wait and leaves the queue. It has no effect on a lock that `lock` or `campaign` has already returned. */
+  /** Cancels the wait and leaves the queue. In `withLock` and `runAsLeader`, it also signals the running work. */
   signal?: AbortSignal;
   /** Overrides the client's TTL. */
   ttlMs?: number;

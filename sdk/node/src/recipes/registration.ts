@@ -49,6 +49,8 @@ export class Registration implements AsyncDisposable {
   #unusable = createController();
   #lease: Lease | undefined;
   #formerLeases: Lease[] = [];
+  /** A restore can bring back its key with any earlier lease. */
+  readonly #leaseIds = new Set([0n]);
   #hasRegistered = false;
   #isStarting = true;
   #failure: unknown;
@@ -67,7 +69,7 @@ export class Registration implements AsyncDisposable {
     this.#context = context;
     this.#name = `${service}/${id}`;
     this.#path = `/v1/services/${segment(service)}/instances/${segment(id)}`;
-    this.#fields = fields;
+    this.#fields = JSON.parse(JSON.stringify(fields));
     this.#drainMs = checkMs("drainMs", drainMs);
     this.#drainTimeoutMs = checkMs("drainTimeoutMs", drainTimeoutMs);
     this.#onClosed = onClosed;
@@ -178,13 +180,14 @@ export class Registration implements AsyncDisposable {
       granted.onEnd = () => this.#outdated.abort();
       this.#formerLeases.push(...(this.#lease ? [this.#lease] : []));
       this.#lease = granted;
+      this.#leaseIds.add(granted.id);
     }
 
     const lease = this.#lease;
     const [entry] = this.#hasRegistered ? await store.read(`services/${this.#name}`, signal) : [];
     const stored = fieldsOf(entry);
     try {
-      if (entry && ![0n, lease.id, ...this.#formerLeases.map(({ id }) => id)].includes(entry.lease)) {
+      if (entry && !this.#leaseIds.has(entry.lease)) {
         // A successor has the id.
         this.#publish(undefined);
         return entry;

@@ -2,7 +2,7 @@
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { Client, LockLostError } from "coordination-client";
+import { Client, LockBusyError, LockLostError } from "coordination-client";
 
 const [name, endpoints] = [`node-${process.argv[2]}`, process.argv[3]];
 const warnings = [];
@@ -46,14 +46,24 @@ await {
     await Promise.allSettled(attempts);
     await (await other.tryLock(name, { waitMs: 10_000 })).release();
   },
+  async sizes() {
+    const [names, value] = [Array.from({ length: 130 }, (_, index) => `${name}-${index}`.padEnd(255, "€")), "ä".repeat(2048)];
+    const held = [await client.lock(names[0]), ...(await Promise.all(names.map((one) => client.campaign(one, value))))];
+    equal((await other.leader(names[0])).value, value);
+    await Promise.all(held.map((lock) => lock.release()));
+  },
   async input() {
     await rejects(client.lock(), /cannot be a name/);
     throws(() => new Client({ endpoints: undefined }), /endpoints is empty/);
     throws(() => new Client({ endpoints, ttlMs: 15 }), /ttlMs is 15; give a number of milliseconds/);
     await rejects(client.lock("locks/a"), /leave it out/);
-    await rejects(client.lock("a".repeat(2000)), /too long/);
+    await rejects(client.lock("a".repeat(256)), /name: is longer/);
+    await rejects(client.campaign(name, "ä".repeat(2049)), /value: is longer/);
     await rejects(client.withLock(name, {}, () => 1), /must be the work/);
     await rejects(client.runAsLeader(name, () => 1, { priority: 0.5 }), /whole number/);
+    await rejects(client.withLock(name, async function* () {}), /generator/);
+    await rejects(client.withLock(name, () => other.withLock(name, () => 1, { waitMs: 1 })), LockBusyError);
+    await rejects(client.register(name, { address: "a", metadata: { token: 1n } }), /BigInt/);
     await rejects(client.register(name, { address: "" }), /address/);
   },
 }[process.argv[2]]();
