@@ -27,6 +27,9 @@ internal sealed class JsonStream<T> : IServerStreamWriter<T>, IDisposable
         _isEvents = http.Request.Headers.Accept.Any(
             static accepted => accepted?.Contains(EventStream, StringComparison.OrdinalIgnoreCase) == true);
         http.Response.ContentType = _isEvents ? EventStream : dialect.StreamType;
+
+        // By default, nginx would hold events until its buffer is full.
+        http.Response.Headers["X-Accel-Buffering"] = "no";
         http.Response.Headers.CacheControl = "no-store";
     }
 
