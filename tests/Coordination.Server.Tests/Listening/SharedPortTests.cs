@@ -147,6 +147,23 @@ public sealed class SharedPortTests
     }
 
     [Fact]
+    public async Task A_silent_connection_makes_room_at_the_file_limit()
+    {
+        var limits = new SharedPortLimits { Connections = new ConnectionLimit(1), FirstBytesTimeout = TimeSpan.FromDays(1) };
+        var time = new FakeTimeProvider();
+        await using var host = await PortHost.StartAsync(new PortHost.Setup { PortLimits = limits, Time = time });
+        await using var silent = await RawConnection.ConnectAsync(host.EndPoint);
+        await using var second = await RawConnection.ConnectAsync(host.EndPoint);
+        await second.SendAsync("GET /version HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+        await host.WaitForSilentConnectionsAsync(1);
+
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.StartsWith("HTTP/1.1 200", await second.ReadToEndAsync(), StringComparison.Ordinal);
+        Assert.Empty(await silent.ReadToEndAsync());
+    }
+
+    [Fact]
     public async Task Stopping_ends_silent_connections_and_frees_the_port()
     {
         await using var host = await PortHost.StartAsync();

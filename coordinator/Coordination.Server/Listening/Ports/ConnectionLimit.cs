@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Coordination.Partitioning.Memory;
 using Coordination.Server.Hosting;
 using Microsoft.AspNetCore.Connections;
@@ -21,6 +22,7 @@ internal sealed class ConnectionLimit(int connectionsMax)
     private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<SilentConnections, bool> _ports = new();
     private int _open;
     private TaskCompletionSource? _released;
 
@@ -34,6 +36,11 @@ internal sealed class ConnectionLimit(int connectionsMax)
 
     /// <summary>Returns the limit for other members, which are connected even if clients have reached theirs.</summary>
     public static ConnectionLimit ForMembers() => new(ReservedFiles / 2);
+
+    /// <summary>Adds a port, whose silent connections are closed first when the limit is reached.</summary>
+    public void AddPort(SilentConnections port) => _ports[port] = true;
+
+    public void RemovePort(SilentConnections port) => _ports.TryRemove(port, out _);
 
     /// <summary>Accepts a connection once there are fewer than the limit, and counts it until it is closed.</summary>
     /// <returns>Null if the port is stopping.</returns>
@@ -80,7 +87,11 @@ internal sealed class ConnectionLimit(int connectionsMax)
                 released = _released.Task;
             }
 
-            Closable?.TryCloseIdle(connectionsMax);
+            if (!_ports.Any(static port => port.Key.TryDropOldest()))
+            {
+                Closable?.TryCloseIdle(connectionsMax);
+            }
+
             await released.WaitAsync(SearchInterval, TimeProvider.System, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

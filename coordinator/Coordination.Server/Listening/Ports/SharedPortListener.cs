@@ -42,6 +42,7 @@ internal sealed partial class SharedPortListener : IAsyncDisposable
             _handover[protocol] = Channel.CreateBounded<ConnectionContext>(limits.HandoverQueueMax);
         }
 
+        _limit.AddPort(_silent);
         _accepting = AcceptAllAsync();
     }
 
@@ -74,6 +75,7 @@ internal sealed partial class SharedPortListener : IAsyncDisposable
         await _stopping.CancelAsync();
         await _socket.UnbindAsync();
         await _accepting;
+        _limit.RemovePort(_silent);
         await _silent.DropAllAsync();
         CompleteQueues(error: null);
     }

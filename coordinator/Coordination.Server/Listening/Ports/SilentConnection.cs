@@ -13,6 +13,8 @@ internal sealed class SilentConnection(ConnectionContext connection, TimeSpan pa
     /// <summary>One of the two constants, or the <see cref="Ports.DropReason"/> of a dropped connection.</summary>
     private int _state = Waiting;
 
+    public long AcceptedAt { get; init; }
+
     /// <summary>Gets or sets the connection. The TLS handshake replaces it.</summary>
     public ConnectionContext Connection { get; set; } = connection;
 

@@ -8,6 +8,9 @@ namespace Coordination.Server.Listening.Ports;
 /// </summary>
 internal sealed class SilentConnections(SharedPortLimits limits, TimeProvider time)
 {
+    /// <summary>A younger connection is probably still in its handshake.</summary>
+    private static readonly TimeSpan DroppableAge = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
 
     /// <summary>The silent connections that have not been dropped, the oldest first.</summary>
@@ -22,7 +25,7 @@ internal sealed class SilentConnections(SharedPortLimits limits, TimeProvider ti
     /// <summary>Adds a new connection, which stays until <see cref="Remove"/>.</summary>
     public SilentConnection Add(ConnectionContext connection)
     {
-        var added = new SilentConnection(connection, limits.FirstBytesTimeout, time);
+        var added = new SilentConnection(connection, limits.FirstBytesTimeout, time) { AcceptedAt = time.GetTimestamp() };
         var position = new LinkedListNode<SilentConnection>(added);
         SilentConnection? crowdedOut = null;
         lock (_lock)
@@ -40,6 +43,25 @@ internal sealed class SilentConnections(SharedPortLimits limits, TimeProvider ti
 
         crowdedOut?.Drop(DropReason.Crowded);
         return added;
+    }
+
+    /// <summary>Frees a file for a new connection. Returns false if no connection has been silent for long enough.</summary>
+    public bool TryDropOldest()
+    {
+        SilentConnection? oldest;
+        lock (_lock)
+        {
+            oldest = _silent.First?.Value;
+            if (oldest is null || time.GetElapsedTime(oldest.AcceptedAt) < DroppableAge)
+            {
+                return false;
+            }
+
+            ForgetLocked(oldest);
+        }
+
+        oldest.Drop(DropReason.Crowded);
+        return true;
     }
 
     /// <summary>
