@@ -16,6 +16,9 @@ internal static class SpaceChecks
     /// <summary>With less free space, a disk alternates between full and free as the member flushes and deletes files.</summary>
     private const long LowDiskBytes = 64 << 20;
 
+    /// <summary>With less, a member writes no log entries. Only other files can take this space.</summary>
+    private const long DeletionBytes = 4 << 20;
+
     /// <summary>The share of the memory for clients from which it is reported. Watches are refused at 60%.</summary>
     private const double MuchClientMemory = 0.5;
 
@@ -81,10 +84,12 @@ internal static class SpaceChecks
                let finding = FindLowDisk(member)
                where finding is not null && !shortages.Exists(shortage => shortage["member"] == member.Id)
                let largest = member.Now["coordination_partition_size_bytes"].MaxBy(static size => size.Value)
+               let canDelete = member.Now.Find("coordination_disk_free_bytes") is not < DeletionBytes
                select finding with
                {
-                   Advice = $"{ClusterRules.MoreDisk} Or delete keys, and remove the history:",
-                   Commands = [Compact(largest?["partition"] ?? "0")],
+                   Advice = $"{ClusterRules.MoreDisk} "
+                       + (canDelete ? "Or delete keys, and remove the history:" : "It has no space left even to delete keys."),
+                   Commands = canDelete ? [Compact(largest?["partition"] ?? "0")] : [],
                    Page = FullDisk,
                },
         ];

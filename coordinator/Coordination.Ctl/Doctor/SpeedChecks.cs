@@ -78,11 +78,12 @@ internal static class SpeedChecks
         return
             from disk in disks
             where disk.Seconds > NoticeableSyncSeconds && disk.Seconds > SlowerTimes * usual
+            let leads = cluster.Responding.Any(member => member.Name == disk.Name && member.Now.Find("etcd_server_is_leader") > 0)
             select Finding.Warning(
                 Problem.CoordinatorMemberIsSlow, disk.Name,
                 $"A log write takes {(int)(1000 * disk.Seconds)} ms on {disk.Name}, and {(int)Math.Ceiling(1000 * usual)} ms on the other "
-                + "members. Clients notice it when another member fails.",
-                FasterDisk);
+                + $"members. {(leads ? "It leads, so writes and locks wait for it." : "Clients notice it when another member fails.")}",
+                leads ? $"Let {disks[0].Name} lead, with 'coordctl move-leader'. Then check {disk.Name}. {FasterDisk}" : FasterDisk);
     }
 
     private static IEnumerable<Finding> FindBehind(Examination cluster) =>

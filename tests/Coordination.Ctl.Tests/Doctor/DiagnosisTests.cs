@@ -269,6 +269,14 @@ public sealed partial class DiagnosisTests
     }
 
     [Fact]
+    public void A_slow_leader_should_hand_over() => Assert.Contains(
+        "Let b lead", Print(Member(1, $"{Syncs}_sum 80\netcd_server_is_leader 1"), Member(2), Member(3)), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_disk_without_space_for_deletions_gets_no_advice_to_compact() => Assert.Contains(
+        "even to delete keys", Print(Member(1, "coordination_disk_full 1\ncoordination_disk_free_bytes 1000")), StringComparison.Ordinal);
+
+    [Fact]
     public void Equally_slow_disks_are_reported() => Assert.Contains(
         "takes 300 ms or more on most members", Print([.. new ulong[] { 1, 2, 3 }.Select(static id => Member(id, $"{Syncs}_sum 30"))]),
         StringComparison.Ordinal);
