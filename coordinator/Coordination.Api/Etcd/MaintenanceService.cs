@@ -1,3 +1,4 @@
+using Coordination.Api.Calls;
 using Coordination.Api.Requests;
 using Coordination.Partitioning.Changes;
 using Coordination.Partitioning.Corruption;
@@ -7,6 +8,7 @@ using Coordination.Partitioning.Stores;
 using Coordination.Protocol.Etcd;
 using Coordination.Replication;
 using Coordination.Replication.Hosting;
+using Coordination.Replication.Planning;
 using Coordination.StateMachine.Mvcc;
 using Coordination.Storage.Files;
 
@@ -109,6 +111,8 @@ internal sealed class MaintenanceService(
             LeadershipTransferEnd.Done => new MoveLeaderResponse(),
             LeadershipTransferEnd.NotLeader => throw EtcdErrors.Refuse(EtcdErrors.NotLeader),
             LeadershipTransferEnd.InvalidTarget => throw EtcdErrors.Refuse(EtcdErrors.BadLeaderTransferee),
+            _ when partition.Replica.IsLeader && partition.Replica.Planner.Observe().FindProblem(request.TargetID) is { } reason =>
+                throw new ExplainedException(EtcdErrors.LeaderTransferTimedOut, $"member {request.TargetID:x} {reason.Describe()}"),
             _ => throw EtcdErrors.Refuse(EtcdErrors.LeaderTransferTimedOut),
         };
     }

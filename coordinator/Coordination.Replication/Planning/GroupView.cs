@@ -61,7 +61,7 @@ public sealed record GroupView
     public bool IsHeardByAnyone(ulong member) => Cluster.IsHeardByAnyone(member);
 
     /// <summary>Returns why the leader cannot count on a member, or null.</summary>
-    internal Reason? FindProblem(ulong member) =>
+    public Reason? FindProblem(ulong member) =>
         !Cluster.IsConnected(member) ? Reason.Unreachable
         : !CanStore(member) ? (Cluster.HasStalledDisk(member) ? Reason.StalledDisk : Reason.FullDisk)
         : !IsActive(member) ? Reason.Unreachable
