@@ -7,16 +7,18 @@ namespace Coordination.Ctl.Applications;
 internal static class GrantKeys
 {
     private const string Services = ServiceRegistry.PrefixDefault;
+    private const string Entered = ".entered/*";
 
     public static IEnumerable<KeyAccess> Of(Grant grant) => (grant.Verb, grant.Target) switch
     {
         ("register", var name) => [Write($"{Services}{name}/*"), Read($"{DrainReport.PrefixOf(Services)}*")],
         ("discover", var name) =>
             [Read(Below(Services, name)), Read($"{RolloutKeys.Default.Prefix}*"), Read($"{DocumentSplits.PrefixOf(Services)}*")],
-        ("lock", var name) => [Write(Below(ShortNames.Locks, name)), .. Beside(ShortNames.Locks, name, WaiterKeys.DelaySuffix)],
+        ("lock", var name) => [Write(Below(ShortNames.Locks, name)), .. Beside(ShortNames.Locks, name, WaiterKeys.DelaySuffix, Entered)],
         ("campaign", var name) =>
         [
-            Write(Below(ShortNames.Elections, name)), .. Beside(ShortNames.Elections, name, ".holders/*", $"{SuccessionKeys.Prefix}*"),
+            Write(Below(ShortNames.Elections, name)),
+            .. Beside(ShortNames.Elections, name, ".holders/*", Entered, $"{SuccessionKeys.Prefix}*"),
         ],
         ("queue", var name) => [Write(Below(ShortNames.Queues, name))],
         ("job", var name) => [Write(Below(JobRun.Prefix, name))],

@@ -3,7 +3,8 @@ namespace Coordination.Client;
 /// <summary>Names the grant of <c>coordctl app</c> that permits a refused request of a recipe.</summary>
 internal static class MissingGrant
 {
-    private static readonly string[] Suffixes = [".holders", ".succession", ".delay"];
+    private static readonly string[] Suffixes = [".holders", ".succession", ".delay", ".entered"];
+    private static readonly string[] QueueFolders = ["ready", "delayed", "claims", "attempts", "dead", "reasons", "notes"];
 
     /// <summary>Returns the text to append to the refusal; empty unless one grant covers all keys of the request.</summary>
     public static string Describe(IReadOnlyList<string> keys, bool isWrite)
@@ -23,8 +24,12 @@ internal static class MissingGrant
         ["locks", [_, ..], _, ..] => $"lock {WithoutSuffix(parts[1..^1])}",
         ["elections", [_, ..], _, ..] => $"campaign {WithoutSuffix(parts[1..^1])}",
         ["jobs", [_, ..], _, ..] => $"job {string.Join('/', parts[1..^1])}",
-        ["queues", [_, ..] queue, _, ..] => $"queue {queue}",
+        ["queues", [_, ..] queue, _, ..] =>
+            $"queue {string.Join('/', parts[2..^1].TakeWhile(static part => !QueueFolders.Contains(part)).Prepend(queue))}",
         ["config", [_, ..] document, _, ..] when !isWrite => $"config {document}",
+        ["topics", _, ..] => $"{(isWrite ? "write" : "read")} topics/*",
+        ["orleans", [_, ..] service, _, ..] => $"write orleans/{service}/*",
+        ["data-protection" or "cache" or "output-cache" or "rate-limits" or "signalr", _, ..] => $"write {parts[0]}/*",
         _ => "",
     };
 

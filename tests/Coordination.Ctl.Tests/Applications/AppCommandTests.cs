@@ -100,6 +100,23 @@ public sealed class AppCommandTests(SharedCluster cluster) : IClassFixture<Share
     }
 
     [Fact]
+    public async Task Grants_cover_sessions_and_refusals_name_those_of_integrations()
+    {
+        await using var client = Connect(await cluster.Run("app add web"));
+        await using var session = await client.Leases.OpenSessionAsync(Hour, cancellationToken: Token);
+
+        await using var held = await new DistributedMutex(client.Root, "locks/web").AcquireInSessionAsync(session, Token);
+        await using var led = await new Election(client.Root, "elections/web").CampaignInSessionAsync(session, "a", Token);
+
+        await LacksAsync("lock other", new DistributedMutex(client.Root, "locks/other").AcquireInSessionAsync(session, Token));
+        await LacksAsync("queue other/mail", client.Queues.EnqueueAsync("other/mail", "a", cancellationToken: Token));
+        foreach (var prefix in (string[])["data-protection", "cache", "output-cache", "rate-limits", "signalr", "topics", "orleans/web"])
+        {
+            await LacksAsync($"write {prefix}/*", client.KeyValues.PutAsync($"{prefix}/a/b", "", null, Token));
+        }
+    }
+
+    [Fact]
     public async Task Removal_ends_registrations_locks_and_watches_but_no_lock_of_another_application()
     {
         await using var root = Connect(cluster.RootUrl);
