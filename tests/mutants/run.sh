@@ -109,7 +109,7 @@ plant() {
 simulate() {
     local status=0 log=$1 seconds=$2
     shift 2
-    timeout $((seconds + 60)) dotnet "$work/simulator/Coordination.Simulation.dll" \
+    timeout --foreground $((seconds + 60)) dotnet "$work/simulator/Coordination.Simulation.dll" \
         --replicas core --seeds "1..$max_seeds" --max-seconds "$seconds" "$@" >"$log" 2>&1 || status=$?
     result=$(grep '^RESULT ' "$log" | tail -n 1 || true)
     if [ "$status" -eq 124 ]; then
@@ -124,7 +124,7 @@ run_tests() {
     local name=Coordination.$2.Tests status=0
     result="does not build"
     dotnet restore "$tree/tests/$name" --verbosity quiet >"$1" 2>&1 && build "tests/$name" -p:PublishTrimmed=false >>"$1" 2>&1 || return 0
-    timeout "$max_seconds" "$tree/artifacts/bin/$name/release/$name" -noColor -class "*.$3" >"$1" 2>&1 || status=$?
+    timeout --foreground "$max_seconds" "$tree/artifacts/bin/$name/release/$name" -noColor -class "*.$3" >"$1" 2>&1 || status=$?
     if grep -q '\[FAIL\]' "$1"; then
         result="RESULT violation seeds-run=$(sed -n 's/^ *Seed \([0-9]*\):.*/\1/p' "$1" | awk '{ print $1 + 1 }') rule=$3"
     elif [ "$status" -eq 0 ]; then
