@@ -1,11 +1,12 @@
 import asyncio
+import inspect
 import math
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
-from typing import TypeVar
+from typing import Any, TypeVar
 
-from ._base import BaseClient
+from ._base import BaseClient, check_no_generator
 from ._cancellation import Cancellation
 from ._core import is_alone
 from ._errors import CancelledError, LockBusyError
@@ -129,7 +130,11 @@ class AsyncClient(BaseClient):
 
 async def _run(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signal: Cancellation) -> "asyncio.Future[T]":
     """Cancels work at a signal or with the caller, but only once, so that its cleanup can finish. Returns only when it has ended."""
-    task = asyncio.ensure_future(work(lock))
+    started: Any = work(lock)
+    check_no_generator(started)
+
+    # A plain function has already done its work, which must not count as a failure.
+    task: asyncio.Future[T] = asyncio.ensure_future(started if inspect.isawaitable(started) else asyncio.sleep(0, started))
     is_cancelled, interruption = False, None
 
     def cancel() -> None:

@@ -1,3 +1,4 @@
+import inspect
 import math
 import os
 import ssl
@@ -10,7 +11,7 @@ from ._core import Core
 from ._errors import CancelledError
 from ._recipes.acquisition import Acquisition
 from ._recipes.context import Context, Settings
-from ._recipes.discovery import Service, follow_service, read_first
+from ._recipes.discovery import Service, follow_service, read_first, refresh_service
 from ._recipes.leader import Candidacy
 from ._recipes.position import Position
 from ._recipes.registration import KeptInstance
@@ -98,7 +99,11 @@ class BaseClient:
 
         return self._core.call(discover)
 
-    def _resume(self) -> Core | None:
+    def _resume(self, service: Service) -> None:
         with suppress(CancelledError):
-            return self._core
-        return None
+            self._core.call(lambda context: refresh_service(context, service)).wait()
+
+
+def check_no_generator(result: object) -> None:
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise TypeError("the work is a generator, which would run after the release; take the lock inside it")

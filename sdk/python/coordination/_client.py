@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from typing import TypeVar
 
-from ._base import BaseClient
+from ._base import BaseClient, check_no_generator
 from ._cancellation import Cancellation
 from ._core import is_alone
 from ._errors import CancelledError, LockBusyError
@@ -162,8 +162,7 @@ def _run(work: Callable[[Lock], T], lock: Lock) -> T:
     if inspect.iscoroutine(result):
         result.close()
         raise TypeError("the work is a coroutine, which would run after the release; use AsyncClient")
-    if inspect.isgenerator(result) or inspect.isasyncgen(result):
-        raise TypeError("the work is a generator, which would run after the release; take the lock inside it")
+    check_no_generator(result)
     return result
 
 

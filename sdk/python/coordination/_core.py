@@ -38,6 +38,7 @@ class Core:
         self._waits: set[asyncio.Task[Any]] = set()
         self._changed = Condition()
         self._is_draining = self._is_closing = self._is_overdue = self._is_unreferenced = False
+        self.loop.find_slack = lambda: 0 if self._holds or self.loop.calls or self._is_draining else settings.ttl / 4
         self._thread = OwnThread(target=lambda: self.loop.serve(self._run()), name="coordination", daemon=True)
 
     def start(self) -> None:

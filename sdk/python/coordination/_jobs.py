@@ -1,9 +1,10 @@
-"""Finds executor jobs that outlive a cancellation. asyncio cancels the wait for `to_thread`, but the thread continues its work."""
+"""Tracks the jobs that async work passes to thread pools. asyncio can cancel the wait for a job, but the job continues."""
 
-import asyncio
+import functools
+import importlib
+import sys
 from collections.abc import Callable
-from concurrent.futures import Executor, Future
-from contextlib import suppress
+from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from contextvars import ContextVar
 from typing import Any
 
@@ -11,48 +12,61 @@ _scopes: ContextVar[tuple["JobScope", ...]] = ContextVar("coordination_scopes", 
 
 
 class JobScope:
-    """The executor jobs of the current task, and of the tasks that it creates. Only for the thread of its event loop."""
+    """The unfinished jobs of the current task, and of the tasks that it creates."""
 
     def __init__(self) -> None:
         self.is_open = True
-        self._jobs: dict[Future[Any], asyncio.Future[Any]] = {}
-        loop = asyncio.get_running_loop()
-        if not isinstance(loop.run_in_executor, _Submitter):
-            # asyncio has no hook for this. A loop without attributes keeps its own method.
-            with suppress(AttributeError):
-                setattr(loop, "run_in_executor", _Submitter(loop))
-        _scopes.set((*(scope for scope in _scopes.get() if scope.is_open), self))
+        self._jobs: set[Future[Any]] = set()
 
-    def add(self, job: "Future[Any]", result: "asyncio.Future[Any]") -> None:
-        self._jobs[job] = result
-        job.add_done_callback(self._jobs.pop)
+        # Neither library has a hook for this.
+        _wrap_executor(ThreadPoolExecutor)
+        _wrap_executor(ProcessPoolExecutor)
+        if "anyio" in sys.modules:
+            _wrap_anyio(importlib.import_module("anyio.to_thread"))
+        _scopes.set((*_find_scopes(), self))
+
+    def add(self, job: "Future[Any]") -> None:
+        self._jobs.add(job)
+        job.add_done_callback(self._jobs.discard)
 
     def close(self) -> list["Future[Any]"]:
-        """Returns the jobs that were cancelled too late to stop them."""
+        """Returns the unfinished jobs."""
         self.is_open = False
-        return [job for job, result in self._jobs.copy().items() if result.cancelled() and not job.cancel()]
+        return [job for job in self._jobs.copy() if not job.done()]
 
 
-class _Submitter:
-    """Wraps the `run_in_executor` of an event loop."""
+def _find_scopes() -> list[JobScope]:
+    return [scope for scope in _scopes.get() if scope.is_open]
 
-    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
-        self._loop, self._submit = loop, loop.run_in_executor
 
-    def __call__(self, executor: Executor | None, func: Callable[..., Any], *args: Any) -> "asyncio.Future[Any]":
-        scopes = [scope for scope in _scopes.get() if scope.is_open]
-        if not scopes:
-            return self._submit(executor, func, *args)
-        job: Future[Any] = executor.submit(func, *args) if executor else Future()
-        if executor:
-            result = asyncio.wrap_future(job, loop=self._loop)
-        else:
-            # The default executor is private, so the job reports its own state.
-            result = self._submit(None, _run, job, func, args)
-            result.add_done_callback(lambda _: job.cancel())
-        for scope in scopes:
-            scope.add(job, result)
-        return result
+def _track(job: "Future[Any]") -> "Future[Any]":
+    for scope in _find_scopes():
+        scope.add(job)
+    return job
+
+
+@functools.cache
+def _wrap_executor(executor: Any) -> None:
+    submit = executor.submit
+    executor.submit = functools.wraps(submit)(lambda *args, **options: _track(submit(*args, **options)))
+
+
+@functools.cache
+def _wrap_anyio(to_thread: Any) -> None:
+    """FastAPI and Starlette use AnyIO's threads."""
+    run_sync = to_thread.run_sync
+
+    @functools.wraps(run_sync)
+    async def run_tracked(func: Callable[..., object], *args: object, **options: object) -> object:
+        if not _find_scopes():
+            return await run_sync(func, *args, **options)
+        job = _track(Future())
+        try:
+            return await run_sync(_run, job, func, args, **options)
+        finally:
+            job.cancel()
+
+    to_thread.run_sync = run_tracked
 
 
 def _run(job: "Future[None]", func: Callable[..., object], args: tuple[object, ...]) -> object:

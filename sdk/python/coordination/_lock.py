@@ -5,11 +5,13 @@ from collections.abc import Callable
 from contextlib import suppress
 
 from ._cancellation import Cancellation
-from ._errors import CancelledError, LockLostError
+from ._errors import CancelledError, LockLostError, log
 from ._jobs import JobScope
 from ._recipes.position import Position
-from ._tasks import settle
+from ._tasks import settle, within
 from ._thread import Call, Loop, post, start
+
+_JOB_WARNING_SECONDS = 10
 
 
 class BaseLock:
@@ -52,13 +54,20 @@ class BaseLock:
     def _stop(self) -> None:
         self._loop.post(self._position.stop)
 
-    async def _release_async(self) -> None:
+    async def _exit_async(self, has_failed: bool) -> None:
         if jobs := self._scope.close() if self._scope else []:
-            self._stop()
+            if has_failed:
+                self._stop()
             for job in jobs:
                 # The release must follow even if this wait is cancelled.
                 job.add_done_callback(lambda _: all(one.done() for one in jobs) and self._loop.post(self._position.leave))
-            await asyncio.gather(*map(asyncio.wrap_future, jobs), return_exceptions=True)
+            ended = asyncio.gather(*map(asyncio.wrap_future, jobs), return_exceptions=True)
+            if not await within(_JOB_WARNING_SECONDS, ended):
+                log.warning("%s stays held until the jobs that its work has passed to a pool have ended.", self.key)
+            await asyncio.shield(ended)
+        await self._release_async()
+
+    async def _release_async(self) -> None:
         with suppress(CancelledError):
             await Call(self._loop, self._position.leave).wait_async()
 
@@ -107,8 +116,8 @@ class Lock(BaseLock):
         self._scope = JobScope()
         return self.__enter__()
 
-    async def __aexit__(self, *_: object) -> None:
-        await self._release_async()
+    async def __aexit__(self, failure: object, *_: object) -> None:
+        await self._exit_async(failure is not None)
 
 
 class AsyncLock(BaseLock):
@@ -142,8 +151,8 @@ class AsyncLock(BaseLock):
         self._position.is_scoped, self._scope = True, JobScope()
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.release()
+    async def __aexit__(self, failure: object, *_: object) -> None:
+        await self._exit_async(failure is not None)
 
     @staticmethod
     def _subscribe(signal: Cancellation, callback: Callable[[], object]) -> Callable[[], object]:

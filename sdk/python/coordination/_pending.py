@@ -31,5 +31,5 @@ class Pending(Coroutine[Any, Any, T]):
             await self._scope.enter_async_context(scope)
         return result
 
-    async def __aexit__(self, *_: object) -> None:
-        await self._scope.aclose()
+    async def __aexit__(self, *failure: Any) -> None:
+        await self._scope.__aexit__(*failure)

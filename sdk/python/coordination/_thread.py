@@ -15,6 +15,7 @@ from ._errors import CancelledError
 from ._greenlets import isolate_loop
 from ._tasks import settle
 from ._time import now
+from ._uwsgi import is_before_unsafe_fork
 
 T = TypeVar("T")
 
@@ -34,6 +35,9 @@ class Loop(asyncio.SelectorEventLoop):
         self.calls: set[Call[Any]] = set()
         #: The releases whose callers have not waited for them.
         self.releases: set[asyncio.Future[None]] = set()
+        #: Returns the seconds for which the loop may pause.
+        self.find_slack: Callable[[], float] = lambda: 0
+        self._resumed: threading.Event | None = None
 
     @property
     def is_inherited(self) -> bool:
@@ -67,7 +71,23 @@ class Loop(asyncio.SelectorEventLoop):
 
     def post(self, callback: Callable[[], object]) -> bool:
         """Runs a function on the loop. Returns False if the loop has ended."""
-        return not self.is_inherited and post(self, callback)
+        if self.is_inherited:
+            return False
+        if self._resumed:
+            self._resumed.set()
+        return post(self, callback)
+
+    def pause(self) -> None:
+        """Blocks the loop's thread until the next call, or until it must renew a lease."""
+        paused, resumed = threading.Event(), threading.Event()
+
+        def block() -> None:
+            paused.set()
+            resumed.wait(self.find_slack())
+
+        self._resumed = resumed
+        if post(self, block):
+            paused.wait(1)
 
     def serve(self, main: Awaitable[None]) -> None:
         try:
@@ -117,6 +137,8 @@ class Call(Generic[T]):
         finally:
             if unsubscribe:
                 unsubscribe()
+            if not self._loop.is_inherited and is_before_unsafe_fork():
+                self._loop.pause()
 
     async def wait_async(self) -> T:
         caller = asyncio.get_running_loop()

@@ -24,6 +24,7 @@ public sealed class IdiomTests(LanguageCluster cluster) : IClassFixture<Language
     [InlineData("unawaited"), InlineData("subtask"), InlineData("uwsgi")]
     public async Task A_case_passes_in_Python(string name)
     {
+        await ClientPackages.RequireModulesAsync("anyio");
         var run = await ClientPackages.RunAsync(ClientPackages.Python, "idioms.py", name, Endpoints);
 
         Assert.True(run.Errors.Length == 0, run.Errors);

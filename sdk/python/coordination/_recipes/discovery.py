@@ -1,10 +1,12 @@
 import asyncio
 import dataclasses
+import os
 import random
 from collections.abc import Callable
+from contextlib import suppress
 
 from .._connection.http import Json, Request, segment
-from .._errors import RefusedError, UnavailableError, log
+from .._errors import CoordinationError, RefusedError, UnavailableError, log
 from .context import Context
 
 _REFUSED_PAUSE_SECONDS = 5.0
@@ -38,10 +40,10 @@ class Snapshot:
 class Service:
     """A watched copy of a service. It needs no request, and keeps its last state during an outage. Thread-safe."""
 
-    def __init__(self, name: str, first: Snapshot, resume: Callable[[], object]) -> None:
-        """:param resume: Starts the client again in a forked process."""
+    def __init__(self, name: str, first: Snapshot, resume: Callable[["Service"], object]) -> None:
+        """:param resume: Starts the client again in a forked process, and refreshes the copy."""
         self.name = name
-        self._snapshot, self._resume = first, resume
+        self._snapshot, self._resume, self._process = first, resume, os.getpid()
 
     @property
     def instances(self) -> list[Instance]:
@@ -67,8 +69,16 @@ class Service:
         raise UnavailableError(f"the service {self.name} has no usable instance" + (f" with {wanted}" if wanted else ""))
 
     def _read(self) -> Snapshot:
-        self._resume()
+        if self._process != os.getpid():
+            self._resume(self)
+            self._process = os.getpid()
         return self._snapshot
+
+
+async def refresh_service(context: Context, service: Service) -> None:
+    """The copy from before a fork can be hours old. During an outage, it stays in use."""
+    with suppress(CoordinationError, asyncio.TimeoutError):
+        service._snapshot = await asyncio.wait_for(read_service(context, service.name), context.settings.attempt_timeout)
 
 
 async def follow_service(context: Context, service: Service) -> None:

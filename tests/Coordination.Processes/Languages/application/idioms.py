@@ -82,7 +82,9 @@ def case_fork():
         if os.fork() == 0:
             assert lock.is_lost and lock.wait_lost() and not registration.is_registered and client.try_lock(name) is None
             client.register(name, address="child")
-            while len(service.instances) < 2:
+            assert len(service.instances) == 2
+            client.register(name, address="later")
+            while len(service.instances) < 3:
                 client.leader(name)
             sys.exit()
         assert os.wait()[1] == 0
@@ -134,7 +136,8 @@ async def case_subtask():
     rounds[0].cancel()
     async with AsyncClient(endpoints) as own:
         await own.run_as_leader(name, lambda _: rounds.pop(0))
-    assert not rounds
+        await own.run_as_leader(name, rounds.append)
+    assert len(rounds) == 1
 
 
 def take_token(name):
@@ -149,6 +152,8 @@ async def case_cancellations():
 
 
 async def case_threads():
+    import anyio
+
     loop, attempts = asyncio.get_running_loop(), []
 
     def pay(started):
@@ -162,6 +167,9 @@ async def case_threads():
     async with AsyncClient(endpoints) as own:
         for work in (
             lambda started: own.with_lock(name, lambda _: asyncio.to_thread(pay, started)),
+            lambda started: own.with_lock(name, lambda _: asyncio.shield(asyncio.to_thread(pay, started))),
+            lambda started: own.with_lock(name, lambda _: asyncio.wrap_future(ThreadPoolExecutor().submit(pay, started))),
+            lambda started: own.with_lock(name, lambda _: anyio.to_thread.run_sync(pay, started)),
             lambda started: use(own.lock, ThreadPoolExecutor(), started),
             lambda started: use(client.lock_async, None, started),
         ):
