@@ -1,5 +1,4 @@
 import { hostname } from "node:os";
-import { types } from "node:util";
 import { segment } from "./connection/http.js";
 import { type ClientOptions, Context } from "./context.js";
 import { CoordinationError, LockBusyError } from "./errors.js";
@@ -157,9 +156,5 @@ export class Client implements AsyncDisposable {
 function checkWork(work: unknown): void {
   if (typeof work !== "function") {
     throw new TypeError("the second argument must be the work, as a function; options follow it");
-  }
-
-  if (types.isGeneratorFunction(work)) {
-    throw new TypeError("the work is a generator, which would run after the release; take the lock inside it");
   }
 }

@@ -1,4 +1,5 @@
 // Work that runs only while this process holds something. It is signalled to stop, and the release follows its end.
+import { types } from "node:util";
 import type { Context } from "../context.js";
 import { CoordinationError, hasStatus, ignore, LockLostError } from "../errors.js";
 import { onAbort, withAny } from "../signals.js";
@@ -29,7 +30,7 @@ export async function runUnder<T>(lock: Lock, work: Work<T>, signal: AbortSignal
       throw lock.signal.reason;
     }
 
-    const result = await work(lock);
+    const result = checkResult(await work(lock));
     if (lock.isLost && lock.loss) {
       throw lock.loss;
     }
@@ -55,7 +56,7 @@ export async function runAsLeader(
     await registration?.announce(leadership);
     try {
       if (!state.isDone && !leadership.isLost) {
-        await work(leadership);
+        checkResult(await work(leadership));
         state.isDone = !leadership.isLost;
       }
     } catch (error) {
@@ -90,6 +91,14 @@ export async function runAsLeader(
       await context.retaining(pause(RETRY_MS, signal)).catch(ignore);
     }
   }
+}
+
+function checkResult<T>(result: T): T {
+  if (types.isGeneratorObject(result)) {
+    throw new TypeError("the work is a generator, which would run after the release; take the lock inside it");
+  }
+
+  return result;
 }
 
 function isCausedBy(signal: AbortSignal | undefined, error: unknown): boolean {
