@@ -67,6 +67,7 @@ class AsyncClient(BaseClient):
                     except Exception as error:
                         if not (isinstance(error, CancelledError) and leadership.is_lost):
                             candidacy.report_failure()
+                        leadership._position.stopped.cancel()
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0) -> Pending[AsyncLock]:
         """See `Client.campaign`."""

@@ -106,4 +106,4 @@ class BaseClient:
 
 def check_no_generator(result: object) -> None:
     if inspect.isgenerator(result) or inspect.isasyncgen(result):
-        raise TypeError("the work is a generator, which would run after the release; take the lock inside it")
+        raise TypeError("the work is a generator, which would run after the release; return a list instead")

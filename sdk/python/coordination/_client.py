@@ -80,6 +80,7 @@ class Client(BaseClient):
                     except Exception as error:
                         if not (isinstance(error, CancelledError) and leadership.is_lost):
                             candidacy.report_failure()
+                        leadership._position.stopped.cancel()
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0, cancel: Cancellation | None = None) -> Lock:
         """Waits until this process leads. Others see the value. The election is `elections/NAME` in etcdctl.

@@ -1,5 +1,6 @@
 import asyncio
 import inspect
+import sys
 import threading
 from collections.abc import Callable
 from contextlib import suppress
@@ -8,10 +9,8 @@ from ._cancellation import Cancellation
 from ._errors import CancelledError, LockLostError, log
 from ._jobs import JobScope
 from ._recipes.position import Position
-from ._tasks import settle, within
+from ._tasks import settle
 from ._thread import Call, Loop, post, start
-
-_JOB_WARNING_SECONDS = 10
 
 
 class BaseLock:
@@ -26,7 +25,7 @@ class BaseLock:
         #: The holder's key in the store.
         self.key = position.ticket.key
         self._loop, self._position = loop, position
-        self._scope: JobScope | None = None
+        self._scope = JobScope()
 
     @property
     def is_lost(self) -> bool:
@@ -54,22 +53,28 @@ class BaseLock:
     def _stop(self) -> None:
         self._loop.post(self._position.stop)
 
-    async def _exit_async(self, has_failed: bool) -> None:
-        if jobs := self._scope.close() if self._scope else []:
-            if has_failed:
-                self._stop()
-            for job in jobs:
-                # The release must follow even if this wait is cancelled.
-                job.add_done_callback(lambda _: all(one.done() for one in jobs) and self._loop.post(self._position.leave))
-            ended = asyncio.gather(*map(asyncio.wrap_future, jobs), return_exceptions=True)
-            if not await within(_JOB_WARNING_SECONDS, ended):
-                log.warning("%s stays held until the jobs that its work has passed to a pool have ended.", self.key)
-            await asyncio.shield(ended)
-        await self._release_async()
+    def _enter(self) -> None:
+        self._position.is_scoped = True
+        self._scope.enter()
+
+    def _defers_release(self) -> bool:
+        """Returns True if interrupted work still has jobs. The last of them then releases the lock."""
+        if self._loop.is_inherited:
+            return False
+        jobs = self._scope.close(sys.exc_info()[0] is not None or self._position.stopped.is_cancelled)
+        if jobs:
+            log.warning("%s stays held until the pool jobs of its interrupted work have ended.", self.key)
+            self._position.is_scoped, self._position.owner = True, None
+            self._position.stopped.cancel()
+            self._stop()
+        for job in jobs:
+            job.add_done_callback(lambda _: all(one.done() for one in jobs) and self._loop.post(self._position.leave))
+        return bool(jobs)
 
     async def _release_async(self) -> None:
-        with suppress(CancelledError):
-            await Call(self._loop, self._position.leave).wait_async()
+        if not self._defers_release():
+            with suppress(CancelledError):
+                await Call(self._loop, self._position.leave).wait_async()
 
 
 class Lock(BaseLock):
@@ -98,6 +103,8 @@ class Lock(BaseLock):
 
         On the thread of an event loop, it only begins the release. The client's next call waits for it.
         """
+        if self._defers_release():
+            return
         if is_on_event_loop():
             if self._loop.post(lambda: self._loop.track(self._position.leave())):
                 self._position.stopped.cancel()
@@ -106,18 +113,18 @@ class Lock(BaseLock):
             Call(self._loop, self._position.leave).wait()
 
     def __enter__(self) -> "Lock":
-        self._position.is_scoped, self._position.owner = True, threading.current_thread()
+        self._enter()
+        self._position.owner = threading.current_thread()
         return self
 
     def __exit__(self, *_: object) -> None:
         self.release()
 
     async def __aenter__(self) -> "Lock":
-        self._scope = JobScope()
         return self.__enter__()
 
-    async def __aexit__(self, failure: object, *_: object) -> None:
-        await self._exit_async(failure is not None)
+    async def __aexit__(self, *_: object) -> None:
+        await self._release_async()
 
 
 class AsyncLock(BaseLock):
@@ -148,11 +155,11 @@ class AsyncLock(BaseLock):
         await self._release_async()
 
     async def __aenter__(self) -> "AsyncLock":
-        self._position.is_scoped, self._scope = True, JobScope()
+        self._enter()
         return self
 
-    async def __aexit__(self, failure: object, *_: object) -> None:
-        await self._exit_async(failure is not None)
+    async def __aexit__(self, *_: object) -> None:
+        await self._release_async()
 
     @staticmethod
     def _subscribe(signal: Cancellation, callback: Callable[[], object]) -> Callable[[], object]:

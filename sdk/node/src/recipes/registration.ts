@@ -6,7 +6,7 @@ import type { Context } from "../context.js";
 import { CoordinationError, ignore, RefusedError } from "../errors.js";
 import type { Lease } from "../session/leases.js";
 import { Condition, createController, onAbort, withAny } from "../signals.js";
-import { backoffMs, checkMs, now, pause } from "../time.js";
+import { backoffMs, checkMs, now, pause, within } from "../time.js";
 import type { Instance } from "./discovery.js";
 import type { Lock } from "./lock.js";
 
@@ -17,6 +17,9 @@ const REPORT_TTL_MS = 5000;
 
 /** The time in which callers learn that a leader has withdrawn. */
 const NOTICE_MS = 100;
+
+/** A closing leader keeps its leadership this long for its last requests, as in .NET. */
+const REQUESTS_MS = 2000;
 
 /** An instance to register. The default id is the host name with a random suffix. */
 export type InstanceOptions = Pick<Instance, "address"> & Partial<Instance> & {
@@ -107,7 +110,7 @@ export class Registration implements AsyncDisposable {
     onAbort(leadership.signal, () => {
       if (this.#wanted.leaderToken === leaderToken) {
         const withdrawn = this.#change({ leaderToken: undefined }).then(() => pause(NOTICE_MS));
-        leadership.beforeRelease.push(() => withdrawn);
+        leadership.beforeRelease.push(() => withdrawn, () => within(REQUESTS_MS, this.#closed ?? withdrawn));
       }
     });
     await written;

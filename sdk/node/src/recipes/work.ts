@@ -95,7 +95,7 @@ export async function runAsLeader(
 
 function checkResult<T>(result: T): T {
   if (types.isGeneratorObject(result)) {
-    throw new TypeError("the work is a generator, which would run after the release; take the lock inside it");
+    throw new TypeError("the work is a generator, which would run after the release; return an array instead");
   }
 
   return result;

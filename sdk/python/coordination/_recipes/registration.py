@@ -23,6 +23,9 @@ _REPORT_TTL = 5.0
 # The time in which callers learn that a leader has withdrawn.
 _NOTICE_SECONDS = 0.1
 
+# A closing leader keeps its leadership this long for its last requests, as in .NET.
+_REQUESTS_SECONDS = 2.0
+
 
 class KeptInstance:
     """Keeps an instance in the registry. It registers the instance again when its lease was lost or its key was deleted."""
@@ -84,6 +87,8 @@ class KeptInstance:
             if self._wanted["leaderToken"] == token:
                 await self._change(leaderToken=None)
                 await asyncio.sleep(_NOTICE_SECONDS)
+                if self._closing:
+                    await within(_REQUESTS_SECONDS, self._closing)
 
         leadership.before_release.append(spawn(withdraw()))
         await self._change(election=leadership.ticket.key.rpartition("/")[0], leaderToken=token)

@@ -10,7 +10,8 @@ import signal
 import sys
 import threading
 import urllib.request
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, TimeoutError as PoolTimeout
+from contextlib import suppress
 from unittest import TestCase, mock
 
 from coordination import AsyncClient, Client, LockBusyError, LockLostError, RefusedError
@@ -164,8 +165,27 @@ async def case_threads():
         async with scope(name):
             await loop.run_in_executor(executor, pay, started)
 
+    async def release_finally(started):
+        lock = await own.lock(name)
+        try:
+            await asyncio.shield(asyncio.to_thread(pay, started))
+        finally:
+            await lock.release()
+
+    async def ignore_cancellation(started):
+        with await client.lock_async(name), suppress(asyncio.CancelledError):
+            await asyncio.to_thread(pay, started)
+
+    with raises(PoolTimeout, "^"), client.lock(name):
+        ThreadPoolExecutor().submit(pay, asyncio.Event()).result(0)
+    with client.lock(name):
+        assert attempts.pop() is None
+        background = ThreadPoolExecutor().submit(take_token, name)
+    assert background.result()
+
     async with AsyncClient(endpoints) as own:
         for work in (
+            release_finally, ignore_cancellation,
             lambda started: own.with_lock(name, lambda _: asyncio.to_thread(pay, started)),
             lambda started: own.with_lock(name, lambda _: asyncio.shield(asyncio.to_thread(pay, started))),
             lambda started: own.with_lock(name, lambda _: asyncio.wrap_future(ThreadPoolExecutor().submit(pay, started))),
