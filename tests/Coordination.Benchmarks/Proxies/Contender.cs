@@ -12,6 +12,7 @@ namespace Coordination.Benchmarks.Proxies;
 internal sealed class Contender : IAsyncDisposable
 {
     public const string AllocatedMetric = "dotnet_gc_heap_total_allocated_total";
+    public const string CompiledMetric = "dotnet_jit_compiled_methods_total";
 
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(5);
@@ -51,13 +52,13 @@ internal sealed class Contender : IAsyncDisposable
 
     public long CountWakeUps() => _process.FindId() is { } id ? ProcessTree.CountWakeUps(id) : 0;
 
-    /// <summary>Returns the bytes that the program has allocated so far; NaN if it does not report them.</summary>
-    public async Task<double> ReadAllocatedAsync(CancellationToken cancellation)
+    /// <summary>Returns a counter of the program; NaN if it does not report it.</summary>
+    public async Task<double> ReadAsync(string metric, CancellationToken cancellation)
     {
         using var client = new HttpClient();
         var metrics = Admin is null ? "" : await client.GetStringAsync(new Uri(Admin, "/metrics"), cancellation);
         var lines = metrics.Split('\n').Select(static line => line.Split(' '));
-        return lines.FirstOrDefault(static line => line[0] == AllocatedMetric) is { } found
+        return lines.FirstOrDefault(line => line[0] == metric) is { } found
             ? double.Parse(found[1], CultureInfo.InvariantCulture)
             : double.NaN;
     }

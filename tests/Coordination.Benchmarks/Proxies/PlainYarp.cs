@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime;
 using Coordination.Benchmarks.Load;
 using Coordination.Processes;
 using Microsoft.AspNetCore.Builder;
@@ -54,7 +55,10 @@ internal static class PlainYarp
             [.. services.Select(RouteOf)], [.. services.Select(service => ClusterOf(service, version))]);
         await using var application = builder.Build();
         application.MapReverseProxy();
-        application.MapGet("/metrics", static () => $"{Contender.AllocatedMetric} {GC.GetTotalAllocatedBytes()}");
+        application.MapGet(
+            "/metrics",
+            static () => $"{Contender.AllocatedMetric} {GC.GetTotalAllocatedBytes()}\n"
+                + $"{Contender.CompiledMetric} {JitInfo.GetCompiledMethodCount()}");
         await application.RunAsync();
         return 0;
     }

@@ -13,11 +13,13 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
 {
     private const int Changes = 20;
 
-    /// <summary>The time after which .NET has compiled the hot code.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(15);
+    private const int WarmUpsMax = 30;
+
+    /// <summary>A .NET program is warm when it compiles fewer methods than this in one round.</summary>
+    private const int CompiledMax = 100;
 
     /// <summary>The time in which a compiled proxy opens its connections to the instances.</summary>
-    private static readonly TimeSpan ShortWarmUp = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -51,18 +53,18 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
         {
             await Console.Error.WriteLineAsync($"{workload.Name}: {proxy.Name}");
             figures.Add(new ProxyFigures(proxy.Name, await proxy.RestartAsync(paths[^1], cancellation), proxy.ReadUsage().PrivateBytes));
-            await LoadAsync(proxy, paths, proxy == yarp || proxy == (jit ?? discovery.Contender) ? WarmUp : ShortWarmUp, cancellation);
+            await WarmUpAsync(proxy, paths, cancellation);
         }
 
         for (var round = 0; round < options.Rounds; round++)
         {
             foreach (var (proxy, own) in proxies.Zip(figures))
             {
-                var (allocated, before) = (await proxy.ReadAllocatedAsync(cancellation), proxy.ReadUsage());
+                var (allocated, before) = (await proxy.ReadAsync(Contender.AllocatedMetric, cancellation), proxy.ReadUsage());
                 var wakeUps = proxy.CountWakeUps();
                 var run = await LoadAsync(proxy, paths, options.Time, cancellation);
                 own.AddWakeUps((proxy.CountWakeUps() - wakeUps) / run.Requests);
-                own.Add(run, before, proxy.ReadUsage(), await proxy.ReadAllocatedAsync(cancellation) - allocated);
+                own.Add(run, before, proxy.ReadUsage(), await proxy.ReadAsync(Contender.AllocatedMetric, cancellation) - allocated);
             }
         }
 
@@ -70,6 +72,19 @@ internal sealed class ProxyComparison(ProxyPrograms programs, ProxyWorkload work
         if (services.Length > 1)
         {
             await MeasureChangesAsync(discovery, services[0].Instances[0], cancellation);
+        }
+    }
+
+    /// <summary>On busy cores, .NET optimizes for up to a minute. With a fixed time, the larger program would still be compiling.</summary>
+    private async Task WarmUpAsync(Contender proxy, string[] paths, CancellationToken cancellation)
+    {
+        var compiled = await proxy.ReadAsync(Contender.CompiledMetric, cancellation);
+        for (var (round, quiet) = (0, 0); round < WarmUpsMax && quiet < (compiled > 0 ? 2 : 1); round++)
+        {
+            await LoadAsync(proxy, paths, WarmUp, cancellation);
+            var before = compiled;
+            compiled = await proxy.ReadAsync(Contender.CompiledMetric, cancellation);
+            quiet = compiled - before >= CompiledMax ? 0 : quiet + 1;
         }
     }
 
