@@ -175,7 +175,19 @@ internal sealed class FollowedRegistry(
     {
         var splits = new SplitFollower(client.Root, prefix, time, logger);
         _ = Task.Run(() => Task.WhenAll(splits.RunAsync(_stopping.Token), _saved?.RunAsync(_stopping.Token) ?? Task.CompletedTask));
+        _ = Task.Run(() => new ClaimWatch(client.Root, prefix, Claim, time).RunAsync(logger, _stopping.Token));
         return splits;
+    }
+
+    private void Claim(ServiceInstance instance)
+    {
+        FollowedService[] services;
+        lock (_lock)
+        {
+            services = [.. _services.Values];
+        }
+
+        Array.ForEach(services, service => service.Observed.Guard.Claim(instance));
     }
 
     /// <summary>Returns the service of a host name such as <c>leader.orders</c>, if a provider has resolved that name by role.</summary>

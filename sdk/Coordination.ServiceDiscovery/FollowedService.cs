@@ -8,7 +8,7 @@ namespace Coordination.ServiceDiscovery;
 /// </summary>
 internal sealed class FollowedService : IDisposable
 {
-    /// <summary>The time for which the last usable instances stay in use after they have become draining or critical.</summary>
+    /// <summary>The time for which the last usable instances stay in use after they have become critical.</summary>
     public static readonly TimeSpan InstancesKeep = TimeSpan.FromSeconds(15);
 
     /// <summary>The interval at which the weights change while traffic returns to the local site.</summary>
@@ -238,7 +238,10 @@ internal sealed class FollowedService : IDisposable
 
         _siteView = (_sites.Current.LocalStatus, _sites.Current.Find(Name));
         Observed.Retain(_registered.Concat(_instances).Concat(_siteView.Remote.SelectMany(static site => site.Instances.Values)));
-        var local = SelectLocked(_instances, _registered);
+
+        // As in the proxy, a draining instance is better than a failed request.
+        var reserve = _instances.Any(Observed.IsAvailable) ? [] : _registered.Where(IsReserve).ToList();
+        var local = SelectLocked(reserve.Exists(Observed.IsAvailable) || _instances.Count == 0 ? reserve : _instances, _registered);
         var state = ServiceState.Of(_siteView.Remote.Length == 0 ? local : AddRemoteLocked(local));
         return state with
         {
@@ -249,6 +252,9 @@ internal sealed class FollowedService : IDisposable
             Leader = _election.Leader,
         };
     });
+
+    private static bool IsReserve(ServiceInstance instance) =>
+        instance is { IsDraining: true, IsUnconfirmed: false, Health: < InstanceHealth.Critical };
 
     private void OnSitesChanged()
     {

@@ -37,8 +37,8 @@ internal static class InstanceConnections
         SocketsHttpConnectionContext connection, bool hasOwnTimeout, CancellationToken cancellationToken)
     {
         var isInstance = connection.InitialRequestMessage.Options.TryGetValue(TimeoutKey, out var timeout);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(isInstance && !hasOwnTimeout ? timeout : Timeout.InfiniteTimeSpan);
+        using var limit =
+            new ConnectLimit(isInstance && !hasOwnTimeout ? timeout : Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {

@@ -46,6 +46,10 @@ internal sealed class InstanceHandler(RegistryEndpointProviderFactory registry, 
             {
                 return await AttemptAsync(request, call, target, cancellationToken).ConfigureAwait(false);
             }
+            catch (HttpRequestException failure) when (HttpRepeats.IsUnsent(failure) && !ReferenceEquals(request.RequestUri, sentTo))
+            {
+                throw new UnresolvedRedirectException(request.RequestUri!, failure);
+            }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested && !call.IsForLeader)
             {
                 var outcome = CallOutcomes.OfException(failure);
@@ -54,7 +58,8 @@ internal sealed class InstanceHandler(RegistryEndpointProviderFactory registry, 
 
                 // The primary handler changes the URL when it follows a redirect. The instance has processed the request then.
                 if (!ReferenceEquals(request.RequestUri, sentTo) || call.FindNext(target, random, Now) is not { } next
-                    || !(isUnsent || (isRepeatable && retries-- > 0 && budget.TryWithdraw())))
+                    || !(isUnsent || (isRepeatable && (call.HasShare(next) || !call.HasShare(target))
+                        && retries-- > 0 && budget.TryWithdraw())))
                 {
                     throw;
                 }
@@ -73,6 +78,7 @@ internal sealed class InstanceHandler(RegistryEndpointProviderFactory registry, 
     {
         var (service, guard, traffic) = (call.Service, call.Service.Observed.Guard, call.Service.Observed.Traffic);
         var (began, outcome, sentTo) = (Now, CallOutcome.Unknown, request.RequestUri);
+        var hasBody = false;
         target.State.Begin(traffic, began);
         try
         {
@@ -84,11 +90,22 @@ internal sealed class InstanceHandler(RegistryEndpointProviderFactory registry, 
 
             var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
             outcome = CallOutcomes.OfResponse(response);
+            if (PendingBody.Find(response, outcome, Now - began) is { } body)
+            {
+                target.State.BeginBody();
+                await ObservedResponse.AttachAsync(
+                    response, (isBroken, isCancelled) => End(body.End(isBroken, isCancelled, Now - began)), registry.Registry.Time)
+                    .ConfigureAwait(false);
+                hasBody = true;
+            }
+
             return response;
         }
         catch (Exception failure) when (ReferenceEquals(request.RequestUri, sentTo))
         {
-            outcome = cancellationToken.IsCancellationRequested ? CallOutcome.Abandoned : CallOutcomes.OfException(failure);
+            outcome = !cancellationToken.IsCancellationRequested ? CallOutcomes.OfException(failure)
+                : failure is SuspectWaitException ? CallOutcome.Unknown
+                : CallOutcome.Abandoned;
 
             // An instance may close the connection during an upload to reject it, and the caller's own stream can fail.
             outcome = outcome == CallOutcome.Unanswered && request.Content is not null ? CallOutcome.ServerError : outcome;
@@ -103,7 +120,13 @@ internal sealed class InstanceHandler(RegistryEndpointProviderFactory registry, 
         {
             var now = Now;
             outcome = traffic.Judge(outcome, call.IsSubscription, now - began, now);
-            service.Count(target, target.State.End(outcome, began, now), call.IsBalanced, now);
+            if (!hasBody)
+            {
+                End((call.Judge(target, outcome), now - began));
+            }
         }
+
+        void End((CallOutcome Outcome, TimeSpan? Waited) end) =>
+            service.Count(target, target.State.End(end.Outcome, traffic, began, end.Waited, Now), call.IsBalanced, Now);
     }
 }

@@ -23,7 +23,8 @@ internal sealed class ObservedInstances(AddressGuard guard, TimeProvider time)
     {
         // An application sends fewer requests than a proxy, so it does not wait for several failed connections.
         var rule = !outcome.IsFailure() ? default : new EjectionRule(
-            outcome == CallOutcome.Unreachable ? 1 : EjectionRule.OutagesDefault,
+            outcome == CallOutcome.Unreachable ? 1
+                : IsLast(target.Instance, service) ? EjectionRule.OutagesBeforeLastResort : EjectionRule.OutagesDefault,
             isBalanced || outcome != CallOutcome.ServerError ? GetPeers(target.Instance, service) : null);
         return target.State.Count(outcome, rule, Traffic, now);
     }
@@ -39,6 +40,10 @@ internal sealed class ObservedInstances(AddressGuard guard, TimeProvider time)
 
     private static (string, string, long) KeyOf(ServiceInstance instance) =>
         (instance.Service, instance.Id, instance.Lease == LeaseId.None ? instance.Revision : instance.Lease.Value);
+
+    /// <summary>Returns whether the other instances are all a last resort.</summary>
+    private static bool IsLast(ServiceInstance instance, ServiceState service) => service.Registered.Count > 1 && service.Registered.All(
+        one => (one.Id == instance.Id) == (!one.IsDraining && CallTargets.GroupOf(one, service.Split).Share is not { Weight: 0 }));
 
     private IEnumerable<InstanceState> GetPeers(ServiceInstance instance, ServiceState service) =>
         from other in service.Registered

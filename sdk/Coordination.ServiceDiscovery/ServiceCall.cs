@@ -11,6 +11,7 @@ internal sealed class ServiceCall(
     private readonly string? _tag = FindHeader(request, InstanceHeaders.Tag);
     private readonly string? _key = FindHeader(request, InstanceHeaders.Key);
     private List<CallTarget>? _tried;
+    private RequestBlame _blame;
 
     public FollowedService Service => service;
 
@@ -43,9 +44,15 @@ internal sealed class ServiceCall(
         return targets.Choose(_key, service.Observed.Traffic, random, now);
     }
 
+    /// <inheritdoc cref="RequestBlame.Judge"/>
+    public CallOutcome Judge(CallTarget target, CallOutcome outcome) => _blame.Judge(target.State, outcome);
+
+    /// <summary>Returns false for a version that the split gives no requests. It is a last resort for unsent requests only.</summary>
+    public bool HasShare(CallTarget target) => CallTargets.GroupOf(target.Instance, service.State.Split).Share is not { Weight: 0 };
+
     /// <summary>Returns the error for a request without an instance; null if its name may also be that of an ordinary host.</summary>
     public HttpRequestException? FindMismatch() => (_id ?? _tag) is null
-        ? null
+        ? FindInvalid()
         : new HttpRequestException(
             HttpRequestError.ConnectionError,
             $"'{query.ServiceName}' has no usable instance"
@@ -55,13 +62,22 @@ internal sealed class ServiceCall(
     private static string? FindHeader(HttpRequestMessage request, string name) =>
         request.Headers.NonValidated.TryGetValues(name, out var values) && values.ToString().Trim() is { Length: > 0 } text ? text : null;
 
+    private HttpRequestException? FindInvalid() =>
+        service.State.Instances?.FirstOrDefault(static one => InstanceSettings.FindPathBase(one) is null) is { } invalid
+            ? new HttpRequestException(
+                HttpRequestError.ConnectionError,
+                $"The instance '{invalid.Id}' of '{service.Name}' has an invalid {InstanceSettings.PathBase}. "
+                    + "Write a path such as /shop, with letters, digits, '-', '_', '.' and '~'.")
+            : null;
+
     private CallTargets Select(ServiceState state)
     {
         var instances = (role?.Select(state) ?? state.Instances ?? []).Where(Matches).ToList();
         if (instances.Count == 0 && role is null && (_id ?? _tag) is not null)
         {
-            // An ejected or draining instance is better than none.
-            instances = [.. state.Registered.Where(one => one.Health < InstanceHealth.Critical && Matches(one))];
+            // An ejected instance is better than none. A drained one must be named.
+            var present = state.Registered.Where(one => one.Health < InstanceHealth.Critical && (_id is not null || !one.IsDraining));
+            instances = [.. present.Where(Matches)];
         }
 
         return new CallTargets(

@@ -116,7 +116,7 @@ internal sealed class EdgeErrorResponses(ProxySettings settings, AccessLog log, 
     private static bool HasReadableHost(HttpRequest request)
     {
         var host = request.Headers.Host.ToString();
-        if (!host.Contains(HostNames.AsciiPrefix, StringComparison.OrdinalIgnoreCase))
+        if (!host.Contains('-', StringComparison.Ordinal) || !host.Contains(HostNames.AsciiPrefix, StringComparison.OrdinalIgnoreCase))
         {
             return true;
         }

@@ -94,8 +94,14 @@ internal sealed class ForwardedTransform(IReadOnlyList<IPNetwork> trusted, strin
     private static bool IsUsual(string option) => option.Equals("keep-alive", StringComparison.OrdinalIgnoreCase)
         || option.Equals("close", StringComparison.OrdinalIgnoreCase) || option.Equals("upgrade", StringComparison.OrdinalIgnoreCase);
 
-    private static StringValues Take(RequestTransformContext context, string name, bool isTrusted)
+    private StringValues Take(RequestTransformContext context, string name, bool isTrusted)
     {
+        if (!isTrusted && !isProtected)
+        {
+            // RemoveForged has removed it.
+            return StringValues.Empty;
+        }
+
         var values = TakeHeader(context, name);
         return isTrusted ? values : StringValues.Empty;
     }

@@ -55,6 +55,13 @@ internal sealed unsafe class HeaderEncoding : Encoding
     public override int GetBytes(char[] chars, int charIndex, int charCount, byte[] bytes, int byteIndex) =>
         Encode(chars.AsSpan(charIndex, charCount), bytes.AsSpan(byteIndex), isCounted: false);
 
+    /// <inheritdoc/>
+    public override int GetByteCount(string s) => Ascii.IsValid(s) ? s.Length : Encode(s, [], isCounted: true);
+
+    /// <inheritdoc/>
+    public override int GetBytes(ReadOnlySpan<char> chars, Span<byte> bytes) =>
+        Ascii.FromUtf16(chars, bytes, out var written) == OperationStatus.Done ? written : Encode(chars, bytes, isCounted: false);
+
     private static int Decode(ReadOnlySpan<byte> bytes, Span<char> chars, bool isCounted)
     {
         if (!bytes.ContainsAnyExceptInRange((byte)' ', (byte)'~'))

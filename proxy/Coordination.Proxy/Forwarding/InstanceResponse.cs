@@ -10,12 +10,12 @@ internal sealed class InstanceResponse(int status)
 
     public int Status => status;
 
-    /// <summary>Records that response headers have arrived.</summary>
-    public static void Set(HttpContext context, int status) => context.Features.Set(All[Math.Clamp(status, 0, StatusMax)]);
+    public static InstanceResponse Of(int status) => All[Math.Clamp(status, 0, StatusMax)];
+
+    /// <summary>Records a response that ends a request before its first attempt, such as that of an authentication service.</summary>
+    public static void Set(HttpContext context, int status) => context.Features.Set(Of(status));
 
     /// <summary>Returns the response to the current attempt, or null.</summary>
-    public static InstanceResponse? Find(HttpContext context) => context.Features.Get<InstanceResponse>();
-
-    /// <summary>Removes the mark for the next attempt.</summary>
-    public static void Clear(HttpContext context) => context.Features.Set<InstanceResponse>(null);
+    public static InstanceResponse? Find(HttpContext context) =>
+        AttemptRecorder.Find(context) is { } recorder ? recorder.Response : context.Features.Get<InstanceResponse>();
 }

@@ -14,7 +14,8 @@ internal sealed class InternationalHostTransform(IList<RequestTransform> transfo
     public override ValueTask ApplyAsync(RequestTransformContext context)
     {
         var request = context.HttpContext.Request;
-        if (request.Headers.Host != request.Host.Value && !transforms.Contains(RequestHeaderOriginalHostTransform.OriginalHost))
+        if (request.Headers.Host.ToString().Contains("--", StringComparison.Ordinal)
+            && request.Headers.Host != request.Host.Value && !transforms.Contains(RequestHeaderOriginalHostTransform.OriginalHost))
         {
             RemoveHeader(context, HeaderNames.Host);
         }

@@ -7,6 +7,9 @@ namespace Coordination.Proxy;
 /// <param name="pathBase">The prefix that was added to the path for this instance; empty for none.</param>
 internal sealed class PublicUrls(string prefix, Uri instance, string? sentHost, string pathBase = "")
 {
+    /// <summary>Gets a value that indicates whether the route removes <c>X-Forwarded-Prefix</c>, so that no URL has the prefix.</summary>
+    public bool IsPrefixHidden { get; init; }
+
     /// <summary>Rewrites a URL of the instance. Those of other servers, and paths that are relative to the request, stay.</summary>
     public string RewriteUrl(string url)
     {
@@ -78,6 +81,6 @@ internal sealed class PublicUrls(string prefix, Uri instance, string? sentHost, 
             return outside.StartsWith('/') ? outside : $"/{outside}";
         }
 
-        return IsBelow(path, IsBelow(instance.PathAndQuery, prefix) ? prefix + prefix : prefix) ? path : prefix + path;
+        return !IsPrefixHidden && IsBelow(path, IsBelow(instance.PathAndQuery, prefix) ? prefix + prefix : prefix) ? path : prefix + path;
     }
 }

@@ -51,7 +51,10 @@ internal sealed class ResponseRewriting : ITransformFactory
         var request = context.HttpContext.Request;
         request.Path.StartsWithSegments(new PathString(removedPrefix), out var matched, out _);
         var urls = new PublicUrls(
-            request.PathBase.Add(matched).ToUriComponent(), instance, forwarded.Headers.Host, InstancePathBase.Of(forwarded));
+            request.PathBase.Add(matched).ToUriComponent(), instance, forwarded.Headers.Host, InstancePathBase.Of(forwarded))
+        {
+            IsPrefixHidden = !forwarded.Headers.NonValidated.Contains(ForwardedTransform.Prefix),
+        };
         foreach (var name in UrlHeaders)
         {
             headers[name] = Map(headers[name], urls.RewriteUrl);

@@ -20,7 +20,7 @@ internal static class AttemptOutcome
         var isUploading = body is { IsUnfinished: true };
         return context.Features.Get<IForwarderErrorFeature>() switch
         {
-            null => CallOutcome.Unknown,
+            null or { Exception: SuspectWaitException } => CallOutcome.Unknown,
             _ when context.Features.Get<Attempt>() is { IsTimedOut: true } => isUploading ? CallOutcome.Unknown : CallOutcome.Unanswered,
             { Error: ForwarderError.RequestTimedOut } when !isUploading && !IsSubscription(context.Request) => CallOutcome.Unanswered,
             { Error: ForwarderError.RequestCanceled } when !isUploading => CallOutcome.Abandoned,

@@ -11,8 +11,8 @@ internal sealed class CircuitAttempt(InstanceCircuit circuit, int period, Destin
     private bool _isReported;
 
     /// <summary>Reports the result from the response headers.</summary>
-    public void OnResponse(HttpContext context, int status) => Report(
-        IsOfAnother(context) ? IsFirstFailed(context) : status >= StatusCodes.Status500InternalServerError);
+    public void OnResponse(HttpContext context, CallOutcome outcome) =>
+        Report(IsOfAnother(context) ? IsFirstFailed(context) : outcome.IsFailure());
 
     /// <summary>Reports the result of an attempt that ended without response headers.</summary>
     public void End(HttpContext context) => Report(IsOfAnother(context) ? IsFirstFailed(context) : AttemptOutcome.IsFailed(context));

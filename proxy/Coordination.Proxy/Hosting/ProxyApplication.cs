@@ -47,7 +47,13 @@ internal static class ProxyApplication
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = settings.DrainTime);
         builder.WebHost.UseKestrel(kestrel => Configure(kestrel, settings, tls));
         LimitedTransport.AddTo(builder.Services);
-        builder.Services.Configure<SocketTransportOptions>(static sockets => sockets.CreateBoundListenSocket = SharedSockets.BindTcp);
+        builder.Services.Configure<SocketTransportOptions>(static sockets =>
+        {
+            sockets.CreateBoundListenSocket = SharedSockets.BindTcp;
+
+            // Saves a system call for each request. An idle connection keeps a buffer of 4 KiB.
+            sockets.WaitForDataBeforeAllocatingBuffer = false;
+        });
         if (settings.ProxyProtocolFrom.Count > 0)
         {
             builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<ProxyHeaderReceiver>(

@@ -47,10 +47,11 @@ internal sealed class RequestObserver(
 
     private void Count(HttpContext context, TimeSpan elapsed)
     {
-        var proxied = context.GetReverseProxyFeature();
+        var recorder = AttemptRecorder.Find(context);
+        var proxied = recorder?.Proxied ?? context.GetReverseProxyFeature();
         var (service, status) = (proxied.Cluster.Config.ClusterId, context.Response.StatusCode);
         metrics.OnEnded(service, status, elapsed);
-        if (HiddenFailure.Find(context) is { } hidden)
+        if ((recorder is not { IsComplete: true } || ErrorResponses.IsGrpc(context.Request)) && HiddenFailure.Find(context) is { } hidden)
         {
             // The console's figures must show the same errors as the verdict.
             status = StatusCodes.Status500InternalServerError;

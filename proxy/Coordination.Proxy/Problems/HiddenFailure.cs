@@ -1,3 +1,5 @@
+using Yarp.ReverseProxy.Forwarder;
+
 namespace Coordination.Proxy;
 
 /// <summary>A failure that no status of 500 or above shows.</summary>
@@ -25,6 +27,8 @@ internal sealed record HiddenFailure(string Kind, string Cause)
         {
             return AttemptRecorder.Find(context)?.Outcome == CallOutcome.Hung
                 ? new("abandoned", $"no response from instance {InstanceOf(context)} before the client cancelled it")
+                : context.Features.Get<IForwarderErrorFeature>()?.Exception is SuspectWaitException held
+                ? new("abandoned", $"no response from the proxy: {held.Message}")
                 : context.Features.Get<HiddenFailure>();
         }
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 namespace Coordination.Proxy;
 
 /// <summary>
-/// Records in the store the routed services that have lost their last instance, and follows these records. So all proxies, also new ones,
+/// Records in the store the services that have lost their last instance, and follows these records. So all proxies, also new ones,
 /// respond with 503 until the service returns or is retired, and the verdict knows it. Any proxy writes; two loops for each registry.
 /// </summary>
 internal sealed class ExpectedServices(
@@ -60,6 +60,11 @@ internal sealed class ExpectedServices(
                     {
                         // The routes then end after RemovedService.KeepDefault.
                         records.IsDenied = true;
+                        if (records.Keys is null)
+                        {
+                            GetExpected(records).ForEach(service => view.SetExpected(service, null));
+                        }
+
                         records.Changed.Raise();
                         await Task.Delay(Backoff.Spread(RefusedPause), time, token);
                     }
@@ -71,9 +76,10 @@ internal sealed class ExpectedServices(
     {
         await foreach (var change in PrefixFeed.FollowAsync(records.Registry.Root, records.Prefix, cancellationToken))
         {
-            // A new feed does not list what was deleted before it began.
-            var deleted = records.Keys?.KeyValues.Select(static key => key.Key).Where(key => change.Keys.Find(key) is null) ?? [];
-            foreach (var key in change.Changes.Select(static one => one.Key).Union(deleted))
+            // A new feed does not list what was deleted before it began, or after the state file was written.
+            var known = records.Keys?.KeyValues.Select(static key => key.Key)
+                ?? GetExpected(records).Select(service => (Key)(records.Prefix + registries.Names.Split(service).Service));
+            foreach (var key in change.Changes.Select(static one => one.Key).Union(known.Where(key => change.Keys.Find(key) is null)))
             {
                 var service = RegistryState.Qualify(records.NameOf(key), records.Registry.Name);
                 var record = change.Keys.Find(key) is { } stored ? ExpectedService.Find(stored.Value.Bytes.Span) : null;
@@ -88,6 +94,13 @@ internal sealed class ExpectedServices(
         }
     }
 
+    private List<string> GetExpected(Records records) =>
+    [
+        .. from one in (view.Known?.Snapshot ?? RegistrySnapshot.Empty).RemovedServices
+           where one.Value.IsExpected && registries.Names.Split(one.Key).Registry == records.Registry.Name
+           select one.Key,
+    ];
+
     private async Task WriteAsync(Records records, CancellationToken cancellationToken)
     {
         await records.Changed.WaitUntilAsync(() => records.Keys is not null, cancellationToken);
@@ -97,7 +110,8 @@ internal sealed class ExpectedServices(
             var (next, plan, keys) = (Task.WhenAny(applied.Changed.Next, records.Changed.Next), applied.Plan, records.Keys!.KeyValues);
             written.IntersectWith(plan.Snapshot.RemovedServices.Values);
             var unrecorded = plan.Snapshot.RemovedServices.Where(one => !one.Value.IsExpected && !written.Contains(one.Value)
-                && registries.Names.Split(one.Key).Registry == records.Registry.Name && IsRouted(plan, one.Key));
+                && registries.Names.Split(one.Key).Registry == records.Registry.Name
+                && (one.Value.Instances.Values.Any(static last => last.Port != 0) || IsRouted(plan, one.Key)));
             foreach (var (service, removed) in unrecorded.Take(ExpectedKeys.ServicesMax - keys.Count))
             {
                 await records.AddAsync(registries.Names.Split(service).Service, removed.ToRecord(), cancellationToken);

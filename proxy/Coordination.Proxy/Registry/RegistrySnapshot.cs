@@ -53,6 +53,7 @@ internal sealed record RegistrySnapshot(
     public bool IsSame(RegistrySnapshot? other) => other is not null && ReferenceEquals(Services, other.Services)
         && Document == other.Document && Protection == other.Protection && Owners == other.Owners
         && IsDocumentDenied == other.IsDocumentDenied
+        && RemovedServices.SequenceEqual(other.RemovedServices)
         && Rollouts.Values.SequenceEqual(other.Rollouts.Values)
         && Registries.Values.All(status => other.Registries.GetValueOrDefault(status.Name) is var was
             && (was?.KeepsUntil, was?.Status ?? SiteStatus.Active) == (status.KeepsUntil, status.Status));

@@ -20,6 +20,7 @@ internal sealed class RegistryView
     private readonly RegistryNames _names;
     private readonly string _documentName;
     private readonly TimeSpan _routeKeep;
+    private readonly bool _keepsUntilRetired;
     private readonly TimeProvider _time;
     private readonly Dictionary<string, RegistryCopy> _copies;
     private RegistrySnapshot _snapshot;
@@ -38,7 +39,8 @@ internal sealed class RegistryView
     {
         var proxy = options.Value;
         (_names, _documentName, _time) = (names, proxy.ConfigurationName, time);
-        _routeKeep = proxy.RouteKeep == Timeout.InfiniteTimeSpan ? RemovedService.KeepDefault : proxy.RouteKeep;
+        _keepsUntilRetired = proxy.RouteKeep == Timeout.InfiniteTimeSpan;
+        _routeKeep = _keepsUntilRetired ? RemovedService.KeepDefault : proxy.RouteKeep;
         _copies = proxy.Registries.Prepend(new RegistryOptions()).ToDictionary(
             registry => registry.Name,
             registry => new RegistryCopy(
@@ -141,6 +143,7 @@ internal sealed class RegistryView
             _snapshot = _snapshot with { Document = _snapshot.Document ?? document, IsDocumentKnown = true };
             _snapshot = _snapshot.WithRollouts(snapshot.Rollouts.Values) with
             {
+                RemovedServices = _keepsUntilRetired ? snapshot.RemovedServices : _snapshot.RemovedServices,
                 IsDocumentDenied = document is not null && snapshot.IsDocumentDenied,
             };
             _snapshot = _snapshot with { Protection = new([.. snapshot.Protection.Marks.Where(one => _copies.ContainsKey(one.Registry))]) };

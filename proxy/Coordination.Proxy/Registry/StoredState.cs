@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Coordination.Formats;
 
 namespace Coordination.Proxy;
 
@@ -11,22 +12,27 @@ namespace Coordination.Proxy;
 /// <param name="Marks">The protection marks; null for none.</param>
 /// <param name="Owners">The applications; null for none.</param>
 /// <param name="IsDocumentDenied">Whether the proxy could no longer read the document.</param>
+/// <param name="Stopped">The expected services without instances; null for none.</param>
 internal sealed record StoredState(
     IReadOnlyList<StoredInstance> Instances, StoredDocument? Document, IReadOnlyList<StoredRegistry>? Registries = null,
     IReadOnlyList<RolloutSplit>? Rollouts = null, IReadOnlyList<KnownMark>? Marks = null, IReadOnlyList<KnownOwner>? Owners = null,
-    bool IsDocumentDenied = false)
+    bool IsDocumentDenied = false, Dictionary<string, ExpectedService>? Stopped = null)
 {
     public static StoredState Of(RegistrySnapshot snapshot) => new(
         [.. snapshot.Services.Values.SelectMany(instances => instances.Values).Select(StoredInstance.Of)], snapshot.Document,
         [.. snapshot.Registries.Values.Select(StoredRegistry.Of).OfType<StoredRegistry>()],
         snapshot.Rollouts.IsEmpty ? null : [.. snapshot.Rollouts.Values],
         snapshot.Protection.Marks.Count == 0 ? null : snapshot.Protection.Marks,
-        snapshot.Owners.All.Count == 0 ? null : snapshot.Owners.All, snapshot.IsDocumentDenied);
+        snapshot.Owners.All.Count == 0 ? null : snapshot.Owners.All, snapshot.IsDocumentDenied,
+        snapshot.RemovedServices.Where(static one => one.Value.IsExpected)
+            .ToDictionary(static one => one.Key, static one => one.Value.ToRecord()) is { Count: > 0 } stopped ? stopped : null);
 
     public RegistrySnapshot ToSnapshot() =>
         RegistrySnapshot.Empty.WithInstances(Instances.Select(instance => instance.ToInstance())).WithRollouts(Rollouts ?? []) with
         {
             Document = Document,
+            RemovedServices = RegistrySnapshot.Empty.RemovedServices.SetItems(
+                (Stopped ?? []).Select(static one => KeyValuePair.Create(one.Key, RemovedService.Of(one.Key, one.Value)))),
             IsDocumentDenied = IsDocumentDenied,
             Protection = Marks is null ? KnownProtection.None : new(Marks),
             Owners = Owners is null ? KnownOwners.None : new(Owners),

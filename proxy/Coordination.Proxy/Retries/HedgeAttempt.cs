@@ -11,6 +11,7 @@ internal sealed class HedgeAttempt(DestinationState destination)
     private HttpResponseMessage? _response;
     private volatile HttpRequestException? _failure;
     private volatile int _status = NoStatus;
+    private volatile CallOutcome _outcome;
     private bool _isDiscarded;
 
     public DestinationState Destination => destination;
@@ -29,7 +30,7 @@ internal sealed class HedgeAttempt(DestinationState destination)
     public bool IsUnresponsive => CallOutcomes.OfException(_failure).IsOutage();
 
     /// <summary>Gets a value that indicates whether the attempt counts as failed for a circuit breaker.</summary>
-    public bool IsFailed => Status >= StatusCodes.Status500InternalServerError || IsUnresponsive;
+    public bool IsFailed => _outcome.IsFailure() || IsUnresponsive;
 
     /// <summary>Gets the order in which results are preferred if none is a success: the lowest status, and no response last.</summary>
     public int Rank => Status ?? int.MaxValue;
@@ -44,6 +45,7 @@ internal sealed class HedgeAttempt(DestinationState destination)
             var response = await client.SendAsync(request, cancellationToken);
             lock (_lock)
             {
+                _outcome = CallOutcomes.OfResponse(response);
                 _status = (int)response.StatusCode;
                 if (!_isDiscarded)
                 {

@@ -11,7 +11,7 @@ internal sealed class HedgedRequest(
 {
     private readonly List<HedgeAttempt> _attempts = [];
 
-    /// <summary>Gets a value that indicates whether the first instance failed: no response, or status 500 and above.</summary>
+    /// <summary>Gets a value that indicates whether the first instance failed: no response, or a server error.</summary>
     public bool IsFirstFailed => _attempts is [{ IsFailed: true }, ..];
 
     /// <summary>Gets a value that indicates whether a second request was started.</summary>

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http.Features;
 using Yarp.ReverseProxy.Forwarder;
 using Yarp.ReverseProxy.Model;
@@ -22,16 +21,15 @@ internal sealed class RetryMiddleware(
     /// <summary>Returns the middleware for a service.</summary>
     public RequestDelegate Wrap(ClusterState cluster, ServicePolicy policy, RequestDelegate next)
     {
-        var (budget, traffic) = (budgets.Of(cluster), TrafficStates.Of(cluster));
-        return context => InvokeAsync(context, next, policy, budget, new AttemptRecorder(cluster, traffic, outliers, time));
+        var service = new ServiceAttempts(cluster, policy, next, budgets.Of(cluster), outliers, time);
+        return context => InvokeAsync(context, new AttemptRecorder(context.GetReverseProxyFeature(), service));
     }
 
-    private async Task InvokeAsync(
-        HttpContext context, RequestDelegate next, ServicePolicy policy, RetryBudget budget, AttemptRecorder recorder)
+    private async Task InvokeAsync(HttpContext context, AttemptRecorder recorder)
     {
-        var proxied = context.GetReverseProxyFeature();
+        var policy = recorder.Service.Policy;
         context.Features[typeof(AttemptRecorder)] = recorder;
-        budget.Deposit();
+        recorder.Service.Budget.Deposit();
         InitialHeaders.Note(context);
         var body = Observe(context);
         List<DestinationState>? tried = null;
@@ -45,7 +43,7 @@ internal sealed class RetryMiddleware(
                 return;
             }
 
-            var timeMax = Shorter(left, policy.TryTimeout);
+            var (next, timeMax) = (recorder.Service.Send, Shorter(left, policy.TryTimeout));
             try
             {
                 await (timeMax == Timeout.InfiniteTimeSpan ? next(context) : TryAsync(context, next, timeMax));
@@ -55,6 +53,7 @@ internal sealed class RetryMiddleware(
                 recorder.End(context);
             }
 
+            var proxied = recorder.Proxied;
             if (InstanceGuard.IsGuarded(policy) && context.Features.Get<RejectedAttempt>() is { Destination: var full })
             {
                 // The instance reached its limit in the meantime, so it got no request. Trying another one is no retry.
@@ -88,7 +87,7 @@ internal sealed class RetryMiddleware(
                 // No connection was made, so no instance has more load: trying the next one needs no budget.
                 retries++;
             }
-            else if (retries <= 0 || !budget.TryWithdraw())
+            else if (retries <= 0 || !recorder.Service.Budget.TryWithdraw())
             {
                 return;
             }
@@ -111,7 +110,7 @@ internal sealed class RetryMiddleware(
         InitialHeaders.Restore(context);
         context.Features.Set<IForwarderErrorFeature>(null);
         context.Features.Set<ErrorResponse>(null);
-        InstanceResponse.Clear(context);
+        AttemptRecorder.Find(context)?.Response = null;
         context.GetReverseProxyFeature().ProxiedDestination = null;
     }
 
@@ -125,7 +124,13 @@ internal sealed class RetryMiddleware(
         var reader = context.Request.Body is RequestBody ? null : context.Request.BodyReader;
         var body = new ObservedBody(context.Request.Body, context.Request.ContentLength, reader);
         context.Request.Body = body;
-        body.Enter();
+
+        // Only HTTP/1.1 connections need it, and an AsyncLocal slows down every await. gRPC is always HTTP/2.
+        if (context.Request.ContentType != "application/grpc")
+        {
+            body.Enter();
+        }
+
         return body;
     }
 
@@ -179,8 +184,14 @@ internal sealed class RetryMiddleware(
     /// </summary>
     private async Task ResetAsync(HttpContext context, IReverseProxyFeature proxied, List<DestinationState> tried)
     {
+        var (available, policy) = (InstanceSelection.GetAvailable(context), ClusterPolicy.Of(proxied.Cluster.Config));
+        if (policy.Split is not null && context.Features.Get<IForwarderErrorFeature>() is not null && !IsUnsent(context))
+        {
+            // The request itself can be at fault, which is no reason to use a version with the weight 0.
+            available = available.Where(one => TrafficSplit.HasShare(policy, one)).ToArray() is [_, ..] weighted ? weighted : available;
+        }
+
         ClearAttempt(context);
-        var available = InstanceSelection.GetAvailable(context);
         var others = available.Where(destination => !tried.Contains(destination)).ToArray();
         proxied.AvailableDestinations = others.Length > 0 ? others : available;
         if (others.Length == 0)

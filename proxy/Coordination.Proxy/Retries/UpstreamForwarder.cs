@@ -28,9 +28,10 @@ internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedgin
     {
         GrpcReset.Install(context);
         var call = context.Features.Get<UpstreamCall>();
-        var proxied = context.Features.Get<IReverseProxyFeature>();
-        if (proxied?.ProxiedDestination is { } chosen && AttemptRecorder.Find(context) is { } recorder)
+        var recorder = AttemptRecorder.Find(context);
+        if (recorder?.Proxied is { ProxiedDestination: { } chosen } proxied)
         {
+            recorder.HasCall = call is not null;
             recorder.Begin(chosen);
             requestConfig = Adapt(requestConfig, context.Request, proxied, chosen);
         }
@@ -50,7 +51,7 @@ internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedgin
         }
 
         // Requests that an application forwards itself, without a route, are not changed.
-        if (proxied is not null)
+        if (recorder is not null || context.Features.Get<IReverseProxyFeature>() is not null)
         {
             transformer = _transformers.GetOrAdd(transformer, static inner => new(inner));
         }

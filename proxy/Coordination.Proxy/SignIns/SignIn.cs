@@ -7,6 +7,9 @@ internal sealed class SignIn(string service) : IDisposable
 {
     private static readonly HttpRequestOptionsKey<SignIn> Key = new(nameof(SignIn));
 
+    /// <summary>Whether any request has had a sign-in. Reading the options of a request allocates them.</summary>
+    private static volatile bool _isUsed;
+
     private HttpMessageInvoker? _client;
     private SignInHandler? _creator;
 
@@ -16,7 +19,7 @@ internal sealed class SignIn(string service) : IDisposable
     public DestinationState? Destination { get; private set; }
 
     /// <summary>Returns the sign-in that a request belongs to. Copies of a request belong to none.</summary>
-    public static SignIn? Find(HttpRequestMessage request) => request.Options.TryGetValue(Key, out var signIn) ? signIn : null;
+    public static SignIn? Find(HttpRequestMessage request) => _isUsed && request.Options.TryGetValue(Key, out var signIn) ? signIn : null;
 
     /// <summary>Makes a request use the private connection. A connection to another instance is closed.</summary>
     public void Attach(HttpRequestMessage request, DestinationState? destination)
@@ -27,6 +30,7 @@ internal sealed class SignIn(string service) : IDisposable
             Destination = destination;
         }
 
+        _isUsed = true;
         request.Options.Set(Key, this);
     }
 

@@ -74,8 +74,7 @@ internal sealed class UpstreamClients(
     private async ValueTask<Stream> ConnectAsync(
         SocketsHttpConnectionContext connection, string service, string? serverName, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(_options.ConnectTimeout);
+        using var limit = new ConnectLimit(_options.ConnectTimeout, TimeProvider.System, cancellationToken);
         try
         {
             var request = connection.InitialRequestMessage;

@@ -24,7 +24,7 @@ internal static class HttpRepeats
     public static void Prevent(HttpRequestMessage request)
     {
         // A request with a protocol is a WebSocket in HTTP/2, which must have no content.
-        if (!IsIdempotent(request.Method.Method) && request.Headers.Protocol is null)
+        if (!ReferenceEquals(request.Method, HttpMethod.Get) && !IsIdempotent(request.Method.Method) && request.Headers.Protocol is null)
         {
             request.Content ??= new ByteArrayContent([]);
             request.Headers.Remove("Expect");

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using Coordination.Proxy.Tests.EndToEnd;
 using Coordination.ServiceDiscovery;
 using Microsoft.AspNetCore.Http;
@@ -29,6 +30,20 @@ public sealed class BothCallersTests(TestStore store) : IClassFixture<TestStore>
         await UntilSeen(() => proxy.Get("/mixed/x"), "a /x", "b /v2/api/x");
         await UntilSeen(() => Get("http://mixed/x"), "a /x", "b /v2/api/x");
         Assert.DoesNotContain(proxy.Plan.Refusals, static refusal => refusal.Subject.Contains("mixed", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("orders", "/orders", "X-Other")]
+    [InlineData("carts", "/new", "X-Forwarded-Prefix")]
+    public async Task A_redirect_to_a_path_with_the_name_of_the_service_arrives_there(string service, string path, string removed)
+    {
+        await using var backend = await Backend.StartAsync("a", context => context.Request.Path == path
+            ? Task.Run(() => context.Response.Redirect($"/{service}/42"))
+            : context.Response.WriteAsync(context.Request.Path));
+        await Register(backend.Of(service, ("proxy.request.remove", removed)));
+        await using var proxy = await TestProxy.StartAsync(store.Url);
+
+        Assert.Equal($"/{service}/42", await Get($"{proxy.Client.BaseAddress}{service}{path}"));
     }
 
     [Theory]
@@ -69,6 +84,32 @@ public sealed class BothCallersTests(TestStore store) : IClassFixture<TestStore>
     }
 
     [Fact]
+    public async Task HttpClient_follows_a_redirect_to_a_service_and_names_an_invalid_path_base()
+    {
+        await using var target = await Backend.StartAsync("target");
+        await using var source = await Backend.StartAsync("a", static one => Task.Run(() => one.Response.Redirect("http://target/x")));
+        await Register(source.Of("source"), target.Of("target"), target.Of("invalid", ("proxy.path-base", "a?b")));
+        await using var application = FiveCommandSite.BuildCaller(
+            store.Client, primary: new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectWithoutDns });
+        var http = application.GetRequiredService<HttpClient>();
+
+        using var response = await http.PostAsync(new Uri("http://source"), null, Token);
+
+        Assert.Equal(("target /x", 1), (await response.Content.ReadAsStringAsync(Token), source.Requests));
+        var failure = await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync(new Uri("http://invalid"), Token));
+        Assert.Contains("invalid proxy.path-base", failure.Message, StringComparison.Ordinal);
+
+        static async ValueTask<Stream> ConnectWithoutDns(SocketsHttpConnectionContext connection, CancellationToken token)
+        {
+            var client = connection.DnsEndPoint.Host == "127.0.0.1"
+                ? new TcpClient()
+                : throw new SocketException((int)SocketError.HostNotFound);
+            await client.ConnectAsync(IPAddress.Loopback, connection.DnsEndPoint.Port, token);
+            return client.GetStream();
+        }
+    }
+
+    [Fact]
     public async Task HttpClient_passes_over_an_instance_whose_host_name_has_vanished()
     {
         await using var alive = await Backend.StartAsync("a");
@@ -99,6 +140,71 @@ public sealed class BothCallersTests(TestStore store) : IClassFixture<TestStore>
         var failure = await Record.ExceptionAsync(() => Http.SendAsync(request, Token));
 
         Assert.Equal((repeats, repeats == 0), (spare.Requests, failure is HttpRequestException));
+    }
+
+    [Fact]
+    public async Task HttpClient_does_not_repeat_a_request_that_the_leader_has_redirected_to_a_closed_port()
+    {
+        var closed = $"http://127.0.0.1:{ReservedPorts.Next()}/";
+        await using var leader = await Backend.StartAsync("a", context => Task.Run(() => context.Response.Redirect(closed)));
+        await store.Put("led", "a", $$"""{"address":"127.0.0.1","port":{{leader.Port}},"election":"elections/led","leaderToken":5}""");
+
+        await Assert.ThrowsAnyAsync<HttpRequestException>(() => Http.PostAsync(new Uri("http://leader.led"), null, Token));
+
+        Assert.Equal(1, leader.Requests);
+    }
+
+    [Fact]
+    public async Task A_request_that_breaks_its_connection_is_not_repeated_at_a_version_without_weight()
+    {
+        await using var used = await Backend.StartAsync("a", static context => Task.Run(context.Abort));
+        await using var unused = await Backend.StartAsync("b");
+        await Register(used.Of("split") with { Version = "1" }, unused.Of("split") with { Version = "2" });
+        const string Document = """{"services":{"split":{"split":[{"version":"1","weight":1},{"version":"2","weight":0}]}}}""";
+        await new ConfigurationDocument(store.Client.Root, "config/proxy").PublishAsync(Document, Token);
+        await using var proxy = await TestProxy.StartAsync(store.Url);
+
+        for (var request = 0; request < 5; request++)
+        {
+            Assert.Equal(502, await proxy.GetStatus("/split/"));
+            await Assert.ThrowsAsync<HttpRequestException>(() => Get("http://split"));
+        }
+
+        Assert.Equal(0, unused.Requests);
+    }
+
+    [Fact]
+    public async Task A_request_that_breaks_its_connection_everywhere_ejects_nothing()
+    {
+        await using var backend = await Backend.StartAsync("a", static context => Task.Run(context.Abort));
+        await Register(backend.Of("poisoned"), backend.Of("poisoned") with { Id = "b" });
+        await using var proxy = await TestProxy.StartAsync(store.Url);
+
+        for (var request = 0; request < 6; request++)
+        {
+            Assert.Equal(502, await proxy.GetStatus("/poisoned/"));
+            await Assert.ThrowsAsync<HttpRequestException>(() => Get("http://poisoned"));
+        }
+
+        var followed = _application.GetServices<Microsoft.Extensions.ServiceDiscovery.IServiceEndpointProviderFactory>()
+            .OfType<RegistryEndpointProviderFactory>().Single().Registry.Open("poisoned");
+        Assert.Equal(2, followed.State.Registered.Count(followed.Observed.IsAvailable));
+        Assert.Empty(proxy.Services.GetRequiredService<InstanceFaults>().FindEjected());
+    }
+
+    [Fact]
+    public async Task HttpClient_uses_a_drained_instance_only_if_no_other_one_works()
+    {
+        await using var active = await Backend.StartAsync("a");
+        await using var drained = await Backend.StartAsync("b");
+        var reserve = drained.Of("reserve") with { IsDraining = true, Tags = ["blue"] };
+        await Register(active.Of("reserve"), reserve, reserve with { Service = "last" });
+        await Assert.ThrowsAsync<HttpRequestException>(() => Get("http://reserve", (InstanceHeaders.Tag, "blue")));
+
+        await active.KillAsync();
+
+        Assert.Equal("b /", await Get("http://reserve"));
+        Assert.Equal("b /", await Get("http://last"));
     }
 
     [Theory]

@@ -87,6 +87,16 @@ public sealed class FiveCommandSite : IAsyncLifetime
         async () => string.Join(' ', (await Run("status")).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)),
         status => status.Length > 0 && status.Contains(text, StringComparison.Ordinal) == isShown);
 
+    /// <summary>Reads from the HTTP API as the user of a connection setting.</summary>
+    public async Task<string> ReadApi(string setting, string path)
+    {
+        var (url, authority) = (new Uri(setting.Split(',')[0]), Path.Combine(Folder, "ca.pem"));
+        await File.WriteAllTextAsync(authority, await Run("ca", "show"), Token);
+        string[] arguments = ["-sS", "--cacert", authority, url.GetLeftPart(UriPartial.Authority) + path];
+        var run = await ProgramRun.Of(await DebianPackage.Require("curl", "curl", Token), arguments, TimeSpan.FromMinutes(1), Token);
+        return run.Output + run.Errors;
+    }
+
     public async Task<int> GetStatus(string path)
     {
         using var response = await Http.GetAsync(new Uri(path, UriKind.Relative), Token);

@@ -29,21 +29,24 @@ public sealed class FiveCommandTrafficTests(FiveCommandSite site) : IClassFixtur
         Assert.Matches($" 0 %  bad .*ejected it, because {reason}", await site.Run("route", "explain", $"http://shop.test/{service}/"));
     }
 
-    [Fact]
-    public async Task No_request_reaches_the_service_that_takes_the_address_of_a_crashed_instance()
+    [Theory]
+    [InlineData("web", "admin", 11)]
+    [InlineData("shop", "billing", 0)]
+    public async Task No_request_reaches_the_service_that_takes_the_address_of_a_crashed_instance(string name, string other, int gap)
     {
-        var (web, admin) = (await Connect("web"), await Connect("admin"));
-        await Start(web, "web", "alive");
+        var (web, admin) = (await Connect(name), await Connect(other));
+        await Start(web, name, "alive");
         var crashing = await FaultyInstance.StartAsync("crashing");
         var lease = await web.Leases.GrantAsync(TimeSpan.FromSeconds(60), cancellationToken: Token);
-        await new ServiceRegistry(web.Root).RegisterForLeaseAsync(crashing.Of("web"), lease.Id, Token);
-        var callers = await UntilReached(web, "web", 2);
+        await new ServiceRegistry(web.Root).RegisterForLeaseAsync(crashing.Of(name), lease.Id, Token);
+        var callers = await UntilReached(web, name, 2);
 
-        // HttpClient learns of the crash from a refused connection, and the idle proxy from the claim.
+        // With a gap, HttpClient learns of the crash from a refused connection. Idle callers learn of it from the claim.
         await crashing.DisposeAsync();
-        await Load(callers[1..], seconds: 11);
-        await Start(admin, "admin", "secret", crashing.EndPoint.Port);
-        await Eventually.Equal(200, () => site.GetStatus("/admin/"));
+        await Load(callers[1..], seconds: gap);
+        await Start(admin, other, "secret", crashing.EndPoint.Port);
+        await Eventually.Equal(200, () => site.GetStatus($"/{other}/"));
+        await UntilReached(web, other, 1);
 
         Assert.All(await Load(callers, seconds: 12), static bodies => Assert.Equal(["alive"], bodies.Distinct()));
     }
@@ -53,12 +56,14 @@ public sealed class FiveCommandTrafficTests(FiveCommandSite site) : IClassFixtur
     {
         var (owner, rival) = (await Connect("owner"), await Connect("rival"));
         var instance = await Start(owner, "owner", "only");
-        await Eventually.Equal(200, () => site.GetStatus("/owner/"));
+        var (application, url) = (await UntilReached(owner, "owner", 1))[1];
 
         await new ServiceRegistry(rival.Root).RegisterForLeaseAsync(instance.Of("rival"), LeaseId.None, Token);
         await Eventually.Equal(200, () => site.GetStatus("/rival/"));
 
+        var direct = application.GetStringAsync(url, Token);
         Assert.Equal(200, await site.GetStatus("/owner/"));
+        Assert.Equal("only", await direct);
     }
 
     [Fact]
@@ -73,6 +78,7 @@ public sealed class FiveCommandTrafficTests(FiveCommandSite site) : IClassFixtur
         await site.Run("config", "proxy", "--publish", document);
         await Eventually.Holds(async () => (await site.Run("get", "services-splits/proxy")).Length > 0);
         await CallAndStop();
+        Assert.Matches(@"(?s)split_weight\W+0.*split_weight\W+[1-9]", await site.ReadApi(setting, "/v1/services/split?split=true"));
 
         await site.StopMembers();
         try

@@ -1,8 +1,12 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Coordination.Proxy.Tests.EndToEnd;
 using Coordination.Proxy.Tests.Tcp;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Yarp.ReverseProxy.Forwarder;
 
 namespace Coordination.Proxy.Tests.Traffic;
 
@@ -58,6 +62,82 @@ public sealed class SuspectAddressTests(TestStore store) : IClassFixture<TestSto
     }
 
     [Fact]
+    public async Task A_request_for_the_only_instance_fails_while_its_port_is_closed_and_waits_for_the_proof_when_it_is_open()
+    {
+        var (address, remaining) = (new HostPort("127.0.0.1", ReservedPorts.Next()), 10L);
+        var guard = new AddressGuard((_, _) => Task.FromResult((remaining, 15L, 1UL)), new FakeTimeProvider());
+        guard.Update("web", [Web with { Address = address.Host, Port = address.Port }], areClaims: false);
+        guard.Suspect("web", address, SuspicionCause.Refused);
+        Assert.NotNull(await guard.CheckAsync("web", address, Token));
+
+        using var listener = new TcpListener(IPAddress.Loopback, address.Port);
+        listener.Start();
+        var check = guard.CheckAsync("web", address, Token);
+        using var probe = await listener.AcceptSocketAsync(Token);
+        Assert.Equal(0, await probe.ReceiveAsync(new byte[1], Token));
+        await guard.PollAsync();
+        Assert.False(check.IsCompleted);
+        remaining = 14;
+        await guard.PollAsync();
+
+        Assert.Null(await check);
+    }
+
+    [Fact]
+    public async Task A_request_that_is_cancelled_while_it_waits_blames_the_claim_and_not_the_instance()
+    {
+        var guard = new AddressGuard(store.Client.Root.Leases.ReadRemainingAsync, new FakeTimeProvider());
+        guard.Update("web", [Web], areClaims: false);
+        guard.Claim(Web with { Service = "admin", Lease = new LeaseId(2), Process = "q" });
+        var context = new DefaultHttpContext();
+
+        var failure = await Record.ExceptionAsync(() => guard.CheckAsync("web", Main, new CancellationToken(canceled: true)));
+        context.Features.Set<IForwarderErrorFeature>(new Failure(ForwarderError.RequestCanceled, failure));
+
+        Assert.Equal(CallOutcome.Unknown, AttemptOutcome.Of(context));
+        Assert.EndsWith("another service has registered its address.", HiddenFailure.Find(context)!.Cause, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_pause_of_the_caller_does_not_time_out_a_connection()
+    {
+        var time = new FakeTimeProvider();
+        using var limit = new ConnectLimit(TimeSpan.FromSeconds(2), time, Token);
+
+        foreach (var seconds in new[] { 6, 0.5, 0.5, 0.5 })
+        {
+            Assert.False(limit.Token.IsCancellationRequested);
+            time.Advance(TimeSpan.FromSeconds(seconds));
+        }
+
+        Assert.True(limit.Token.IsCancellationRequested);
+    }
+
+    [Fact]
+    public async Task An_application_sees_new_addresses_but_no_edits_until_the_registry_is_too_large()
+    {
+        ConcurrentQueue<int> ports = [];
+        var watch = new ClaimWatch(store.Client.Root, "claims/", one => ports.Enqueue(one.Port), TimeProvider.System);
+        var (following, port) = (watch.FollowAsync(Token), 100);
+        await Eventually.Holds(async () => await Put(++port, 1) is not null && !ports.IsEmpty);
+
+        await Put(1, 1);
+        await Put(1, 2);
+        await Put(2, 2);
+        foreach (var keys in Enumerable.Range(0, ClaimWatch.KeysMax).Chunk(100))
+        {
+            Assert.False(following.IsCompleted);
+            await store.Client.KeyValues.When().Then([.. keys.Select(key => Operation.Put($"claims/{key}", ""))]).CommitAsync(Token);
+        }
+
+        await Task.WhenAll(following, watch.FollowAsync(Token));
+        Assert.Equal([1, 2], ports.Where(static one => one < 100));
+
+        async Task<object> Put(int number, int weight) => await store.Client.KeyValues.PutAsync(
+            "claims/admin/a", $$"""{"address":"127.0.0.1","port":{{number}},"weight":{{weight}}}""", cancellationToken: Token);
+    }
+
+    [Fact]
     [Trait("Tier", "System")]
     public async Task The_only_instance_gets_nothing_after_a_refusal_until_it_renews_its_lease()
     {
@@ -91,4 +171,6 @@ public sealed class SuspectAddressTests(TestStore store) : IClassFixture<TestSto
             await line.Read();
         }
     }
+
+    private sealed record Failure(ForwarderError Error, Exception? Exception) : IForwarderErrorFeature;
 }

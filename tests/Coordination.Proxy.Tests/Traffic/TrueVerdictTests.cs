@@ -104,6 +104,59 @@ public sealed class TrueVerdictTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_lost_service_without_a_route_is_down_and_stays_hidden()
+    {
+        await _store.Put("inner", "a", """{"address":"127.0.0.1","port":1,"metadata":{"proxy.expose":"false"}}""");
+        await using var first = await TestProxy.StartAsync(_store.Url);
+
+        await Registry.DeregisterAsync("inner", "a", Token);
+
+        await Eventually.Returns(() => Read(ExpectedKeys.Default.Services), static keys => keys.Count == 1);
+        await using var second = await TestProxy.StartAsync(_store.Url);
+        await Eventually.Holds(() => second.Plan.Snapshot.RemovedServices.ContainsKey("inner"));
+        Assert.Equal(404, await second.GetStatus("/inner/"));
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task The_state_file_keeps_a_stopped_service_until_the_store_shows_that_it_is_retired()
+    {
+        var file = new StateFile(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()));
+        await _store.Put("shop", "a", """{"address":"127.0.0.1","metadata":{"proxy.path":"/store"}}""");
+        await using var first = await Start(_store.Url);
+        await Registry.DeregisterAsync("shop", "a", Token);
+        await Eventually.Holds(() => file.Find()?.RemovedServices.Count == 1);
+        await first.Stop();
+        file.Write(file.Find()!);
+
+        await using var alone = await Start(LoopbackPorts.Find().ClientUrl);
+        Assert.Equal(503, await alone.GetStatus("/store/"));
+        Assert.Contains(alone.Plan.Routes, static route => route.ClusterId == "shop");
+        await alone.Stop();
+
+        await _store.Client.KeyValues.DeleteAsync($"{ExpectedKeys.Default.Services}shop", cancellationToken: Token);
+        await using var last = await Start(_store.Url);
+        await Eventually.Equal(404, () => last.GetStatus("/store/"));
+        await last.Stop();
+        File.Delete(file.Path);
+
+        Task<TestProxy> Start(Uri url) => TestProxy.StartAsync(url, settings => settings.Proxy.StateFile = file.Path);
+    }
+
+    [Fact]
+    public async Task A_circuit_breaker_counts_the_server_errors_of_grpc()
+    {
+        await using var backend = await Backend.StartAsync(
+            "a", static context => Task.FromResult(context.Response.Headers.GrpcStatus = "13"),
+            configure: static listen => listen.Protocols = HttpProtocols.Http2);
+        var instance = backend.Of("calls", ("proxy.http", "2"), ("proxy.breaker", "50%"), ("proxy.breaker.requests", "3"));
+        await Registry.RegisterForLeaseAsync(instance, LeaseId.None, Token);
+        await using var proxy = await TestProxy.StartAsync(_store.Url);
+
+        await Eventually.Equal(503, () => proxy.GetStatus("/calls/"));
+    }
+
+    [Fact]
     public async Task A_returning_service_and_a_proxy_that_stops_leave_no_key()
     {
         await _store.Put("shop", "a", """{"address":"127.0.0.1","metadata":{"proxy.path":"/store"}}""");

@@ -44,34 +44,39 @@ internal sealed class AddressGuard(
     public void Update(string service, IEnumerable<ServiceInstance> instances, bool areClaims) =>
         Change(now => _suspects.Update(service, instances, areClaims, now));
 
+    /// <summary>Records a new registration of a service that the caller does not use.</summary>
+    public void Claim(ServiceInstance instance) => Change(now => _suspects.Claim(instance, now));
+
     /// <inheritdoc cref="SuspectAddresses.Suspect"/>
     public void Suspect(string service, HostPort address, SuspicionCause cause) =>
         Change(now => _suspects.Suspect(service, address, cause, now));
 
     /// <summary>
     /// Returns why a request must not be sent to an address; null if it may. If the instance can be alive and the service has no other,
-    /// it waits for the proof, so that a false claim fails no request.
+    /// it waits for the proof. So neither a false claim nor a port that has opened again fails a request.
     /// </summary>
     public async Task<SuspectAddressException?> CheckAsync(string service, HostPort address, CancellationToken cancellationToken)
     {
-        while (true)
+        for (var isOpen = false; ;)
         {
             var changed = _changed.Next;
-            lock (_lock)
+            if (FindSuspicion(service, address) is not var (cause, mayWait))
             {
-                if (_suspects.Find(service, address) is not { } cause)
-                {
-                    return null;
-                }
-
-                if (cause == SuspicionCause.Refused || _suspects.HasAlternative(service)
-                    || time.GetMonotonic() - _suspects.GetStart(service, address) >= ProofWait)
-                {
-                    return new SuspectAddressException(service, address, cause);
-                }
+                return null;
             }
 
-            await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
+            isOpen = mayWait
+                && (isOpen || cause != SuspicionCause.Refused || await IsOpenAsync(address, cancellationToken).ConfigureAwait(false));
+            if (!isOpen)
+            {
+                return new SuspectAddressException(service, address, cause);
+            }
+
+            await changed.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (cancellationToken.IsCancellationRequested)
+            {
+                throw new SuspectWaitException(new SuspectAddressException(service, address, cause), cancellationToken);
+            }
         }
     }
 
@@ -93,6 +98,33 @@ internal sealed class AddressGuard(
         var next = await Task.WhenAll(leases.Select(one => PollAsync(one, _readings.GetValueOrDefault(one)))).ConfigureAwait(false);
         _readings = leases.Zip(next).ToDictionary();
         Change(_suspects.Expire);
+    }
+
+    private (SuspicionCause Cause, bool MayWait)? FindSuspicion(string service, HostPort address)
+    {
+        lock (_lock)
+        {
+            return _suspects.Find(service, address) is { } cause
+                ? (cause, !_suspects.HasAlternative(service) && time.GetMonotonic() - _suspects.GetStart(service, address) < ProofWait)
+                : null;
+        }
+    }
+
+    /// <summary>Returns whether any process listens at an address. It sends no data.</summary>
+    private async Task<bool> IsOpenAsync(HostPort address, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var limit = new ConnectLimit(PollTimeout, time, cancellationToken);
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(address.Host, address.Port, limit.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception failure) when (failure is SocketException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
     }
 
     private LeaseId[] GetLeases()

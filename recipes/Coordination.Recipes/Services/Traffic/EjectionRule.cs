@@ -8,4 +8,10 @@ namespace Coordination.Recipes;
 internal readonly record struct EjectionRule(int Outages, IEnumerable<InstanceState>? Peers)
 {
     public const int OutagesDefault = 3;
+
+    /// <summary>
+    /// The default for broken connections if only draining instances or versions without weight could take over. A few bad requests must
+    /// not send all traffic to a version that was rolled back.
+    /// </summary>
+    public const int OutagesBeforeLastResort = 20;
 }

@@ -39,11 +39,19 @@ internal sealed class InstanceState
     /// <summary>Added to each latency, so that jitter among fast instances decides nothing.</summary>
     private static readonly TimeSpan LatencyFloor = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>A streak of cancellations after this time is a hang, for callers whose timeout is too short for a single one.</summary>
+    private static readonly TimeSpan ShortHangMin = TimeSpan.FromMilliseconds(900);
+
     private readonly Lock _lock = new();
     private (long Last, long Second, long Third) _latencyTicks;
     private int _pending;
     private (TimeSpan At, long Completed) _lastBegin;
     private TimeSpan _lastServedBegin;
+    private int _clientErrors;
+    private int _shortHangs;
+
+    /// <summary>Whether a pause of the caller may have caused the last outcome.</summary>
+    private bool _isInDoubt;
 
     // The requests that have begun since the last outcome, and when they became a streak.
     private int _silentRequests;
@@ -59,7 +67,7 @@ internal sealed class InstanceState
     private int _ejections;
     private TimeSpan _ejectedUntil = TimeSpan.MinValue;
 
-    /// <summary>Gets the number of requests whose response has not begun.</summary>
+    /// <summary>Gets the number of requests that have no outcome yet.</summary>
     public int Pending => Volatile.Read(ref _pending);
 
     /// <summary>Gets the outcome that caused the last ejection.</summary>
@@ -77,6 +85,12 @@ internal sealed class InstanceState
     /// <param name="now">The time.</param>
     public bool IsWorseThan(InstanceState other, double weightRatio, ServiceTraffic service, TimeSpan now)
     {
+        var load = (1 + (Pending * Math.Min(1, weightRatio))) / (1 + (other.Pending / Math.Max(1, weightRatio)));
+        if (HasBacklogOf(other) || other.HasBacklogOf(this))
+        {
+            return load > 1;
+        }
+
         var skipped = service.Completed - _lastBegin.Completed;
         var isTrial = skipped >= TrialRequests || (skipped >= TrialRequestsMin && now - _lastBegin.At >= TrialInterval);
         if (_isFailing != other._isFailing && !(_isFailing ? other.IsStalledLike(this) : IsStalledLike(other)))
@@ -86,14 +100,20 @@ internal sealed class InstanceState
         }
 
         var (own, others) = (GetLatency(now), other.GetLatency(now));
+        if (other._clientErrors >= Streak && _clientErrors < Streak)
+        {
+            // An instance that refuses everything is fast and idle. Only a hang is worse.
+            (others, load) = (GetCompletedLatency(), 1);
+        }
+
         var slowness = others == TimeSpan.Zero ? 1 : (own + LatencyFloor) / (others + LatencyFloor);
-        var load = (1 + (Pending * Math.Min(1, weightRatio))) / (1 + (other.Pending / Math.Max(1, weightRatio)));
         return (isTrial ? Math.Min(1, slowness) : slowness) * load > Tolerance;
     }
 
     /// <summary>Counts a request as pending until <see cref="End"/>.</summary>
     public void Begin(ServiceTraffic service, TimeSpan now)
     {
+        service.Observe(now);
         lock (_lock)
         {
             _pending++;
@@ -102,22 +122,44 @@ internal sealed class InstanceState
         }
     }
 
-    /// <summary>Ends a pending request, and records its latency. Returns the outcome for <see cref="Count"/>.</summary>
-    public CallOutcome End(CallOutcome outcome, TimeSpan began, TimeSpan now)
+    /// <summary>Records that a response has begun whose body decides the outcome.</summary>
+    public void BeginBody()
     {
-        var waited = now - began;
+        if (_outages > 0)
+        {
+            lock (_lock)
+            {
+                _outages = 0;
+            }
+        }
+    }
+
+    /// <summary>Ends a pending request, and records its latency. Returns the outcome for <see cref="Count"/>.</summary>
+    /// <param name="outcome">The outcome.</param>
+    /// <param name="service">The service.</param>
+    /// <param name="began">The time of <see cref="Begin"/>.</param>
+    /// <param name="waited">The time until the response began or the attempt failed; null if it says nothing.</param>
+    /// <param name="now">The time.</param>
+    public CallOutcome End(CallOutcome outcome, ServiceTraffic service, TimeSpan began, TimeSpan? waited, TimeSpan now)
+    {
+        service.Observe(now);
         lock (_lock)
         {
             // If the instance has served a later request, the wait was this request's own, as in a long poll.
             outcome = outcome is CallOutcome.Hung or CallOutcome.Abandoned && _lastServedBegin > began ? CallOutcome.Unknown : outcome;
             _lastServedBegin = outcome.IsServed() && began > _lastServedBegin ? began : _lastServedBegin;
+            var isShortHang = outcome == CallOutcome.Abandoned && waited >= ShortHangMin && waited < ServiceTraffic.HangMin;
+            _shortHangs = outcome.IsServed() ? 0 : Math.Min(_shortHangs + (isShortHang ? 1 : 0), Streak);
+            outcome = isShortHang && _shortHangs == Streak ? CallOutcome.Hung : outcome;
             _pending--;
+            _isInDoubt = service.WasQuietAfter(began);
+            _clientErrors = outcome == CallOutcome.ClientError ? Math.Min(_clientErrors + 1, Streak) : 0;
             _silentRequests = outcome.IsServed() || outcome == CallOutcome.ServerError ? 0 : Math.Min(_silentRequests, _pending);
 
             // A quick failure or cancellation must not make the instance look fast.
-            if (outcome.IsServed() || (outcome != CallOutcome.Unknown && waited > GetCompletedLatency()))
+            if (waited is { } latency && (outcome.IsServed() || (outcome != CallOutcome.Unknown && latency > GetCompletedLatency())))
             {
-                _latencyTicks = (Math.Max(1, waited.Ticks), _latencyTicks.Last, _latencyTicks.Second);
+                _latencyTicks = (Math.Max(1, latency.Ticks), _latencyTicks.Last, _latencyTicks.Second);
             }
 
             return outcome;
@@ -145,6 +187,18 @@ internal sealed class InstanceState
             : null;
     }
 
+    /// <summary>Takes back an attempt without a response, unless the instance is already failing.</summary>
+    public void RetractOutage()
+    {
+        lock (_lock)
+        {
+            if (_outages > 0 && !_isFailing)
+            {
+                (_outages, _failures) = (_outages - 1, _failures - 1);
+            }
+        }
+    }
+
     /// <summary>Forgets all observations, because another process has the instance's id now. Pending requests still end.</summary>
     public void Reset()
     {
@@ -165,6 +219,13 @@ internal sealed class InstanceState
     /// </summary>
     private bool IsStalledLike(InstanceState failing) =>
         _silentRequests >= StalledRequests && failing._lastFailure != CallOutcome.ServerError && failing.Pending == 0;
+
+    /// <summary>
+    /// After a pause, the instances with pending requests look slow, and the waiting requests are sent at once. They must not all go to an
+    /// instance that was idle, because nothing shows that it is still alive.
+    /// </summary>
+    private bool HasBacklogOf(InstanceState paused) =>
+        _silentRequests >= StalledRequests && paused._isInDoubt && paused._ejections + _ejections == 0;
 
     /// <summary>Returns the shortest of the last latencies; zero until there are enough.</summary>
     private TimeSpan GetCompletedLatency() => new(Math.Min(_latencyTicks.Last, Math.Min(_latencyTicks.Second, _latencyTicks.Third)));

@@ -12,10 +12,16 @@ internal sealed class ServiceTraffic
     /// <summary>The approximate number of recent outcomes in <see cref="FailureRate"/>.</summary>
     private const double RateSamples = 100;
 
+    /// <summary>The number of abandoned attempts without any success after which a slow success no longer excuses them.</summary>
+    private const int AbandonedMax = 10;
+
     private long _served;
     private long _failed;
+    private long _lastEventTicks;
+    private long _quietUntilTicks;
     private volatile float _failureRate;
     private volatile SlowSuccess? _slowest;
+    private volatile Silence? _silence;
 
     public long Served => Volatile.Read(ref _served);
 
@@ -45,8 +51,22 @@ internal sealed class ServiceTraffic
             _slowest = new SlowSuccess(waited > normal ? waited : normal, now);
         }
 
-        return outcome == CallOutcome.Abandoned && waited > normal ? CallOutcome.Hung : outcome;
+        return outcome == CallOutcome.Abandoned && (waited > normal || IsSilent(normal, now)) ? CallOutcome.Hung : outcome;
     }
+
+    /// <summary>Records that a request begins or ends.</summary>
+    public void Observe(TimeSpan now)
+    {
+        if (now.Ticks - Volatile.Read(ref _lastEventTicks) >= HangMin.Ticks)
+        {
+            Volatile.Write(ref _quietUntilTicks, now.Ticks);
+        }
+
+        Volatile.Write(ref _lastEventTicks, now.Ticks);
+    }
+
+    /// <summary>Returns whether nothing happened for a long time during a request, as in a pause of the caller.</summary>
+    public bool WasQuietAfter(TimeSpan began) => began.Ticks < Volatile.Read(ref _quietUntilTicks);
 
     public void Count(bool isFailed)
     {
@@ -56,6 +76,16 @@ internal sealed class ServiceTraffic
             _failureRate += (float)(((isFailed ? 1 : 0) - _failureRate) / RateSamples);
         }
     }
+
+    /// <summary>Counts an abandoned attempt. Returns whether the service has served nothing for longer than a slow success takes.</summary>
+    private bool IsSilent(TimeSpan normal, TimeSpan now)
+    {
+        var silence = _silence is { } last && last.Served == Served ? last with { Abandoned = last.Abandoned + 1 } : new(Served, now, 1);
+        _silence = silence;
+        return silence.Abandoned >= AbandonedMax && now - silence.Since > normal;
+    }
+
+    private sealed record Silence(long Served, TimeSpan Since, long Abandoned);
 
     private sealed record SlowSuccess(TimeSpan Waited, TimeSpan At);
 }

@@ -62,8 +62,17 @@ internal sealed class SuspectAddresses
             {
                 Clear(tenant);
                 tenant.IgnoresClaimsUntil = TimeSpan.MinValue;
-                Claim(tenant, areClaims ? added : [], now);
+                Claim(service, tenant.Address, areClaims ? added : [], now);
             }
+        }
+    }
+
+    /// <summary>Records a new registration of a service that the caller does not use.</summary>
+    public void Claim(ServiceInstance instance, TimeSpan now)
+    {
+        foreach (var address in HostPort.AllOf(instance))
+        {
+            Claim(instance.Service, address, [instance], now);
         }
     }
 
@@ -88,11 +97,11 @@ internal sealed class SuspectAddresses
     private static bool IsSameProcess(ServiceInstance one, ServiceInstance other) =>
         one.Lease == other.Lease || (UniqueId.FindProcess(one) is { } process && process == UniqueId.FindProcess(other));
 
-    private void Claim(Tenant claimant, List<ServiceInstance> claims, TimeSpan now)
+    private void Claim(string service, HostPort address, List<ServiceInstance> claims, TimeSpan now)
     {
-        foreach (var tenant in claims.Count == 0 ? [] : _addresses[claimant.Address].Values.AsEnumerable())
+        foreach (var tenant in claims.Count > 0 && _addresses.TryGetValue(address, out var tenants) ? tenants.Values.AsEnumerable() : [])
         {
-            if (tenant != claimant && tenant.Cause is null && now >= tenant.IgnoresClaimsUntil
+            if (tenant != FindTenant(service, address) && tenant.Cause is null && now >= tenant.IgnoresClaimsUntil
                 && !claims.Exists(claim => Array.Exists(tenant.Instances, one => IsSameProcess(one, claim))))
             {
                 Suspect(tenant.Service, tenant.Address, SuspicionCause.Claimed, now);

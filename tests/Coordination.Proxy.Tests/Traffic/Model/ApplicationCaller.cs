@@ -11,7 +11,7 @@ internal sealed class ApplicationCaller(AddressGuard guard, Random random, TimeP
 
     public ServiceTraffic Traffic => _observed.Traffic;
 
-    public bool SeesClaims => false;
+    public bool HasWholeRegistry => false;
 
     public void Update(IReadOnlyList<ServiceInstance> instances)
     {

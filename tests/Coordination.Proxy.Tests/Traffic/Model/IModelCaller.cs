@@ -5,8 +5,8 @@ internal interface IModelCaller
 {
     ServiceTraffic Traffic { get; }
 
-    /// <summary>Gets a value that indicates whether it follows the whole registry, and so sees the claims of other services.</summary>
-    bool SeesClaims { get; }
+    /// <summary>Gets a value that indicates whether it has a copy of the whole registry. Otherwise it only watches for claims.</summary>
+    bool HasWholeRegistry { get; }
 
     void Update(IReadOnlyList<ServiceInstance> instances);
 

@@ -18,6 +18,7 @@ internal sealed class ModelWorld : TimeProvider
     private readonly ServiceFailures _verdict = new();
     private readonly Random _random;
     private readonly AddressGuard _guard;
+    private TimeSpan _resumed;
     private long _order;
     private int _processes;
     private ulong _term = 1;
@@ -60,11 +61,26 @@ internal sealed class ModelWorld : TimeProvider
         var end = Now + TimeSpan.FromSeconds(seconds);
         while (_events.TryPeek(out _, out var due) && due.At <= end)
         {
-            Now = due.At;
+            Now = due.At > Now ? due.At : Now;
             _events.Dequeue()();
         }
 
         Now = end;
+    }
+
+    /// <summary>Stops the whole machine. The users of pending requests give up, and the requests of that time arrive at once.</summary>
+    public void Pause(double seconds, int backlog)
+    {
+        Now = _resumed = Now + TimeSpan.FromSeconds(seconds);
+        After(0, () => Burst(backlog));
+    }
+
+    public void Burst(int requests)
+    {
+        for (var sent = 0; sent < requests; sent++)
+        {
+            Attempt([], Now + FixedRateLoad.Patience);
+        }
     }
 
     public void After(double seconds, Action action) => _events.Enqueue(action, (Now + TimeSpan.FromSeconds(seconds), _order++));
@@ -74,11 +90,16 @@ internal sealed class ModelWorld : TimeProvider
     {
         var id = ++_processes;
         var process = new ModelProcess(
-            new() { Service = service, Id = $"p{id}", Address = "10.0.0.1", Port = port ?? id, Weight = weight, Lease = new LeaseId(id) });
+            new() { Service = service, Id = $"p{id}", Address = "127.0.0.1", Port = port ?? id, Weight = weight, Lease = new LeaseId(id) });
         _listeners.TryAdd(process.Address, process);
         _registered.Add(process);
         Renew(process);
         Publish(service);
+        if (!Caller.HasWholeRegistry)
+        {
+            _guard.Claim(process.Instance);
+        }
+
         return process;
     }
 
@@ -124,7 +145,11 @@ internal sealed class ModelWorld : TimeProvider
 
     private void Publish(string service)
     {
-        _guard.Update(service, _registered.Select(static one => one.Instance).Where(one => one.Service == service), Caller.SeesClaims);
+        if (Caller.HasWholeRegistry || service == Web)
+        {
+            _guard.Update(service, _registered.Select(static one => one.Instance).Where(one => one.Service == service), areClaims: true);
+        }
+
         Caller.Update(Instances.ConvertAll(static one => one.Instance));
     }
 
@@ -147,13 +172,14 @@ internal sealed class ModelWorld : TimeProvider
         var (outcome, seconds) = refusal is null ? Send(process, (deadline - Now).TotalSeconds) : (CallOutcomes.OfException(refusal), 0);
         After(seconds, () =>
         {
+            outcome = deadline < _resumed ? CallOutcome.Abandoned : outcome;
             if (outcome == CallOutcome.Unreachable && refusal is null)
             {
                 _guard.Suspect(Web, process.Address, seconds > 0 ? SuspicionCause.Silent : SuspicionCause.Refused);
             }
 
             outcome = Caller.Traffic.Judge(outcome, isSubscription: false, Now - began, Now);
-            count(state.End(outcome, began, Now));
+            count(state.End(outcome, Caller.Traffic, began, Now - began, Now));
             Assert.True(process.HasFailed || !state.IsEjected(Now), "A good instance was ejected.");
             if (outcome == CallOutcome.Unreachable || refusal is not null)
             {

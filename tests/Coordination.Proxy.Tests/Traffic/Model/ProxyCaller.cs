@@ -32,7 +32,7 @@ internal sealed class ProxyCaller : IModelCaller
 
     public ServiceTraffic Traffic => TrafficStates.Of(_cluster);
 
-    public bool SeesClaims => true;
+    public bool HasWholeRegistry => true;
 
     public void Update(IReadOnlyList<ServiceInstance> instances)
     {

@@ -85,6 +85,43 @@ public sealed class TrafficModelTests
         Assert.InRange(world.Failures, 1, 40);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_lost_machine_does_not_attract_the_backlog_of_a_pause(bool isProxy)
+    {
+        const int Backlog = 600;
+        for (var seed = 1; seed <= 30; seed++)
+        {
+            var world = Start(new Random(seed), isProxy, perSecond: 100, 100, 100, 100, 100, 100);
+            world.Burst(20);
+            var lost = world.Instances.MinBy(one => world.Caller.StateOf(one.Instance).Pending)!;
+
+            // On open connections, a lost machine is a hang. Nothing shows it before the backlog is sent, so it gets its share.
+            (lost.Fault, lost.HasFailed) = (InstanceFault.Hang, true);
+            world.Pause(6, Backlog);
+            world.Run(3);
+
+            Assert.True(lost.Attempts <= Backlog / 4, $"Seed {seed}: it got {lost.Attempts} requests.");
+        }
+    }
+
+    [Theory]
+    [InlineData(InstanceFault.Hang)]
+    [InlineData(InstanceFault.Errors)]
+    [InlineData(InstanceFault.Slow)]
+    public void A_burst_avoids_an_instance_that_is_known_to_be_bad(InstanceFault fault)
+    {
+        var world = Start(new Random(1), isProxy: false, perSecond: 100, 100, 100, 100);
+        (world.Instances[0].Fault, world.Instances[0].HasFailed) = (fault, true);
+        world.Run(6);
+
+        world.After(0, () => world.Burst(200));
+        world.Run(0.001);
+
+        Assert.InRange(world.Instances[0].Attempts, 0, fault == InstanceFault.Slow ? 25 : 2);
+    }
+
     private static int Read(string name) => int.Parse(Environment.GetEnvironmentVariable(name) ?? "1", CultureInfo.InvariantCulture);
 
     private static double ShareOf(ModelWorld world, ModelProcess process) => (double)process.Attempts / world.Requests;
@@ -107,11 +144,10 @@ public sealed class TrafficModelTests
         process.Fault = InstanceFault.None;
     }
 
-    /// <summary>A caller that sees no claims needs a refused connection before the other service listens.</summary>
     private static void CrashAndReuse(ModelWorld world, ModelProcess process, Random random)
     {
         world.Crash(process);
-        var gap = world.Caller.SeesClaims && random.Next(2) == 0 ? 0 : 7 + (5 * random.NextDouble());
+        var gap = random.Next(2) == 0 ? 0 : 7 + (5 * random.NextDouble());
         world.After(gap, () => world.Start("admin", process.Instance.Port));
         world.After(14 * random.NextDouble(), world.ChangeLeader);
         world.After(20 * random.NextDouble(), () => world.Start());
