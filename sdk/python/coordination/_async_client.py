@@ -10,7 +10,8 @@ from ._base import BaseClient, check_no_generator
 from ._cancellation import Cancellation
 from ._core import is_alone
 from ._errors import CancelledError, LockBusyError
-from ._lock import AsyncLock
+from ._jobs import JobScope
+from ._lock import AsyncLock, wait_in
 from ._pending import Pending
 from ._recipes.discovery import Instance, Service, read_service
 from ._recipes.leader import Holder, find_leader, next_leader
@@ -40,11 +41,11 @@ class AsyncClient(BaseClient):
 
     def lock(self, name: str, *, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock]:
         """See `Client.lock`. Use it with `async with` or `await`."""
-        return Pending(self._hold(self._lock(name, ttl, lock_delay)))
+        return Pending(self._hold(self._lock(name, ttl, lock_delay), JobScope()))
 
     def try_lock(self, name: str, *, wait: float = 0.0, ttl: float | None = None, lock_delay: float = 0) -> Pending[AsyncLock | None]:
         """See `Client.try_lock`. The body of `async with` also runs if the result is None."""
-        return Pending(self._try_hold(self._lock(name, ttl, lock_delay, wait)))
+        return Pending(self._try_hold(self._lock(name, ttl, lock_delay, wait), JobScope()))
 
     async def run_as_leader(
         self, name: str, work: Callable[[AsyncLock], Awaitable[object]], *, value: str | None = None, ttl: float | None = None,
@@ -54,7 +55,7 @@ class AsyncClient(BaseClient):
         with suppress(CancelledError):
             candidacy = self._create_candidacy(name, work, value, ttl, priority, registration)
             while not candidacy.is_over:
-                async with await self._hold(self._core.hold(candidacy.win)) as leadership:
+                async with await self._hold(self._core.hold(candidacy.win), JobScope()) as leadership:
                     try:
                         if not candidacy.is_work_done and not leadership.is_lost:
                             task = await _run(work, leadership, leadership._position.stopped)
@@ -71,7 +72,7 @@ class AsyncClient(BaseClient):
 
     def campaign(self, name: str, value: str, *, ttl: float | None = None, priority: int = 0) -> Pending[AsyncLock]:
         """See `Client.campaign`."""
-        return Pending(self._hold(self._campaign(name, value, ttl, priority)))
+        return Pending(self._hold(self._campaign(name, value, ttl, priority), JobScope()))
 
     async def leader(self, name: str) -> Holder | None:
         """See `Client.leader`."""
@@ -119,12 +120,12 @@ class AsyncClient(BaseClient):
     async def __aexit__(self, *_: object) -> None:
         await self.close()
 
-    async def _try_hold(self, call: Call[Position | None]) -> AsyncLock | None:
-        position = await call.wait_async()
-        return AsyncLock(self._core.loop, position) if position else None
+    async def _try_hold(self, call: Call[Position | None], scope: JobScope) -> AsyncLock | None:
+        position = await wait_in(scope, call)
+        return AsyncLock(self._core.loop, position, scope) if position else None
 
-    async def _hold(self, call: Call[Position | None]) -> AsyncLock:
-        lock = await self._try_hold(call)
+    async def _hold(self, call: Call[Position | None], scope: JobScope) -> AsyncLock:
+        lock = await self._try_hold(call, scope)
         assert lock is not None
         return lock
 

@@ -3,29 +3,37 @@
 import functools
 import importlib
 import sys
+import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from contextvars import ContextVar
-from typing import Any
+from typing import Any, Literal
 from weakref import WeakSet
 
 # Keeps the cost of an acquisition constant for a thread with many locks.
 _NESTING_MAX = 100
 
 _scopes: ContextVar[tuple["JobScope", ...]] = ContextVar("coordination_scopes", default=())
-_cancelled: "WeakSet[Future[Any]]" = WeakSet()
+
+# The scopes of the job that a pool's thread runs.
+_running = threading.local()
+
+# The jobs that some code has waited for, or has tried to cancel.
+_awaited: "WeakSet[Future[Any]]" = WeakSet()
 
 
 class JobScope:
-    """The unfinished jobs of the current thread or task, and of the tasks that it creates."""
+    """The unfinished jobs of a lock's work: of the thread or task that requests or enters the lock, and of its tasks and jobs."""
 
     def __init__(self) -> None:
-        self.is_open = True
+        self.state: Literal["waiting", "working", "draining", "ended"] = "waiting"
         self._jobs: set[Future[Any]] = set()
+        self._on_drained: Callable[[], object] = lambda: None
         self.enter()
 
     def enter(self) -> None:
-        _scopes.set((*(scope for scope in _find_scopes() if scope is not self), self)[-_NESTING_MAX:])
+        outer = (scope for scope in _scopes.get() if scope is not self and scope.state != "ended")
+        _scopes.set((*outer, self)[-_NESTING_MAX:])
 
         # Neither library has a hook for this.
         _wrap_executor(ThreadPoolExecutor)
@@ -35,33 +43,63 @@ class JobScope:
 
     def add(self, job: "Future[Any]") -> None:
         self._jobs.add(job)
-        job.add_done_callback(self._jobs.discard)
+        job.add_done_callback(self._remove)
 
-    def close(self, is_interrupted: bool) -> list["Future[Any]"]:
-        """Returns the running jobs that belong to the work. Work that ends normally can leave a job in the background on purpose."""
-        self.is_open = False
-        return [job for job in self._jobs.copy() if not job.done() and (is_interrupted or job in _cancelled)]
+    def drain(self, is_interrupted: bool, on_drained: Callable[[], object]) -> bool:
+        """Returns True if jobs still run, and then calls back after the last. Work that ends normally can leave jobs in the background."""
+        if self.state == "working":
+            self._jobs -= {job for job in self._jobs.copy() if job.done() or not (is_interrupted or job in _awaited)}
+            self._on_drained, self.state = on_drained, "draining"
+        if not self._jobs:
+            self.state = "ended"
+        return self.state == "draining"
+
+    def _remove(self, job: "Future[Any]") -> None:
+        self._jobs.discard(job)
+        if self.state == "draining" and not self._jobs:
+            self.state = "ended"
+            self._on_drained()
 
 
-def _find_scopes() -> list[JobScope]:
-    return [scope for scope in _scopes.get() if scope.is_open]
+def _find_scopes() -> set[JobScope]:
+    inherited = (scope for scope in getattr(_running, "scopes", ()) if scope.state != "ended")
+    return {*inherited, *(scope for scope in _scopes.get() if scope.state == "working")}
 
 
-def _track(job: "Future[Any]") -> "Future[Any]":
-    def cancel() -> bool:
-        _cancelled.add(job)
-        return type(job).cancel(job)
+def _track(job: "Future[Any]", scopes: set[JobScope]) -> "Future[Any]":
+    def call(method: Callable[..., object], *args: object, **options: object) -> object:
+        _awaited.add(job)
+        return method(*args, **options)
 
-    for scope in _find_scopes():
-        setattr(job, "cancel", cancel)
+    for name in ("cancel", "result", "exception"):
+        setattr(job, name, functools.partial(call, getattr(job, name)))
+    for scope in scopes:
         scope.add(job)
     return job
+
+
+def _run_in(scopes: set[JobScope], func: Callable[..., object], /, *args: object, **options: object) -> object:
+    _running.scopes = scopes
+    try:
+        return func(*args, **options)
+    finally:
+        _running.scopes = ()
 
 
 @functools.cache
 def _wrap_executor(executor: Any) -> None:
     submit = executor.submit
-    executor.submit = functools.wraps(submit)(lambda *args, **options: _track(submit(*args, **options)))
+
+    @functools.wraps(submit)
+    def submit_tracked(pool: object, /, *args: object, **options: object) -> object:
+        if not (scopes := _find_scopes()):
+            return submit(pool, *args, **options)
+
+        # Other pools pickle their jobs.
+        wrapper = (_run_in, scopes) if type(pool) is ThreadPoolExecutor else ()
+        return _track(submit(pool, *wrapper, *args, **options), scopes)
+
+    executor.submit = submit_tracked
 
 
 @functools.cache
@@ -71,21 +109,21 @@ def _wrap_anyio(to_thread: Any) -> None:
 
     @functools.wraps(run_sync)
     async def run_tracked(func: Callable[..., object], *args: object, **options: object) -> object:
-        if not _find_scopes():
+        if not (scopes := _find_scopes()):
             return await run_sync(func, *args, **options)
-        job = _track(Future())
+        job = _track(Future(), scopes)
         try:
-            return await run_sync(_run, job, func, args, **options)
+            return await run_sync(_run_as, job, functools.partial(_run_in, scopes, func, *args), **options)
         finally:
             job.cancel()
 
     to_thread.run_sync = run_tracked
 
 
-def _run(job: "Future[None]", func: Callable[..., object], args: tuple[object, ...]) -> object:
+def _run_as(job: "Future[None]", func: Callable[[], object]) -> object:
     if not job.set_running_or_notify_cancel():
         return None
     try:
-        return func(*args)
+        return func()
     finally:
         job.set_result(None)

@@ -19,13 +19,15 @@ class BaseLock:
     While `is_lost` is false, no other process holds it, unless an operator has just removed it. A forked child does not hold it.
     """
 
-    def __init__(self, loop: Loop, position: Position) -> None:
+    def __init__(self, loop: Loop, position: Position, scope: JobScope) -> None:
         #: Greater than the tokens of all earlier holders. Send it to the protected resource, which rejects smaller ones.
         self.fencing_token = position.ticket.token
         #: The holder's key in the store.
         self.key = position.ticket.key
         self._loop, self._position = loop, position
-        self._scope = JobScope()
+        self._scope, scope.state = scope, "working"
+        #: The exception whose handler has acquired the lock.
+        self._earlier_error = sys.exc_info()[1]
 
     @property
     def is_lost(self) -> bool:
@@ -61,15 +63,14 @@ class BaseLock:
         """Returns True if interrupted work still has jobs. The last of them then releases the lock."""
         if self._loop.is_inherited:
             return False
-        jobs = self._scope.close(sys.exc_info()[0] is not None or self._position.stopped.is_cancelled)
-        if jobs:
-            log.warning("%s stays held until the pool jobs of its interrupted work have ended.", self.key)
-            self._position.is_scoped, self._position.owner = True, None
-            self._position.stopped.cancel()
-            self._stop()
-        for job in jobs:
-            job.add_done_callback(lambda _: all(one.done() for one in jobs) and self._loop.post(self._position.leave))
-        return bool(jobs)
+        is_interrupted = sys.exc_info()[1] not in (None, self._earlier_error) or self._position.stopped.is_cancelled
+        if not self._scope.drain(is_interrupted, lambda: self._loop.post(self._position.leave)):
+            return False
+        log.warning("%s stays held until the pool jobs of its interrupted work have ended.", self.key)
+        self._position.is_scoped, self._position.owner = True, None
+        self._position.stopped.cancel()
+        self._stop()
+        return True
 
     async def _release_async(self) -> None:
         if not self._defers_release():
@@ -165,6 +166,17 @@ class AsyncLock(BaseLock):
     def _subscribe(signal: Cancellation, callback: Callable[[], object]) -> Callable[[], object]:
         loop = asyncio.get_running_loop()
         return signal.subscribe(lambda: post(loop, callback))
+
+
+async def wait_in(scope: JobScope, call: Call[Position | None]) -> Position | None:
+    """The caller creates the scope first, because `wait_for` and `gather` run this in a separate task."""
+    position = None
+    try:
+        position = await call.wait_async()
+        return position
+    finally:
+        if not position:
+            scope.state = "ended"
 
 
 def is_on_event_loop() -> bool:

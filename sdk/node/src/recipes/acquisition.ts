@@ -68,6 +68,7 @@ export class Acquisition {
 
   /** Returns null if another process still holds the lock when the time is up. */
   async run(signal: AbortSignal): Promise<Position | null> {
+    const began = now();
     for (let failures = 0; ; failures++) {
       let position: Position | undefined;
       try {
@@ -82,6 +83,11 @@ export class Acquisition {
         if (position.ticket.end === "refused") {
           throw toError(position.ticket.failure!);
         }
+
+        // The lease has expired during an outage.
+        if (!this.context.session.isConnected && now() - began >= this.context.http.requestTimeoutMs) {
+          throw this.context.session.describeOutage(position.ticket);
+        }
       } catch (error) {
         if (signal.aborted || !this.#prepareRetry(error, position)) {
           const leaving = position?.leave();
@@ -92,7 +98,8 @@ export class Acquisition {
         }
       }
 
-      await position?.leave();
+      const left = position?.leave();
+      await (this.context.session.isConnected ? left : undefined);
       await pause(this.#hasWaited && position?.ticket.token ? 0 : backoffMs(failures), signal);
     }
   }

@@ -118,6 +118,10 @@ export class Registration implements AsyncDisposable {
 
   /** @internal Waits until the instance can be a candidate. Returns a signal that aborts when it no longer can. */
   async untilUsable(election: string, signal: AbortSignal): Promise<AbortSignal> {
+    if ((this.#wanted.election ?? election) !== election) {
+      throw new RangeError(`${this.#name} already announces ${this.#wanted.election}; pass the registration to only one election`);
+    }
+
     void this.#change({ election });
     await this.#changed.until(() => this.#stored?.election !== undefined && !this.#unusable.signal.aborted, signal);
     return this.#unusable.signal;

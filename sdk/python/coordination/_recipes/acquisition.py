@@ -51,7 +51,7 @@ class Acquisition:
 
     async def run(self) -> Position | None:
         """Returns None if another process still holds the lock when the time is up."""
-        failures = 0
+        failures, began, session = 0, now(), self._context.session
         while True:
             position = None
             try:
@@ -64,6 +64,9 @@ class Acquisition:
                     return None
                 if position.ticket.end == "refused" and position.ticket.failure:
                     raise position.ticket.failure.to_error()
+                if not session.is_connected and now() - began >= self._context.settings.request_timeout:
+                    # The lease has expired during an outage.
+                    raise session.describe_outage(position.ticket)
             except (Exception, asyncio.CancelledError) as error:
                 if not self._prepare_retry(error, position):
                     leaving = position.leave() if position else None
@@ -72,8 +75,8 @@ class Acquisition:
                     if has_status(error, 403) and str(error).endswith("permission denied"):
                         raise RefusedError(403, f"{error}; an application needs the grant '{self._grant}'") from None
                     raise
-            if position:
-                await position.leave()
+            if position and (left := position.leave()) and session.is_connected:
+                await left
             await asyncio.sleep(0 if self._has_waited and position and position.ticket.token else backoff(failures))
             failures += 1
 

@@ -77,7 +77,11 @@ class Candidacy:
                     spawn(self._supervise(position))
                     return position
             except CoordinationError as error:
-                if isinstance(error, CancelledError) or (not self._has_led and has_status(error, 400, 401, 403)):
+                if isinstance(error, CancelledError):
+                    raise
+                if not self._has_led and has_status(error, 400, 401, 403):
+                    # The exception of a background task appears only when the task is awaited.
+                    log.error("Cannot take part in the election %s: %s", self.name, error)
                     raise
                 if not has_warned:
                     log.warning("Cannot take part in the election %s; retrying: %s", self.name, error)

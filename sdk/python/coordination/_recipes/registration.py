@@ -94,6 +94,8 @@ class KeptInstance:
         await self._change(election=leadership.ticket.key.rpartition("/")[0], leaderToken=token)
 
     async def until_usable(self, election: str) -> None:
+        if (earlier := self._wanted.get("election", election)) != election:
+            raise ValueError(f"{self._name} already announces {earlier}; pass the registration to only one election")
         await self._change(election=election)
         await self.changed.until(lambda: self.is_usable or self._closing)
         if self._closing:

@@ -166,7 +166,7 @@ async def case_threads():
             await loop.run_in_executor(executor, pay, started)
 
     async def release_finally(started):
-        lock = await own.lock(name)
+        (lock,) = await asyncio.gather(own.lock(name))
         try:
             await asyncio.shield(asyncio.to_thread(pay, started))
         finally:
@@ -176,11 +176,15 @@ async def case_threads():
         with await client.lock_async(name), suppress(asyncio.CancelledError):
             await asyncio.to_thread(pay, started)
 
-    with raises(PoolTimeout, "^"), client.lock(name):
-        ThreadPoolExecutor().submit(pay, asyncio.Event()).result(0)
-    with client.lock(name):
-        assert attempts.pop() is None
-        background = ThreadPoolExecutor().submit(take_token, name)
+    pool = ThreadPoolExecutor()
+    with client.lock(name), raises(PoolTimeout, "^"):
+        pool.submit(lambda: pool.submit(pay, asyncio.Event()).result(0)).result()
+    try:
+        raise KeyError
+    except KeyError:
+        with client.lock(name):
+            assert attempts.pop() is None
+            background = pool.submit(take_token, name)
     assert background.result()
 
     async with AsyncClient(endpoints) as own:
