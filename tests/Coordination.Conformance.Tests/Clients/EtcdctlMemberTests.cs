@@ -40,9 +40,10 @@ public sealed partial class EtcdctlMemberTests
     /// <summary>Replaces what differs between servers: ids, ports, terms, and the order of members, which follows from their ids.</summary>
     private static string Normalize(string line, List<ulong> ids)
     {
+        // A short decimal id also looks like a hexadecimal one.
+        line = JsonId().Replace(line, id => Number(ids, ulong.Parse(id.Value, CultureInfo.InvariantCulture)));
         line = Id().Replace(line, id => Number(ids, ulong.Parse(id.Value, NumberStyles.HexNumber, CultureInfo.InvariantCulture)));
         line = Padding().Replace(line, " #");
-        line = JsonId().Replace(line, id => Number(ids, ulong.Parse(id.Value, CultureInfo.InvariantCulture)));
         line = Term().Replace(ServerPort().Replace(line, "URL"), "");
         line = JsonMembers().Replace(line, static members => Sort(members.Value, "},", "}"));
         return InitialCluster().Replace(line, static members => Sort(members.Value, ",", ""));
