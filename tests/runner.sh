@@ -12,7 +12,8 @@ all_programs=$({
 
 # These keep locks under load, relay data at a fixed rate, or start many processes within one time limit. So they get all cores.
 declare -A exclusive=(
-    [Api]='*.WorstRequestTests' [Ctl]='*.FloodTests' [Examples]='*.ShopTests' [Server]='*.SlowFollowerTests' [Site]='Coordination.*'
+    [Api]='*.WorstRequestTests' [Ctl]='*.FloodTests' [Examples]='*.ShopTests' [Site]='Coordination.*'
+    [Server]='*.SlowFollowerTests *.StalledFollowerTests *.SiteLoadTests'
 )
 
 require_root() {
@@ -78,14 +79,16 @@ run_selected() {
 # run_programs NAMES [OPTION...] runs several programs, and fails if one of them does.
 # One program runs for each core. With more, new servers wait so long for the JIT compiler that their tests time out.
 run_programs() {
-    local name
+    local name class classes
     for name in $1; do
         while [ "$(jobs -pr | wc -l)" -ge "$(nproc)" ]; do wait -n || true; done
-        run_selected "$name" "${@:2}" ${exclusive[$name]:+--filter-not-class "${exclusive[$name]}"} &
+        read -ra classes <<< "${exclusive[$name]:-}"
+        run_selected "$name" "${@:2}" ${classes:+--filter-not-class "${classes[@]}"} &
     done
     wait
     for name in $1; do
-        if [ -n "${exclusive[$name]:-}" ]; then run_selected "$name" "${@:2}" --filter-class "${exclusive[$name]}"; fi
+        read -ra classes <<< "${exclusive[$name]:-}"
+        for class in "${classes[@]}"; do run_selected "$name" "${@:2}" --filter-class "$class"; done
     done
     [ ! -e "$results/failed" ]
 }
