@@ -1,9 +1,10 @@
 import asyncio
 import inspect
 import math
+import sys
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from typing import Any, TypeVar
 
 from ._base import BaseClient, check_no_generator
@@ -137,7 +138,7 @@ async def _run(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signa
 
     # A plain function has already done its work, which must not count as a failure.
     task: asyncio.Future[T] = asyncio.ensure_future(started if inspect.isawaitable(started) else asyncio.sleep(0, started))
-    is_cancelled, interruption = False, None
+    is_cancelled, interruption, anyio = False, None, sys.modules.get("anyio")
 
     def cancel() -> None:
         nonlocal is_cancelled
@@ -146,7 +147,9 @@ async def _run(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signa
     unsubscribe = lock._subscribe(signal, cancel)
     while not task.done():
         try:
-            await asyncio.wait([task])
+            # AnyIO would repeat its cancellation in every turn of the loop.
+            with anyio.CancelScope(shield=True) if interruption and anyio else nullcontext():
+                await asyncio.wait([task])
         except asyncio.CancelledError as error:
             interruption = error
             lock._stop()

@@ -152,7 +152,7 @@ class AsyncLock(BaseLock):
             self._subscribe(self._position.lost, callback)
 
     async def release(self) -> None:
-        """Releases the lock, or resigns. Call it also after a loss. It never fails, and continues if the task is cancelled."""
+        """Releases the lock, or resigns. Call it also after a loss. It never fails. Once begun, it outlives a cancellation."""
         await self._release_async()
 
     async def __aenter__(self) -> "AsyncLock":
