@@ -138,11 +138,18 @@ async def _run(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signa
 
     # A plain function has already done its work, which must not count as a failure.
     task: asyncio.Future[T] = asyncio.ensure_future(started if inspect.isawaitable(started) else asyncio.sleep(0, started))
-    is_cancelled, interruption, anyio = False, None, sys.modules.get("anyio")
+    is_cancelled, interruption = False, None
+    anyio: Any = sys.modules.get("anyio")
 
     def cancel() -> None:
         nonlocal is_cancelled
-        is_cancelled = is_cancelled or task.cancel()
+        if is_cancelled or task.done():
+            return
+        if getattr(task, "cancelling", lambda: 0)():
+            # asyncio.run cancels all tasks itself. A timeout inside the work looks the same, but withdraws its cancellation.
+            asyncio.get_running_loop().call_later(0.1, cancel)
+        else:
+            is_cancelled = task.cancel()
 
     unsubscribe = lock._subscribe(signal, cancel)
     while not task.done():

@@ -2,7 +2,7 @@ import asyncio
 import inspect
 import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from contextlib import suppress
 
 from ._cancellation import Cancellation
@@ -59,11 +59,14 @@ class BaseLock:
         self._position.is_scoped = True
         self._scope.enter()
 
+    def _has_failed(self) -> bool:
+        return sys.exc_info()[1] not in (None, self._earlier_error)
+
     def _defers_release(self) -> bool:
         """Returns True if interrupted work still has jobs. The last of them then releases the lock."""
         if self._loop.is_inherited:
             return False
-        is_interrupted = sys.exc_info()[1] not in (None, self._earlier_error) or self._position.stopped.is_cancelled
+        is_interrupted = self._has_failed() or self._position.stopped.is_cancelled
         if not self._scope.drain(is_interrupted, lambda: self._loop.post(self._position.leave)):
             return False
         log.warning("%s stays held until the pool jobs of its interrupted work have ended.", self.key)
@@ -151,9 +154,12 @@ class AsyncLock(BaseLock):
         else:
             self._subscribe(self._position.lost, callback)
 
-    async def release(self) -> None:
+    def release(self) -> Coroutine[None, None, None]:
         """Releases the lock, or resigns. Call it also after a loss. It never fails. Once begun, it outlives a cancellation."""
-        await self._release_async()
+        if self._has_failed() and not self._loop.is_inherited:
+            # shield and wait_for run the release in a task that does not see the exception.
+            self._position.stopped.cancel()
+        return self._release_async()
 
     async def __aenter__(self) -> "AsyncLock":
         self._enter()

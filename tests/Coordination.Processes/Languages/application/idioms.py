@@ -132,6 +132,27 @@ def case_unawaited():
     other.try_lock(name).release()
 
 
+def case_shutdown():
+    own, cleaned = AsyncClient(endpoints), []
+
+    async def work(started):
+        try:
+            started.set()
+            await asyncio.Future()
+        finally:
+            cleaned.append(await asyncio.to_thread(other.try_lock, name))
+
+    async def main():
+        started = asyncio.Event()
+        task = asyncio.create_task(own.with_lock(name, lambda _: work(started)))
+        await started.wait()
+        return task
+
+    for _ in range(10):
+        assert asyncio.run(main()).cancelled()
+    assert cleaned == [None] * 10
+
+
 async def case_subtask():
     rounds = [asyncio.create_task(asyncio.sleep(0)) for _ in range(2)]
     rounds[0].cancel()
@@ -170,7 +191,7 @@ async def case_threads():
         try:
             await asyncio.shield(asyncio.to_thread(pay, started))
         finally:
-            await lock.release()
+            await asyncio.shield(lock.release())
 
     async def ignore_cancellation(started):
         with await client.lock_async(name), suppress(asyncio.CancelledError):
