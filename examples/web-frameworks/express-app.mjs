@@ -15,11 +15,11 @@ app.get("/peer", async (_, response) => response.json({ port: (await client.disc
 
 const server = app.listen(Number(process.env.PORT ?? 8081), "127.0.0.1");
 await once(server, "listening");
+const registration = await client.register("payments", { address: "127.0.0.1", port: server.address().port });
 
 // The server keeps serving while the client drains.
 process.once("SIGTERM", () => client.close().then(() => server.close()));
 
-const registration = await client.register("payments", { address: "127.0.0.1", port: server.address().port });
 await client.runAsLeader("payments", async ({ signal }) => {
   for (;;) {
     console.log("Settling payments");
