@@ -173,7 +173,8 @@ export class Registration implements AsyncDisposable {
   }
 
   async #untilChanged(entry: Entry, signal: AbortSignal): Promise<void> {
-    const keys = this.#drainMark && this.#stored ? [entry, this.#drainMark] : [entry];
+    const mark = this.#drainMark ?? { key: `${entry.key}/drained`, modified: 0n };
+    const keys = this.#wanted.election && this.#stored ? [entry, mark] : [entry];
     const done = new AbortController();
     const observe = (any: AbortSignal) => keys.map(({ key, modified }) => this.#context.session.untilChanged(key, modified, any));
     await withAny([signal, done.signal], (any) => Promise.race(observe(any)).finally(() => done.abort()));

@@ -142,7 +142,10 @@ class KeptInstance:
                 failures += 1
 
     async def _until_changed(self, entry: Entry) -> None:
-        waits = [spawn(self._context.session.until_changed(one.key, one.modified)) for one in (entry, self._drain_mark) if one]
+        revisions = {entry.key: entry.modified}
+        if "election" in self._wanted:
+            revisions[f"{entry.key}/drained"] = self._drain_mark.modified if self._drain_mark else 0
+        waits = [spawn(self._context.session.until_changed(key, revision)) for key, revision in revisions.items()]
         try:
             done, _ = await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
             done.pop().result()
