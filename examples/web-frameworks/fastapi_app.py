@@ -24,7 +24,7 @@ async def peer() -> dict[str, int]:
 
 
 async def settle(leadership: AsyncLock) -> None:
-    while True:
+    while not leadership.is_lost:
         print("Settling payments", flush=True)
         await asyncio.sleep(10)
 

@@ -22,6 +22,8 @@ from ._thread import Call
 
 T = TypeVar("T")
 
+_CHECK_SECONDS = 0.5
+
 
 class AsyncClient(BaseClient):
     """A client for asyncio, with the methods of `Client`. None blocks the event loop, and a cancelled wait leaves its queue."""
@@ -132,9 +134,13 @@ class AsyncClient(BaseClient):
 
 
 async def _run(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signal: Cancellation) -> "asyncio.Future[T]":
-    """Cancels work at a signal or with the caller, but only once, so that its cleanup can finish. Returns only when it has ended."""
+    """Cancels work at a signal or with the caller, and waits for its end. While the lock is held, its cleanup is not interrupted."""
     started: Any = work(lock)
     check_no_generator(started)
+
+    # When asyncio.run ends, it cancels every task, including the work. This task reveals that.
+    shutdown: asyncio.Future[None] = asyncio.Future()
+    sentinel = asyncio.create_task(asyncio.wait_for(shutdown, None))
 
     # A plain function has already done its work, which must not count as a failure.
     task: asyncio.Future[T] = asyncio.ensure_future(started if inspect.isawaitable(started) else asyncio.sleep(0, started))
@@ -143,25 +149,24 @@ async def _run(work: Callable[[AsyncLock], Awaitable[T]], lock: AsyncLock, signa
 
     def cancel() -> None:
         nonlocal is_cancelled
-        if is_cancelled or task.done():
-            return
-        if getattr(task, "cancelling", lambda: 0)():
-            # asyncio.run cancels all tasks itself. A timeout inside the work looks the same, but withdraws its cancellation.
-            asyncio.get_running_loop().call_later(0.1, cancel)
-        else:
-            is_cancelled = task.cancel()
+        is_cancelled = is_cancelled or shutdown.cancelled() or task.cancel()
 
     unsubscribe = lock._subscribe(signal, cancel)
     while not task.done():
         try:
             # AnyIO would repeat its cancellation in every turn of the loop.
             with anyio.CancelScope(shield=True) if interruption and anyio else nullcontext():
-                await asyncio.wait([task])
+                was_lost = not (lock.remaining or lock._position.leaving)
+                await asyncio.wait([task], timeout=_CHECK_SECONDS)
+            if was_lost:
+                # Work can swallow a cancellation, as wait_for does before Python 3.12.
+                task.cancel()
         except asyncio.CancelledError as error:
             interruption = error
             lock._stop()
             cancel()
     unsubscribe()
+    sentinel.cancel()
     if interruption:
         raise interruption
     return task

@@ -153,6 +153,21 @@ def case_shutdown():
     assert cleaned == [None] * 10
 
 
+async def case_swallowed():
+    async def work(lock):
+        # TaskGroup and timeouts can leave the task's count of cancellations raised.
+        asyncio.current_task().cancel()
+        for _ in range(2):
+            with suppress(asyncio.CancelledError):
+                await asyncio.Future()
+            remove(lock)
+        await asyncio.Future()
+
+    async with AsyncClient(endpoints) as own:
+        with raises(LockLostError, "was removed"):
+            await own.with_lock(name, work)
+
+
 async def case_subtask():
     rounds = [asyncio.create_task(asyncio.sleep(0)) for _ in range(2)]
     rounds[0].cancel()
