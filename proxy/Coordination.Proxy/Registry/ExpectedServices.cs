@@ -76,7 +76,7 @@ internal sealed class ExpectedServices(
     {
         await foreach (var change in PrefixFeed.FollowAsync(records.Registry.Root, records.Prefix, cancellationToken))
         {
-            // A new feed does not list what was deleted before it began, or after the state file was written.
+            // A new feed omits earlier deletions, including those since the state file was written.
             var known = records.Keys?.KeyValues.Select(static key => key.Key)
                 ?? GetExpected(records).Select(service => (Key)(records.Prefix + registries.Names.Split(service).Service));
             foreach (var key in change.Changes.Select(static one => one.Key).Union(known.Where(key => change.Keys.Find(key) is null)))

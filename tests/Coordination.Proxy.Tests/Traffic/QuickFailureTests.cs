@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coordination.Proxy.Tests.Traffic;
 
-/// <summary>An instance that sends its headers at once, and no useful response, must not attract requests.</summary>
+/// <summary>Fast headers must not attract requests to an instance whose responses fail.</summary>
 public sealed class QuickFailureTests(TestStore store) : IClassFixture<TestStore>
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -31,7 +31,7 @@ public sealed class QuickFailureTests(TestStore store) : IClassFixture<TestStore
         await using var proxy = await TestProxy.StartAsync(store.Url);
         await using var application = FiveCommandSite.BuildCaller(store.Client);
 
-        // The first requests of a cold process arrive all at once.
+        // A cold process begins with a burst of requests.
         await Load(seconds: 3);
 
         Assert.All(await Load(seconds: 10), results => Assert.InRange(results.Count(static one => one.Body is null), 0, failuresMax));

@@ -221,7 +221,7 @@ internal sealed class InstanceState
         _silentRequests >= StalledRequests && failing._lastFailure != CallOutcome.ServerError && failing.Pending == 0;
 
     /// <summary>
-    /// After a pause, the instances with pending requests look slow, and the waiting requests are sent at once. They must not all go to an
+    /// A pause makes busy instances look slow, and ends with a burst of requests. They must not all go to an
     /// instance that was idle, because nothing shows that it is still alive.
     /// </summary>
     private bool HasBacklogOf(InstanceState paused) =>

@@ -68,7 +68,7 @@ internal sealed class ModelWorld : TimeProvider
         Now = end;
     }
 
-    /// <summary>Stops the whole machine. The users of pending requests give up, and the requests of that time arrive at once.</summary>
+    /// <summary>Pauses the machine. Pending requests time out, and a burst of delayed requests follows.</summary>
     public void Pause(double seconds, int backlog)
     {
         Now = _resumed = Now + TimeSpan.FromSeconds(seconds);
