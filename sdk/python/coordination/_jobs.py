@@ -1,14 +1,17 @@
-"""Tracks the jobs that a holder passes to pools. A timeout or a cancellation ends the wait for a job, but the job continues."""
+"""Tracks the jobs that a holder shields or passes to pools. They continue when a timeout or a cancellation ends the wait."""
 
+import asyncio
 import functools
 import importlib
 import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from contextvars import ContextVar
 from typing import Any, Literal
 from weakref import WeakSet
+
+from ._thread import OwnThread
 
 # Keeps the cost of an acquisition constant for a thread with many locks.
 _NESTING_MAX = 100
@@ -35,7 +38,8 @@ class JobScope:
         outer = (scope for scope in _scopes.get() if scope is not self and scope.state != "ended")
         _scopes.set((*outer, self)[-_NESTING_MAX:])
 
-        # Neither library has a hook for this.
+        # These libraries have no hooks for this.
+        _wrap_shield(asyncio)
         _wrap_executor(ThreadPoolExecutor)
         _wrap_executor(ProcessPoolExecutor)
         if "anyio" in sys.modules:
@@ -100,6 +104,29 @@ def _wrap_executor(executor: Any) -> None:
         return _track(submit(pool, *wrapper, *args, **options), scopes)
 
     executor.submit = submit_tracked
+
+
+@functools.cache
+def _wrap_shield(module: Any) -> None:
+    shield = module.shield
+
+    @functools.wraps(shield)
+    def shield_tracked(arg: Awaitable[object]) -> object:
+        scopes, task = _find_scopes(), asyncio.ensure_future(arg)
+        waiter = shield(task)
+
+        def track(_: object) -> None:
+            if not task.done():
+                job: Future[None] = _track(Future(), scopes)
+                _awaited.add(job)
+                task.add_done_callback(lambda _: job.set_result(None))
+
+        # A plain future runs no code.
+        if scopes and isinstance(task, asyncio.Task) and not isinstance(threading.current_thread(), OwnThread):
+            waiter.add_done_callback(track)
+        return waiter
+
+    module.shield = shield_tracked
 
 
 @functools.cache

@@ -69,7 +69,7 @@ class BaseLock:
         is_interrupted = self._has_failed() or self._position.stopped.is_cancelled
         if not self._scope.drain(is_interrupted, lambda: self._loop.post(self._position.leave)):
             return False
-        log.warning("%s stays held until the pool jobs of its interrupted work have ended.", self.key)
+        log.warning("%s stays held until the jobs of its interrupted work have ended.", self.key)
         self._position.is_scoped, self._position.owner = True, None
         self._position.stopped.cancel()
         self._stop()

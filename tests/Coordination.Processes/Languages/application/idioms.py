@@ -241,6 +241,30 @@ async def case_threads():
                 assert attempts.pop() is None
 
 
+async def case_shielded():
+    async def pay(started):
+        started.set()
+        return await own.try_lock(name, wait=0.5)
+
+    async def work(started):
+        payments.append(asyncio.create_task(pay(started)))
+        await asyncio.shield(payments[-1])
+
+    payments = []
+    async with AsyncClient(endpoints) as own:
+        task = asyncio.create_task(own.with_lock(name, lambda _: work(started)))
+        await (started := asyncio.Event()).wait()
+        task.cancel()
+        assert await payments.pop() is None
+        async with own.lock(name):
+            for shielded in work(started), asyncio.shield(asyncio.Future()):
+                with suppress(asyncio.TimeoutError):
+                    await asyncio.wait_for(shielded, 0.01)
+        assert await payments.pop() is None
+        async with own.try_lock(name, wait=30) as lock:
+            assert lock
+
+
 async def case_asyncio():
     async with client.lock_async(name):
         assert other.try_lock(name) is None
