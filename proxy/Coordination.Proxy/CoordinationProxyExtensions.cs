@@ -77,10 +77,8 @@ public static class CoordinationProxyExtensions
         services.AddHostedService<DiscoveryService>();
         services.AddHostedService<ExpectedServices>();
         ConnectionServices.AddTo(services);
-        var proxy = services.AddReverseProxy().AddTransforms<ForwardedHeaders>().AddTransformFactory<ResponseRewriting>()
+        return SharedYarp.AddTo(services).AddTransforms<ForwardedHeaders>().AddTransformFactory<ResponseRewriting>()
             .AddTransformFactory<SecretHeaders>();
-        services.DecorateForwarder();
-        return proxy;
     }
 
     /// <summary>Forwards requests that match a route of the registry.</summary>
@@ -89,9 +87,7 @@ public static class CoordinationProxyExtensions
     public static IEndpointConventionBuilder MapCoordinationProxy(this IEndpointRouteBuilder endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        var routes = endpoints.MapReverseProxy(ProxyPipeline.Build);
-        routes.Add(endpoints.ServiceProvider.GetRequiredService<RouteMiddleware>().Configure);
-        return routes;
+        return ProxyEndpoints.Map(endpoints);
     }
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace Coordination.Proxy;
 /// Selects the route with the most specific matching host. A fixed rank cannot express that: one route can have several hosts, and
 /// wildcards can have any depth. The depth counts only if a route of a protected service matches. Any thread.
 /// </summary>
-internal sealed class HostPrecedence(PublicScheme scheme) : MatcherPolicy, IEndpointSelectorPolicy
+internal sealed class HostPrecedence(PublicScheme scheme, GatewayRoutes gateway) : MatcherPolicy, IEndpointSelectorPolicy
 {
     /// <summary>Gets the position after the policies for methods, hosts and headers.</summary>
     public override int Order => 1_000;
@@ -74,8 +74,9 @@ internal sealed class HostPrecedence(PublicScheme scheme) : MatcherPolicy, IEndp
         return Task.CompletedTask;
     }
 
-    private static RouteModel? FindRoute(CandidateSet candidates, int place) =>
-        candidates.IsValidCandidate(place) ? candidates[place].Endpoint.Metadata.GetMetadata<RouteModel>() : null;
+    private RouteModel? FindRoute(CandidateSet candidates, int place) =>
+        candidates.IsValidCandidate(place) && candidates[place].Endpoint.Metadata.GetMetadata<RouteModel>() is { } route
+        && !gateway.Owns(route.Config) ? route : null;
 
     private sealed record OwnHosts(bool IsProtected);
 }

@@ -19,6 +19,9 @@ internal static class ClusterPolicy
         [Key] = JsonSerializer.Serialize(policy, PolicyJson.Default.ServicePolicy),
     };
 
+    /// <summary>Returns whether the proxy has created the cluster with this metadata.</summary>
+    public static bool IsIn(IReadOnlyDictionary<string, string>? metadata) => metadata?.ContainsKey(Key) == true;
+
     /// <summary>Returns the policy of a cluster; an empty one if the proxy did not create the cluster.</summary>
     public static ServicePolicy Of(ClusterConfig cluster) => Read.GetValue(cluster, static cluster => Of(cluster.Metadata));
 

@@ -15,6 +15,7 @@ internal sealed class InstanceFaults(
     /// <summary>Returns the instances that fail for this proxy. Draining ones are about to stop, so their failures are expected.</summary>
     public IEnumerable<EjectedInstance> FindEjected() => (
         from cluster in state.GetClusters()
+        where ClusterPolicy.IsIn(cluster.Model.Config.Metadata)
         from destination in cluster.DestinationsState.AllDestinations
         let reason = FindReason(destination)
         where reason is not null && !DrainingReserve.IsDraining(destination)

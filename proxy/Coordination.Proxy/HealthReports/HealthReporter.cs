@@ -58,7 +58,8 @@ internal sealed partial class HealthReporter(
     {
         List<FailureReport> unhealthy = [];
         var count = 0;
-        foreach (var cluster in state.GetClusters().Where(one => !registries.Names.IsSite(registries.Names.Split(one.ClusterId).Registry)))
+        foreach (var cluster in state.GetClusters().Where(static one => ClusterPolicy.IsIn(one.Model.Config.Metadata))
+            .Where(one => !registries.Names.IsSite(registries.Names.Split(one.ClusterId).Registry)))
         {
             // A draining instance is about to stop, so its failures are expected. Other sites have their own proxies.
             foreach (var destination in cluster.DestinationsState.AllDestinations

@@ -1,5 +1,3 @@
-using Yarp.ReverseProxy.Forwarder;
-
 namespace Coordination.Proxy;
 
 /// <summary>Registers the services for upstream connections and TCP forwarding.</summary>
@@ -9,7 +7,6 @@ internal static class ConnectionServices
     public static void AddTo(IServiceCollection services)
     {
         services.AddSingleton<OutgoingTls>();
-        services.AddSingleton<IForwarderHttpClientFactory, UpstreamClients>();
         services.AddSingleton<TlsReloader>();
         services.AddHostedService(provider => provider.GetRequiredService<TlsReloader>());
 

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Yarp.ReverseProxy.Forwarder;
 using Yarp.ReverseProxy.Model;
 
 namespace Coordination.Proxy;
@@ -23,15 +22,5 @@ internal static class ResilienceServices
         services.AddSingleton<InstanceProber>();
         services.AddHostedService(provider => provider.GetRequiredService<InstanceProber>());
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<Mirroring>(provider, Random.Shared));
-    }
-
-    /// <summary>Wraps YARP's forwarder in <see cref="UpstreamForwarder"/>.</summary>
-    public static void DecorateForwarder(this IServiceCollection services)
-    {
-        var inner = services.Last(service => service.ServiceType == typeof(IHttpForwarder) && !service.IsKeyedService);
-        services.Remove(inner);
-        services.AddSingleton<IHttpForwarder>(provider => new UpstreamForwarder(
-            (IHttpForwarder)ActivatorUtilities.CreateInstance(provider, inner.ImplementationType!),
-            provider.GetRequiredService<Hedging>()));
     }
 }

@@ -7,7 +7,7 @@ namespace Coordination.Proxy;
 /// Removes routes and clusters that YARP would reject, because YARP would then reject the whole plan. This is a safeguard: declarations
 /// were validated before. One thread.
 /// </summary>
-internal sealed class PlanValidator(IConfigValidator validator)
+internal sealed class PlanValidator(IConfigValidator validator, GatewayRoutes gateway)
 {
     /// <summary>The valid configurations. They are immutable, so they are validated only once.</summary>
     private readonly ConditionalWeakTable<object, object> _valid = [];
@@ -51,6 +51,12 @@ internal sealed class PlanValidator(IConfigValidator validator)
     private async ValueTask<bool> IsValidAsync(
         object config, Func<ValueTask<IList<Exception>>> validate, string subject, List<Refusal> refusals)
     {
+        if (config is RouteConfig route ? gateway.HasRoute(route.RouteId) : gateway.HasCluster(((ClusterConfig)config).ClusterId))
+        {
+            refusals.Add(new Refusal(subject, "its name", "The application's YARP configuration has this ID. Rename or remove it there."));
+            return false;
+        }
+
         if (_valid.TryGetValue(config, out _))
         {
             return true;

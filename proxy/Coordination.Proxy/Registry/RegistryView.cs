@@ -112,6 +112,9 @@ internal sealed class RegistryView
     /// <summary>Gets the signal that <see cref="Protection"/> has changed.</summary>
     public ChangeSignal ProtectionChanged { get; } = new();
 
+    /// <summary>Causes a new plan, although the registries have not changed.</summary>
+    public void RequestPlan() => _changed.Writer.TryWrite(true);
+
     public RegistryCopy CopyOf(string registry) => _copies[registry];
 
     /// <summary>Returns a token that is cancelled when the registry's store has lost data. Then everything must be read again.</summary>

@@ -6,7 +6,7 @@ using Yarp.ReverseProxy.Model;
 namespace Coordination.Proxy;
 
 /// <summary>Wraps YARP's forwarder for hedging, mirroring, sign-ins, named ports and the spelling of the path. Any thread.</summary>
-internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedging) : IHttpForwarder
+internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedging, GatewayRoutes gateway) : IHttpForwarder
 {
     /// <summary>The default idle timeout of gRPC calls and event streams. It only frees those whose client has vanished.</summary>
     private static readonly TimeSpan StreamIdleTimeout = TimeSpan.FromDays(1);
@@ -50,8 +50,8 @@ internal sealed class UpstreamForwarder(IHttpForwarder forwarder, Hedging hedgin
             httpClient = new Client(httpClient, context, hedging, call);
         }
 
-        // Requests that an application forwards itself, without a route, are not changed.
-        if (recorder is not null || context.Features.Get<IReverseProxyFeature>() is not null)
+        // Requests that an application forwards itself are not changed.
+        if (recorder is not null || (context.Features.Get<IReverseProxyFeature>() is { } other && !gateway.Owns(other.Route.Config)))
         {
             transformer = _transformers.GetOrAdd(transformer, static inner => new(inner));
         }
